@@ -96,12 +96,15 @@ final class LockFencingIT {
                 .with("commitOffset", offset);
     }
 
-    private long saved() throws Exception {
-        Command query = Command.request(RequestCode.QUERY_CONSUMER_OFFSET)
+    private static Command query() {
+        return Command.request(RequestCode.QUERY_CONSUMER_OFFSET)
                 .with("consumerGroup", "G")
                 .with("topic", TOPIC)
                 .with("queueId", 0);
-        return ok(a.ask(leader(), query)).fields().requiredLong("offset");
+    }
+
+    private long saved() throws Exception {
+        return ok(a.ask(leader(), query())).fields().requiredLong("offset");
     }
 
     @Test
@@ -141,6 +144,24 @@ final class LockFencingIT {
         a.tell(follower, save(9).withFlag(Command.FLAG_ONE_WAY));
         ok(b.ask(leader(), save(2)));
         ok(b.ask(follower, save(3)));
+        assertEquals(3, saved());
+    }
+
+    @Test
+    void stockClientThatLostItsLock_savesNothingForAFreeQueue_untilItBeginsThereAnew() throws Exception {
+        for (String clientId : List.of("a", "b")) {
+            assertTrue(lock(b, clientId) > 0);
+            ok(b.ask(leader(), lockRequest(RequestCode.UNLOCK_BATCH_MQ, clientId)));
+        }
+        ok(b.ask(leader(), save(2)));
+        group.crash(group.leader());
+        group.settled();
+
+        String follower = group.address(group.follower());
+        ok(a.ask(follower, heartbeat("a", "G", TOPIC, "*")));
+        assertEquals(ResponseCode.SYSTEM_ERROR, a.ask(follower, save(9)).code());
+        assertEquals(2, ok(a.ask(follower, query())).fields().requiredLong("offset"));
+        ok(a.ask(follower, save(3)));
         assertEquals(3, saved());
     }
 

@@ -116,6 +116,9 @@ final class CommandApplier {
         } else if (command instanceof GroupCommand.ReleaseLocks c) {
             locks.release(c.group(), c.owner(), c.expiresBy(), batch);
             return DONE;
+        } else if (command instanceof GroupCommand.ForgetFormerOwner c) {
+            locks.forget(c, batch);
+            return DONE;
         } else if (command instanceof GroupCommand.FenceProducer c) {
             return fenceProducer(c, logTime, batch);
         } else if (command instanceof GroupCommand.ExpireProducers c) {

@@ -1,6 +1,5 @@
 package io.triadmq.broker.apply;
 
-import io.triadmq.broker.bytes.BigEndian;
 import io.triadmq.broker.kv.StateStore;
 import io.triadmq.broker.kv.StoreBatch;
 import io.triadmq.broker.kv.StoreCursor;
@@ -8,7 +7,6 @@ import io.triadmq.broker.kv.Table;
 import io.triadmq.broker.log.GroupCommand;
 import io.triadmq.broker.model.QueueId;
 import io.triadmq.broker.state.QueueLocks;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -23,47 +21,14 @@ import org.jspecify.annotations.Nullable;
  * was taken: above all that this queue and group had before they were deleted, which are forgotten with them.
  */
 final class LockTable implements QueueLocks {
-    private static final int OWNER_AT = 24;
-
     /** Per group, per packed queue id. */
-    private volatile ConcurrentHashMap<String, ConcurrentHashMap<Long, Row>> groups = new ConcurrentHashMap<>();
-
-    /**
-     * A queue that is or was locked.
-     *
-     * @param owner the last one
-     * @param expiresAt 0: it was released
-     * @param request the owner's newest about this lock: older ones that arrive late must not undo it
-     */
-    private record Row(String owner, long epoch, long expiresAt, long request) {
-        boolean isReleased() {
-            return expiresAt == 0;
-        }
-
-        boolean isOf(String client) {
-            return !isReleased() && owner.equals(client);
-        }
-
-        boolean isNewerThan(String client, long number) {
-            return number > 0 && number < request && owner.equals(client);
-        }
-
-        Row released(long by) {
-            return new Row(owner, epoch, 0, by);
-        }
-    }
+    private volatile ConcurrentHashMap<String, ConcurrentHashMap<Long, LockRow>> groups = new ConcurrentHashMap<>();
 
     void load(StateStore store) {
-        ConcurrentHashMap<String, ConcurrentHashMap<Long, Row>> loaded = new ConcurrentHashMap<>();
+        ConcurrentHashMap<String, ConcurrentHashMap<Long, LockRow>> loaded = new ConcurrentHashMap<>();
         try (StoreCursor rows = store.cursor(Table.LOCKS)) {
             for (boolean more = rows.first(); more; more = rows.next()) {
-                String owner =
-                        new String(rows.value(), OWNER_AT, rows.valueLength() - OWNER_AT, StandardCharsets.UTF_8);
-                Row lock = new Row(
-                        owner,
-                        BigEndian.getLong(rows.value(), 0),
-                        BigEndian.getLong(rows.value(), 8),
-                        BigEndian.getLong(rows.value(), 16));
+                LockRow lock = LockRow.of(rows.value(), rows.valueLength());
                 loaded.computeIfAbsent(
                                 QueueGroupKey.groupOf(rows.key(), rows.keyLength()), g -> new ConcurrentHashMap<>())
                         .put(QueueGroupKey.queueOf(rows.key()), lock);
@@ -81,19 +46,20 @@ final class LockTable implements QueueLocks {
     Map<QueueId, Long> lock(GroupCommand.LockQueues command, long position, long logTime, StoreBatch batch) {
         Map<QueueId, Long> held = new LinkedHashMap<>();
         String owner = command.owner();
-        ConcurrentHashMap<Long, Row> locks = groups.computeIfAbsent(command.group(), g -> new ConcurrentHashMap<>());
+        ConcurrentHashMap<Long, LockRow> locks =
+                groups.computeIfAbsent(command.group(), g -> new ConcurrentHashMap<>());
         for (QueueId queue : command.queues()) {
-            Row known = locks.get(queue.packed());
+            LockRow known = locks.get(queue.packed());
             long expiresAt = logTime + Math.max(1, command.leaseMillis());
-            Row next;
+            LockRow next;
             if (known == null) {
-                next = new Row(owner, position, expiresAt, command.request());
+                next = LockRow.first(owner, position, expiresAt, command.request());
             } else if (known.isOf(owner)) {
-                next = new Row(owner, known.epoch(), expiresAt, Math.max(known.request(), command.request()));
+                next = known.until(expiresAt, Math.max(known.request(), command.request()));
             } else if (known.expiresAt() > logTime || known.isNewerThan(owner, command.request())) {
                 continue;
             } else {
-                next = new Row(owner, known.epoch() + 1, expiresAt, command.request());
+                next = known.passedTo(owner, known.epoch() + 1, expiresAt, command.request());
             }
             put(command.group(), queue.packed(), next, locks, batch);
             held.put(queue, next.epoch());
@@ -108,19 +74,17 @@ final class LockTable implements QueueLocks {
      * @param position of the command in the CommitLog
      */
     void unlock(GroupCommand.UnlockQueues command, long position, StoreBatch batch) {
-        ConcurrentHashMap<Long, Row> locks = groups.computeIfAbsent(command.group(), g -> new ConcurrentHashMap<>());
+        ConcurrentHashMap<Long, LockRow> locks =
+                groups.computeIfAbsent(command.group(), g -> new ConcurrentHashMap<>());
         for (QueueId queue : command.queues()) {
-            Row known = locks.get(queue.packed());
+            LockRow known = locks.get(queue.packed());
             if (known == null || known.isReleased()) {
                 if (command.request() > 0
                         && (known == null || !known.isNewerThan(command.owner(), command.request()))) {
-                    long epoch = known == null ? position : known.epoch();
-                    put(
-                            command.group(),
-                            queue.packed(),
-                            new Row(command.owner(), epoch, 0, command.request()),
-                            locks,
-                            batch);
+                    LockRow free = known == null
+                            ? LockRow.first(command.owner(), position, 0, command.request())
+                            : known.passedTo(command.owner(), known.epoch(), 0, command.request());
+                    put(command.group(), queue.packed(), free, locks, batch);
                 }
             } else if (known.isOf(command.owner()) && !known.isNewerThan(command.owner(), command.request())) {
                 put(command.group(), queue.packed(), known.released(command.request()), locks, batch);
@@ -130,7 +94,7 @@ final class LockTable implements QueueLocks {
 
     /** Takes the owner's locks that run out at {@code expiresBy} or before. */
     void release(String group, String owner, long expiresBy, StoreBatch batch) {
-        ConcurrentHashMap<Long, Row> locks = groups.get(group);
+        ConcurrentHashMap<Long, LockRow> locks = groups.get(group);
         if (locks != null) {
             locks.forEach((queue, lock) -> {
                 if (lock.isOf(owner) && lock.expiresAt() <= expiresBy) {
@@ -142,15 +106,31 @@ final class LockTable implements QueueLocks {
 
     /**
      * Whether a consumer may save an offset: nobody else has had the queue since it consumed. Who gives the number of its
-     * ownership is judged by that; else the owner is who it says it is, and who says nothing is believed.
+     * ownership is judged by that; else the owner is who it says it is, and who says nothing is believed. A
+     * queue whose lock has ended is anybody's, for a group may go on without locks, but not a former owner's.
      */
     boolean maySave(String group, QueueId queue, String savedBy, long epoch, long logTime) {
-        ConcurrentHashMap<Long, Row> locks = groups.get(group);
-        Row known = locks == null ? null : locks.get(queue.packed());
+        LockRow known = row(group, queue);
         if (epoch > 0) {
             return known != null && known.epoch() == epoch;
         }
-        return savedBy.isEmpty() || known == null || known.owner().equals(savedBy) || known.expiresAt() <= logTime;
+        if (savedBy.isEmpty() || known == null || known.owner().equals(savedBy)) {
+            return true;
+        }
+        return known.expiresAt() <= logTime && !known.formerOwners().contains(savedBy);
+    }
+
+    void forget(GroupCommand.ForgetFormerOwner command, StoreBatch batch) {
+        ConcurrentHashMap<Long, LockRow> locks = groups.get(command.group());
+        LockRow known = row(command.group(), command.queue());
+        if (locks != null && known != null) {
+            put(command.group(), command.queue().packed(), known.without(command.client()), locks, batch);
+        }
+    }
+
+    private @Nullable LockRow row(String group, QueueId queue) {
+        Map<Long, LockRow> locks = groups.get(group);
+        return locks == null ? null : locks.get(queue.packed());
     }
 
     /**
@@ -164,26 +144,20 @@ final class LockTable implements QueueLocks {
         if (jump > 0) {
             groups.forEach((group, locks) -> locks.forEach((queue, lock) -> {
                 if (lock.expiresAt() > before) {
-                    Row longer = new Row(lock.owner(), lock.epoch(), lock.expiresAt() + jump, lock.request());
-                    put(group, queue, longer, locks, batch);
+                    put(group, queue, lock.until(lock.expiresAt() + jump, lock.request()), locks, batch);
                 }
             }));
         }
     }
 
-    private static void put(String group, long queue, Row lock, ConcurrentHashMap<Long, Row> locks, StoreBatch batch) {
-        byte[] owner = lock.owner().getBytes(StandardCharsets.UTF_8);
-        byte[] value = new byte[OWNER_AT + owner.length];
-        BigEndian.putLong(value, 0, lock.epoch());
-        BigEndian.putLong(value, 8, lock.expiresAt());
-        BigEndian.putLong(value, 16, lock.request());
-        System.arraycopy(owner, 0, value, OWNER_AT, owner.length);
-        batch.put(Table.LOCKS, QueueGroupKey.of(queue, group), value);
+    private static void put(
+            String group, long queue, LockRow lock, ConcurrentHashMap<Long, LockRow> locks, StoreBatch batch) {
+        batch.put(Table.LOCKS, QueueGroupKey.of(queue, group), lock.toBytes());
         locks.put(queue, lock);
     }
 
     void deleteGroup(String group, StoreBatch batch) {
-        ConcurrentHashMap<Long, Row> locks = groups.remove(group);
+        ConcurrentHashMap<Long, LockRow> locks = groups.remove(group);
         if (locks != null) {
             locks.keySet().forEach(queue -> batch.delete(Table.LOCKS, QueueGroupKey.of(queue, group)));
         }
@@ -198,17 +172,22 @@ final class LockTable implements QueueLocks {
 
     @Override
     public @Nullable Lock get(String group, QueueId queue) {
-        Map<Long, Row> locks = groups.get(group);
-        Row lock = locks == null ? null : locks.get(queue.packed());
+        LockRow lock = row(group, queue);
         return lock == null || lock.isReleased() ? null : new Lock(lock.owner(), lock.epoch(), lock.expiresAt());
     }
 
     @Override
+    public boolean isFormerOwner(String group, QueueId queue, String client) {
+        LockRow lock = row(group, queue);
+        return lock != null && lock.formerOwners().contains(client);
+    }
+
+    @Override
     public OptionalLong heldUntil(String group, String owner) {
-        Map<Long, Row> locks = groups.getOrDefault(group, new ConcurrentHashMap<>());
+        Map<Long, LockRow> locks = groups.getOrDefault(group, new ConcurrentHashMap<>());
         return locks.values().stream()
                 .filter(lock -> lock.isOf(owner))
-                .mapToLong(Row::expiresAt)
+                .mapToLong(LockRow::expiresAt)
                 .max();
     }
 

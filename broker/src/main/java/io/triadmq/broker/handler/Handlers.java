@@ -246,7 +246,9 @@ public final class Handlers {
                 parts.barrier(),
                 parts.clientPool(),
                 new QueryOffsetHandler(state.topics(), state.offsets(), parts.young()));
-        router.onQuestion(RequestCode.QUERY_CONSUMER_OFFSET, leader(query))
+        RequestHandler begin =
+                new FormerOwnerReturns(state.topics(), state.locks(), parts.proposals(), outcomes, query);
+        router.onQuestion(RequestCode.QUERY_CONSUMER_OFFSET, new SaverStamp(parts.clients(), leader(begin)))
                 .on(RequestCode.UPDATE_CONSUMER_OFFSET, updateOffset())
                 .on(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, leader(certain(resetOffset())))
                 .onQuestion(

@@ -10,8 +10,9 @@ import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 
 /**
- * UPDATE_CONSUMER_OFFSET and POP_MESSAGE, on the node that the consumer is connected to: writes on the request who it is,
- * because the leader that it may go to next sees another connection. Our client says more than that, the number of its ownership.
+ * Requests about offsets and POP_MESSAGE, on the node that the consumer is connected to: writes on the request who it is,
+ * because the leader that it may go to next sees another connection. Our client says more than that, the number of its
+ * ownership.
  *
  * <p>A stock client that saves through another connection than the one with its heartbeats (the second port of old
  * clients) stays unknown.

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  * TOPICS     topic 4                              wire.TopicRow
  * GROUPS     name                                 wire.GroupRow
  * OFFSETS    topic 4, queue 4, group name         next offset 8, and the last reset (apply.OffsetTable)
- * LOCKS      topic 4, queue 4, group name         epoch 8, expiry 8, owner
+ * LOCKS      topic 4, queue 4, group name         apply.LockRow
  * PRODUCERS  topic 4, queue 4, producer 8         apply.ProducerRow
  * PRODUCER_AGES    log time 8, key of PRODUCERS   nothing
  * UNIQUE_KEYS      topic 4, UNIQ_KEY or a failure (apply.Failures)   apply.UniqueKeyTable.Row

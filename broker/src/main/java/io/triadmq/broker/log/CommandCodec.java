@@ -61,7 +61,8 @@ public final class CommandCodec {
     private static final int POSTPONE_MESSAGE = 25;
     private static final int KEEP_MESSAGE = 26;
     private static final int BEGIN_TRANSACTION = 27;
-    private static final int NEWEST = BEGIN_TRANSACTION;
+    private static final int FORGET_FORMER_OWNER = 28;
+    private static final int NEWEST = FORGET_FORMER_OWNER;
 
     /** More than any command takes that makes a stored message visible; a producer group has at most 255 bytes. */
     public static final int MAX_MOVE_BYTES = 512;
@@ -256,6 +257,11 @@ public final class CommandCodec {
             row.owner = c.owner();
             row.expiresBy = c.expiresBy();
             return RELEASE_LOCKS;
+        } else if (command instanceof GroupCommand.ForgetFormerOwner c) {
+            row.name = c.group();
+            row.owner = c.client();
+            row.queues = List.of(c.queue().packed());
+            return FORGET_FORMER_OWNER;
         } else if (command instanceof GroupCommand.FenceProducer c) {
             row.queues = List.of(c.queue().packed());
             row.producerId = c.producerId();
@@ -345,6 +351,9 @@ public final class CommandCodec {
                 new GroupCommand.LockQueues(row.name, row.owner, toQueues(row), row.leaseMillis, row.request);
             case UNLOCK_QUEUES -> new GroupCommand.UnlockQueues(row.name, row.owner, toQueues(row), row.request);
             case RELEASE_LOCKS -> new GroupCommand.ReleaseLocks(row.name, row.owner, row.expiresBy);
+            case FORGET_FORMER_OWNER ->
+                new GroupCommand.ForgetFormerOwner(
+                        row.name, row.owner, toQueues(row).get(0));
             case FENCE_PRODUCER ->
                 new GroupCommand.FenceProducer(
                         toQueues(row).get(0), row.producerId, row.epoch, row.half, row.placesFrom - 1);

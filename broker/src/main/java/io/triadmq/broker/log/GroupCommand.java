@@ -112,6 +112,9 @@ public sealed interface GroupCommand {
      */
     record ReleaseLocks(String group, String owner, long expiresBy) implements GroupCommand {}
 
+    /** A stock client that has lost a queue's lock begins there anew, without one: what it saves from now on is not late. */
+    record ForgetFormerOwner(String group, String client, QueueId queue) implements GroupCommand {}
+
     /**
      * Ends earlier epochs of a producer on a queue. Repeating it gives the same answer; rejected when a higher epoch
      * exists.

@@ -15,6 +15,9 @@ public interface QueueLocks {
     @Nullable
     Lock get(String group, QueueId queue);
 
+    /** Whether a stock client has had the queue before its last owner, and so may save no offset for it. */
+    boolean isFormerOwner(String group, QueueId queue, String client);
+
     /** Log time at which the last of the owner's locks in the group runs out; empty when it holds none. */
     OptionalLong heldUntil(String group, String owner);
 

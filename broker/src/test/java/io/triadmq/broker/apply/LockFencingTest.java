@@ -139,6 +139,42 @@ class LockFencingTest {
     }
 
     @Test
+    void stockClientThatLostItsLock_staysFenced_whenItsSuccessorsHaveLeft() throws Exception {
+        lock(1_000, "a");
+        lock(1_200, "b");
+        lock(1_400, "c");
+        command(1_410, new GroupCommand.UnlockQueues("g", "c", List.of(QUEUE), 0));
+        driver.closeFlushed();
+        driver = new ApplyDriver(directory.resolve("state"));
+        assertFalse(save(1_420, 1, "a", 0));
+        assertFalse(save(1_420, 1, "b", 0));
+        assertTrue(save(1_420, 1, "c", 0), "nobody has had it since");
+        assertTrue(save(1_420, 2, "d", 0), "it never had a lock to lose");
+        lock(1_430, "a");
+        assertTrue(save(1_440, 3, "a", 0), "the owner again");
+        assertFalse(save(1_600, 4, "c", 0), "though that lock has run out");
+    }
+
+    @Test
+    void formerOwnerThatBeginsAnewWithoutALock_savesAgain() {
+        lock(1_000, "a");
+        lock(1_200, "b");
+        command(1_210, new GroupCommand.ForgetFormerOwner("g", "a", QUEUE));
+        assertFalse(save(1_220, 1, "a", 0), "the queue is locked still");
+        assertTrue(save(1_400, 1, "a", 0));
+    }
+
+    @Test
+    void formerOwners_areRememberedUpToALimit() {
+        for (int i = 0; i <= LockRow.MAX_FORMER_OWNERS + 1; i++) {
+            lock(1_000 + 2 * LEASE * i, "c" + i);
+        }
+        QueueLocks locks = driver.applier().state().locks();
+        assertFalse(locks.isFormerOwner("g", QUEUE, "c0"));
+        assertTrue(locks.isFormerOwner("g", QUEUE, "c1"));
+    }
+
+    @Test
     void queueThatWasNeverLocked_isAnybodys() {
         assertTrue(save(1_000, 1, "a", 0));
         assertTrue(save(1_000, 2, "b", 0));

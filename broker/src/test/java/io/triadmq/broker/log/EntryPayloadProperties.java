@@ -140,6 +140,7 @@ class EntryPayloadProperties {
                 new GroupCommand.LockQueues("g", "c", queues, 60_000, 7),
                 new GroupCommand.UnlockQueues("g", "c", queues, 8),
                 new GroupCommand.ReleaseLocks("g", "c", 1_700_000_060_000L),
+                new GroupCommand.ForgetFormerOwner("g", "c", new QueueId(1, 2)),
                 new GroupCommand.FenceProducer(queues.get(0), -5, 2, false, -1),
                 new GroupCommand.ExpireProducers(123),
                 new GroupCommand.FenceProducer(queues.get(1), 5, 3, true, 40),

@@ -234,7 +234,7 @@ public final class RandomEntries {
     private GroupCommand command() {
         String group = "g" + random.nextInt(GROUPS);
         String owner = "c" + random.nextInt(2);
-        switch (random.nextInt(15)) {
+        switch (random.nextInt(16)) {
             case 0:
                 return new GroupCommand.DeleteTopic("t" + random.nextInt(TOPICS));
             case 1, 2:
@@ -271,6 +271,8 @@ public final class RandomEntries {
                 return new GroupCommand.ExpireProducers(logTime - random.nextInt(100));
             case 13:
                 return new GroupCommand.ReleaseLocks(group, owner, logTime + random.nextInt(60));
+            case 14:
+                return new GroupCommand.ForgetFormerOwner(group, owner, queue());
             default:
                 return new GroupCommand.StartTerm(
                         1 + random.nextInt(3),
