@@ -22,6 +22,7 @@
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-ops</artifactId></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-client</artifactId></dependency>
         <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></dependency>
+        <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
     </dependencies>
 

@@ -25,9 +25,25 @@ public final class Availability implements Checker {
     private final Duration longestAllowed;
     private final SentTo sentTo = new SentTo();
     private final Map<SentTo.Queue, Waiting> queues = new HashMap<>();
-    private final Map<FaultWindows.Window, Long> longest = new HashMap<>();
+    private final Map<FaultWindows.Window, Gap> longest = new HashMap<>();
     private long longestCalm;
     private long acks;
+
+    /**
+     * A wait, as far as it fell into the time of one fault.
+     *
+     * @param from index of the acknowledgement before it, or of the first send that waited
+     * @param to index of the answer with which it had become so long
+     */
+    record Gap(long nanos, long from, long to) {
+        static final Gap NONE = new Gap(0, 0, 0);
+
+        /** The report shows the operations that evidence names in this way. */
+        @Override
+        public String toString() {
+            return "a queue waited " + Times.text(nanos) + ", from operation " + from + " to operation " + to;
+        }
+    }
 
     /** What clients want of one queue. */
     private static final class Waiting {
@@ -39,9 +55,12 @@ public final class Availability implements Checker {
         long answered;
         /** Since when none was acknowledged; later by the time in which nobody sent. */
         long since;
+        /** Index of the operation with which that began. */
+        long sinceIndex;
 
-        void send(long now) {
+        void send(long now, long index) {
             if (open++ == 0) {
+                sinceIndex = refused ? sinceIndex : index;
                 long pause = now - answered;
                 since = !refused ? now : pause > LONGEST_PAUSE_NANOS ? since + pause : since;
             }
@@ -77,20 +96,23 @@ public final class Availability implements Checker {
         Waiting queue = queues.computeIfAbsent(sentTo.queue(operation), key -> new Waiting());
         long now = operation.time();
         if (operation.type() == OpType.INVOKE) {
-            queue.send(now);
+            queue.send(now, operation.index());
             return;
         }
-        gap(queue.since, now);
+        waited(queue, operation);
         queue.open--;
         queue.answered = now;
         queue.refused = operation.type() != OpType.OK;
         if (!queue.refused) {
             acks++;
             queue.since = now;
+            queue.sinceIndex = operation.index();
         }
     }
 
-    private void gap(long from, long to) {
+    private void waited(Waiting queue, Operation answer) {
+        long from = queue.since;
+        long to = answer.time();
         boolean calm = true;
         List<FaultWindows.Window> all = faults.all();
         // Begin of the first fault that came when the one looked at was over.
@@ -101,7 +123,9 @@ public final class Availability implements Checker {
             long part = Math.min(to, next) - Math.max(from, window.begin());
             if (part > 0) {
                 calm = false;
-                longest.merge(window, part, Math::max);
+                if (part > gapNanos(window)) {
+                    longest.put(window, new Gap(part, queue.sinceIndex, answer.index()));
+                }
             }
         }
         if (calm) {
@@ -121,7 +145,11 @@ public final class Availability implements Checker {
 
     /** The longest gap of a fault, nanoseconds; 0 when there was none. */
     public long gapNanos(FaultWindows.Window window) {
-        return longest.getOrDefault(window, 0L);
+        return gap(window).nanos();
+    }
+
+    Gap gap(FaultWindows.Window window) {
+        return longest.getOrDefault(window, Gap.NONE);
     }
 
     /** The longest gap before the first fault, nanoseconds. */
@@ -142,8 +170,8 @@ public final class Availability implements Checker {
                 if (gap > longestAllowed.toNanos()) {
                     findings.violation(
                             "too long",
-                            window.name() + " of " + window.target() + " at " + Times.text(window.begin())
-                                    + ": a queue waited " + Times.text(gap));
+                            window.name() + " of " + window.target() + " at " + Times.text(window.begin()) + ": "
+                                    + gap(window));
                 }
             }
         }

@@ -14,42 +14,33 @@ import java.util.TreeMap;
  *
  * <ul>
  *   <li>As long as clients waited before there was any fault, they may wait with one.
- *   <li>Where others take a part of the processors everything takes longer in that proportion. Of a wait the part counts that
- *       they left: three seconds of six when they had half of the machine.
+ *   <li>Of a wait the part counts that other programs left of the processors ({@link MachineShare}).
  * </ul>
  */
 public final class ShortWaits implements Checker {
-    /** Extra of {@link Recovers#RECOVERED}: percent of the processors that others had, in the busiest second since the last. */
-    public static final String OTHERS = "others";
-
-    private static final long WHOLE = 100;
-
     /** The median of fewer is one of the two ends. */
     private static final int FEWEST_FOR_A_MEDIAN = 3;
-
-    /** Until a moment, from the one before on. */
-    private record Busy(long until, long others) {}
 
     /**
      * @param usual nanoseconds that clients wait without a fault
      * @param others percent of the processors
      */
-    private record Wait(FaultWindows.Window window, long nanos, long usual, long others) {
+    private record Wait(FaultWindows.Window window, Availability.Gap gap, long usual, long others) {
         /** What is the fault's. */
         long counted() {
-            return Math.max(0, nanos - usual) * (WHOLE - others) / WHOLE;
+            return MachineShare.leftOf(Math.max(0, gap.nanos() - usual), others);
         }
 
         @Override
         public String toString() {
-            return window.name() + " of " + window.target() + " at " + Times.text(window.begin()) + ": a queue waited "
-                    + Times.text(nanos) + (others == 0 ? "" : ", while others had " + others + " % of the processors");
+            return window.name() + " of " + window.target() + " at " + Times.text(window.begin()) + ": " + gap
+                    + MachineShare.inWords(others);
         }
     }
 
     private final FaultWindows faults;
     private final Availability availability;
-    private final List<Busy> machine = new ArrayList<>();
+    private final MachineShare machine = new MachineShare();
 
     /** @param availability has to see the same history */
     public ShortWaits(FaultWindows faults, Availability availability) {
@@ -72,11 +63,7 @@ public final class ShortWaits implements Checker {
 
     @Override
     public void see(Operation operation) {
-        if (operation.isNemesis() && operation.f().equals(Recovers.RECOVERED)) {
-            // Former versions did not look.
-            long others = operation.extras().get(OTHERS) instanceof Long percent ? percent : 0;
-            machine.add(new Busy(operation.time(), others));
-        }
+        machine.accept(operation);
     }
 
     @Override
@@ -97,25 +84,12 @@ public final class ShortWaits implements Checker {
                 waits.computeIfAbsent(window.name(), name -> new ArrayList<>())
                         .add(new Wait(
                                 window,
-                                availability.gapNanos(window),
+                                availability.gap(window),
                                 availability.calmGapNanos(),
-                                others(window.begin(), next)));
+                                machine.others(window.begin(), next)));
             }
         }
         return waits;
-    }
-
-    /** The most that others had between two moments. */
-    private long others(long from, long to) {
-        long most = 0;
-        long begin = 0;
-        for (Busy busy : machine) {
-            if (busy.until() > from && begin < to) {
-                most = Math.max(most, busy.others());
-            }
-            begin = busy.until();
-        }
-        return most;
     }
 
     private static void judge(String fault, List<Wait> waits, WaitBar bar, Findings findings) {
@@ -139,6 +113,6 @@ public final class ShortWaits implements Checker {
     }
 
     private static long millis(Wait wait) {
-        return Duration.ofNanos(wait.nanos()).toMillis();
+        return Duration.ofNanos(wait.gap().nanos()).toMillis();
     }
 }

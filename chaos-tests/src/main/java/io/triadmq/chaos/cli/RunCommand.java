@@ -142,11 +142,14 @@ final class RunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Profile chosen = profile();
+        if (network == NetworkKind.DIRECT) {
+            throw new ParameterException(command.commandLine(), "--network is namespaces or relay");
+        }
         if (network != null) {
             network.whyNot().ifPresent(why -> {
                 throw new ParameterException(command.commandLine(), why);
             });
-            if (network == NetworkKind.NAMESPACES && !chosen.needs().contains(Profile.Need.NETWORK)) {
+            if (network == NetworkKind.NAMESPACES && chosen.needs().contains(Profile.Need.RELAY)) {
                 throw new ParameterException(
                         command.commandLine(), profileName + " is made to run without root and always has the relay");
             }
@@ -197,7 +200,8 @@ final class RunCommand implements Callable<Integer> {
         JvmSpec jvm = jvm();
         JudgedRun.requireWritable(target);
         NetworkKind between = networkOf(number, chosen);
-        Profile profile = between == NetworkKind.RELAY ? chosen.behindRelay() : chosen;
+        Profile profile =
+                between == null ? chosen : between == NetworkKind.RELAY ? chosen.behindRelay() : chosen.inNetwork();
         RunSpec spec = spec(chosenSeed, profile, between);
         return new JudgedRun(command.commandLine(), spec, profile, loads, jvm).in(target, keep);
     }

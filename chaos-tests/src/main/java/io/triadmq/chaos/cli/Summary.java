@@ -24,7 +24,7 @@ final class Summary {
                 .forEach((workload, results) -> results.forEach(result -> {
                     out.println(String.format(
                             Locale.ROOT,
-                            "  %-10s %-28s %-10s %,d judged",
+                            "  %-12s %-28s %-10s %,d judged",
                             workload,
                             result.promise(),
                             result.status().name().toLowerCase(Locale.ROOT).replace('_', ' '),

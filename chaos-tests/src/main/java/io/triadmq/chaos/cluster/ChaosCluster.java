@@ -4,6 +4,7 @@ import io.triadmq.ops.cluster.ClusterException;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.FlushMode;
 import io.triadmq.ops.cluster.LocalCluster;
+import io.triadmq.ops.cluster.ProcessIdentity;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +107,14 @@ public final class ChaosCluster implements AutoCloseable {
     /** The clock of a broker; empty if it cannot be set. */
     public Optional<NodeClock> clock(String node) {
         return surroundings.clock(node);
+    }
+
+    /** Has a client's process ended together with the cluster, also by who cleans up after a run that was killed. */
+    public void adopt(long pid) throws IOException {
+        Optional<ProcessIdentity> process = ProcessIdentity.of(pid);
+        if (process.isPresent()) {
+            inventory.add(Thing.process(process.get()));
+        }
     }
 
     /** Ends all processes and takes away everything that was made for them, except what lies in its directory. */

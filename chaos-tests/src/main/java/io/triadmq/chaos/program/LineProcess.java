@@ -60,6 +60,11 @@ public final class LineProcess implements AutoCloseable {
         }
     }
 
+    /** Of its process. */
+    public long pid() {
+        return process.pid();
+    }
+
     /** Where it writes what it complains about. */
     public Path errors() {
         return errors;

@@ -175,6 +175,7 @@ public final class ChaosRun {
                         cluster.nodes(),
                         directory.resolve(workload.name()),
                         profile.needs().contains(Need.CLIENTS),
+                        cluster::adopt,
                         how -> histories.nemesis(NodeLogsClean.CLIENT_DIED, how, Map.of()));
                 loads.put(workload, workload.start(target, spec.load(), histories.open(workload.name())));
             }

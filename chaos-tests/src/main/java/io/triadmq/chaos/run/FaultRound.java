@@ -1,7 +1,7 @@
 package io.triadmq.chaos.run;
 
+import io.triadmq.chaos.checker.MachineShare;
 import io.triadmq.chaos.checker.Recovers;
-import io.triadmq.chaos.checker.ShortWaits;
 import io.triadmq.chaos.nemesis.FaultContext;
 import io.triadmq.chaos.nemesis.Injection;
 import io.triadmq.chaos.nemesis.Nemesis;
@@ -167,7 +167,7 @@ final class FaultRound {
             if (waiting.isEmpty()) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - healed);
                 screen.note(fault + " is over, all back after " + millis + " ms");
-                histories.nemesis(Recovers.RECOVERED, millis, Map.of(ShortWaits.OTHERS, neighbours.takeMost()));
+                histories.nemesis(Recovers.RECOVERED, millis, Map.of(MachineShare.OTHERS, neighbours.takeMost()));
                 // Who had to begin anew since then has no vote yet: damage to another one would be damage to two.
                 supervisor.awaitReady(RECOVERY_PATIENCE);
                 return true;

@@ -78,10 +78,18 @@ public record Profile(
 
     /** The same with links that are broken by a relay of ours, whatever else this machine allows. */
     public Profile behindRelay() {
+        return withLinks(Need.RELAY);
+    }
+
+    /** The same with links as real as this machine allows, also when none of its faults breaks one. */
+    public Profile inNetwork() {
+        return withLinks(Need.NETWORK);
+    }
+
+    private Profile withLinks(Need links) {
         Set<Need> others = new HashSet<>(needs);
-        if (others.remove(Need.NETWORK)) {
-            others.add(Need.RELAY);
-        }
+        others.removeAll(Set.of(Need.RELAY, Need.NETWORK));
+        others.add(links);
         return with(others, scene);
     }
 

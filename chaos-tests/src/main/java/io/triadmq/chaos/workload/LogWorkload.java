@@ -8,6 +8,7 @@ import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.DenseOffsets;
 import io.triadmq.chaos.checker.FailedIsNeverVisible;
 import io.triadmq.chaos.checker.FaultWindows;
+import io.triadmq.chaos.checker.FollowerSlowsNobody;
 import io.triadmq.chaos.checker.LaterIsBehind;
 import io.triadmq.chaos.checker.LogFacts;
 import io.triadmq.chaos.checker.NoValueTwice;
@@ -58,6 +59,7 @@ public final class LogWorkload implements Workload {
                 new BytesIntact(),
                 new ReplicasIdentical(),
                 new Progress(faults, SENDS),
+                new FollowerSlowsNobody(faults, SENDS),
                 availability));
         if (spec.client() == LoadSpec.ClientKind.OWN) {
             // A stock client asks for a new leader when it thinks fit.

@@ -18,15 +18,19 @@ interface Programs {
      */
     LineProcess start(String name, Consumer<String> listener) throws IOException;
 
-    /** Programs with the client that a specification asks for. Of one that ends by itself the target hears. */
+    /** Programs with the client that a specification asks for. The target hears of each, and when one ends by itself. */
     static Programs of(Target target, LoadSpec spec) {
         Programs programs = ofClient(target, spec);
-        return (name, listener) -> programs.start(name, line -> {
-            if (line.startsWith(LineProcess.DIED)) {
-                target.deaths().accept(name + ": " + line);
-            }
-            listener.accept(line);
-        });
+        return (name, listener) -> {
+            LineProcess program = programs.start(name, line -> {
+                if (line.startsWith(LineProcess.DIED)) {
+                    target.deaths().accept(name + ": " + line);
+                }
+                listener.accept(line);
+            });
+            target.births().started(program.pid());
+            return program;
+        };
     }
 
     private static Programs ofClient(Target target, LoadSpec spec) {

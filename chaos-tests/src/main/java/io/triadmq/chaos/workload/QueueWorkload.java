@@ -7,6 +7,7 @@ import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.DuplicatesBounded;
 import io.triadmq.chaos.checker.FailedIsNeverDelivered;
 import io.triadmq.chaos.checker.FaultWindows;
+import io.triadmq.chaos.checker.FollowerSlowsNobody;
 import io.triadmq.chaos.checker.Panel;
 import io.triadmq.chaos.checker.Progress;
 import io.triadmq.chaos.checker.QueueFacts;
@@ -58,6 +59,7 @@ public final class QueueWorkload implements Workload {
                         stock ? STOCK_SHARES : Duration.ZERO),
                 new BytesIntact(),
                 new Progress(faults, SENDS),
+                new FollowerSlowsNobody(faults, SENDS),
                 availability));
         if (!stock) {
             // A stock client asks for a new leader when it thinks fit.

@@ -2,6 +2,7 @@ package io.triadmq.chaos.workload;
 
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodePlan;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,12 +14,24 @@ import java.util.function.Consumer;
  * @param nameServers what clients take as the address of the NameServers
  * @param scratch where a workload may write
  * @param clientsApart whether some clients shall be processes of their own, so that they can be killed
+ * @param births told of each client's process that was started
  * @param deaths told of each client's process that ended and was not to, in words
  */
 public record Target(
-        LocalCluster cluster, String nameServers, Path scratch, boolean clientsApart, Consumer<String> deaths) {
-    public static Target of(LocalCluster cluster, Path scratch, boolean clientsApart, Consumer<String> deaths) {
-        return new Target(cluster, cluster.nameServerAddresses(), scratch, clientsApart, deaths);
+        LocalCluster cluster,
+        String nameServers,
+        Path scratch,
+        boolean clientsApart,
+        Births births,
+        Consumer<String> deaths) {
+    /** Sees to it that a process does not outlive the run. */
+    public interface Births {
+        void started(long pid) throws IOException;
+    }
+
+    public static Target of(
+            LocalCluster cluster, Path scratch, boolean clientsApart, Births births, Consumer<String> deaths) {
+        return new Target(cluster, cluster.nameServerAddresses(), scratch, clientsApart, births, deaths);
     }
 
     /** All brokers. */

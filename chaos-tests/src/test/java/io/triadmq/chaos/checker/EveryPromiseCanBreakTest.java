@@ -105,6 +105,12 @@ final class EveryPromiseCanBreakTest {
                             history -> StoredRun.pausedBefore(
                                     history, lastAcknowledgement(history, "send"), Duration.ofSeconds(6)))),
             entry(
+                    "follower-slows-nobody",
+                    run -> run.change(
+                            StoredRun.QUEUE,
+                            history -> TimedSends.around(
+                                    "pause-follower", Duration.ofMillis(5), Duration.ofMillis(50), 0))),
+            entry(
                     "acked-is-delivered",
                     run -> run.change(StoredRun.QUEUE, history -> {
                         Object lost = lastAcknowledgement(history, "enqueue").value();

@@ -47,6 +47,15 @@ final class ShortWaitsTest {
         assertEquals(4, result.judged());
     }
 
+    @Test
+    void waitThatIsTooLong_namesTheOperationsAtItsEnds() {
+        fault("kill-leader", 5.1, 0);
+        assertEquals(
+                List.of("too long: kill-leader of broker-a-n0 at 21.000 s: a queue waited 5.100 s, from operation 1 to"
+                        + " operation 2; allowed are 5 s"),
+                judge().evidence());
+    }
+
     /** Then nobody can tell whose wait it was; the general limit stays. */
     @Test
     void faultsThatComeTogether_areNotHeldAgainstIt() {
@@ -91,7 +100,7 @@ final class ShortWaitsTest {
                 Map.of(FaultWindows.FAULT, name, FaultWindows.PHASE, FaultWindows.BEGIN, FaultWindows.MINORITY, true));
         send(waitSeconds);
         nemesis("start", Map.of(FaultWindows.FAULT, name, FaultWindows.PHASE, FaultWindows.END));
-        nemesis(Recovers.RECOVERED, Map.of(ShortWaits.OTHERS, others));
+        nemesis(Recovers.RECOVERED, Map.of(MachineShare.OTHERS, others));
     }
 
     private void send(double seconds) {

@@ -54,7 +54,7 @@ public final class StoredRun {
     public StoredRun(Path directory) throws IOException {
         this.directory = directory;
         histories.put(LOG, log(SEED));
-        histories.put(QUEUE, QueueHistories.good(SEED, SENDS));
+        histories.put(QUEUE, withAFollowerPaused(QueueHistories.good(SEED, SENDS)));
         histories.put(TRANSACTIONS, transactions(SEED + 1));
         histories.put(DELAYS, QueueHistories.withDeliveries(SEED + 2, SENDS, Map.of(NeverEarly.LATE, 3L)));
         histories.put(RETRIES, rejected(QueueHistories.good(SEED + 3, SENDS, false)));
@@ -306,13 +306,30 @@ public final class StoredRun {
                 Map.of(FaultWindows.FAULT, fault, Detail.FILE.word(), file, Detail.OUTCOME.word(), DamageStore.RUNS));
     }
 
+    /** For the sends that come after the fault which the history has in its middle. */
+    private static List<Operation> withAFollowerPaused(List<Operation> history) {
+        Operation middle = history.stream()
+                .filter(operation ->
+                        operation.type() == OpType.INVOKE && operation.f().equals("enqueue"))
+                .toList()
+                .get(SENDS / 2 + 10);
+        List<Operation> changed = new ArrayList<>(history);
+        changed.add((int) middle.index(), fault("pause-follower", middle.time(), FaultWindows.BEGIN));
+        changed.add(fault("pause-follower", history.get(history.size() - 1).time(), FaultWindows.END));
+        return renumbered(changed);
+    }
+
     private static Operation fault(long time, String phase) {
+        return fault("kill-leader", time, phase);
+    }
+
+    private static Operation fault(String name, long time, String phase) {
         return nemesis(
                 0,
                 time,
                 "kill",
                 "n0",
-                Map.of(FaultWindows.FAULT, "kill-leader", FaultWindows.PHASE, phase, FaultWindows.MINORITY, true));
+                Map.of(FaultWindows.FAULT, name, FaultWindows.PHASE, phase, FaultWindows.MINORITY, true));
     }
 
     private static Operation at(Operation operation, long time) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,6 +53,21 @@ final class ChaosClusterIT {
             cut.close();
             nodes.awaitReady(PATIENCE);
             assertTrue(clientsReach(first, nodes));
+        }
+    }
+
+    /** One that is stopped, or hangs, does not notice that its input has ended. */
+    @Test
+    void clientThatWasAdopted_endsWithTheCluster() throws Exception {
+        Process client = new ProcessBuilder("sleep", "600").start();
+        try {
+            try (ChaosCluster cluster = ChaosCluster.start(
+                    ChaosSpec.of(ClusterSpec.in(directory).nodesPerGroup(1).build()))) {
+                cluster.adopt(client.pid());
+            }
+            assertTrue(client.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        } finally {
+            client.destroyForcibly();
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,15 @@ final class ProfilesTest {
             assertTrue(profile.nemeses().size() >= 3, profile.name());
         }
         assertEquals(6, Profiles.all().size());
+    }
+
+    @Test
+    void networkThatIsAskedFor_standsAlsoWhereNoFaultNeedsOne() {
+        Profile corruption = Profiles.named("corruption").orElseThrow();
+        assertEquals(Set.of(Profile.Need.RELAY), corruption.behindRelay().needs());
+        assertEquals(
+                Set.of(Profile.Need.NETWORK),
+                corruption.behindRelay().inNetwork().needs());
     }
 
     /** What a run must have that says anything at all. */
