@@ -89,7 +89,7 @@ final class Consuming {
     }
 
     /** The type of the model is not in the same package in all versions. */
-    private static void broadcast(DefaultMQPushConsumer consumer) throws ReflectiveOperationException {
+    static void broadcast(DefaultMQPushConsumer consumer) throws ReflectiveOperationException {
         Class<?> model = DefaultMQPushConsumer.class.getMethod("getMessageModel").getReturnType();
         DefaultMQPushConsumer.class
                 .getMethod("setMessageModel", model)

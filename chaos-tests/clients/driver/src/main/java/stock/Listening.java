@@ -23,7 +23,7 @@ final class Listening {
 
     private Listening() {}
 
-    /** @param words group, topic, and {@code orderly} if it is to be */
+    /** @param words group, topic, and {@code orderly} or {@code broadcast} if it is to be */
     static void run(String nameServers, List<String> words, BufferedReader commands, PrintStream answers)
             throws Exception {
         DefaultMQPushConsumer consumer = start(nameServers, words, answers);
@@ -54,13 +54,16 @@ final class Listening {
     }
 
     private static DefaultMQPushConsumer newConsumer(String nameServers, List<String> words, PrintStream answers)
-            throws MQClientException {
+            throws MQClientException, ReflectiveOperationException {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(words.get(0));
         consumer.setNamesrvAddr(nameServers);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setPollNameServerInterval(Instances.ROUTE_MILLIS);
         consumer.setInstanceName(words.get(0) + "-" + ProcessHandle.current().pid());
         consumer.subscribe(words.get(1), "*");
+        if (words.contains("broadcast")) {
+            Consuming.broadcast(consumer);
+        }
         if (words.contains("orderly")) {
             consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
                 long begin = System.nanoTime();

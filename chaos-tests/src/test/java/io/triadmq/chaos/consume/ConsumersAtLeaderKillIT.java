@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two groups of two members each, one consuming concurrently and one orderly, while the leader dies again and again.
- * The members live all the time, so every message comes exactly once.
+ * Two groups of two members each, one consuming concurrently and one orderly, and a member of a broadcasting one, while
+ * the leader dies again and again. The members live all the time, so every message comes exactly once.
  */
 final class ConsumersAtLeaderKillIT {
     private static final String TOPIC = "Consumed";
@@ -49,6 +49,7 @@ final class ConsumersAtLeaderKillIT {
 
     private final Consumption concurrent = new Consumption("concurrent", false);
     private final Consumption orderly = new Consumption("orderly", true);
+    private final Consumption broadcast = new Consumption("broadcast", false);
     private final List<PushConsumer> consumers = new ArrayList<>();
     private final List<Writer> writers = new ArrayList<>();
 
@@ -64,7 +65,8 @@ final class ConsumersAtLeaderKillIT {
     }
 
     private void run(int kills) throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(ClusterSpec.in(directory).build())) {
+        try (LocalCluster cluster =
+                LocalCluster.start(ClusterSpec.in(directory.resolve("cluster")).build())) {
             cluster.awaitReady(PATIENCE);
             try (Admin admin = new Admin(cluster.nameServerAddresses(), PATIENCE)) {
                 admin.putTopic(TopicSpec.of(TOPIC, QUEUES));
@@ -72,11 +74,12 @@ final class ConsumersAtLeaderKillIT {
                 produce(cluster, kills);
                 List<WriterHistory> histories =
                         writers.stream().map(Writer::history).toList();
-                await("all messages", () -> concurrent.consumed() >= stored() && orderly.consumed() >= stored());
+                await("all messages", () -> consumedByAll() >= stored());
                 consumers.forEach(PushConsumer::close);
                 System.out.printf("%d kills, %d messages for each group%n", kills, stored());
                 assertEquals(List.of(), concurrent.verdict(histories));
                 assertEquals(List.of(), orderly.verdict(histories));
+                assertEquals(List.of(), broadcast.verdict(histories));
                 assertAllSaved(admin, "concurrent");
                 assertAllSaved(admin, "orderly");
             } finally {
@@ -97,6 +100,9 @@ final class ConsumersAtLeaderKillIT {
         Set<MessageQueue> all = new HashSet<>(share(consumers.get(1)));
         all.addAll(share(consumers.get(3)));
         assertEquals(QUEUES, all.size());
+        consumers.add(builder(cluster, "broadcast")
+                .broadcasting(directory.resolve("offsets"))
+                .start(broadcast::take));
     }
 
     private static PushConsumerBuilder builder(LocalCluster cluster, String group) {
@@ -147,10 +153,14 @@ final class ConsumersAtLeaderKillIT {
         awaitConsumption();
     }
 
-    /** Some messages that are sent from now on have come to both groups. */
+    /** Some messages that are sent from now on have come to all groups. */
     private void awaitConsumption() throws InterruptedException {
         int goal = stored() + 200;
-        await("consumption", () -> stored() >= goal && concurrent.consumed() >= goal && orderly.consumed() >= goal);
+        await("consumption", () -> stored() >= goal && consumedByAll() >= goal);
+    }
+
+    private int consumedByAll() {
+        return Math.min(broadcast.consumed(), Math.min(concurrent.consumed(), orderly.consumed()));
     }
 
     private int stored() {

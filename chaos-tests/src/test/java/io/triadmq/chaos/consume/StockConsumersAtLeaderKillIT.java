@@ -56,31 +56,31 @@ final class StockConsumersAtLeaderKillIT {
     @TempDir
     Path directory;
 
-    private final List<Group> groups = List.of(new Group("concurrent", false), new Group("orderly", true));
+    private final List<Group> groups = new ArrayList<>(List.of(new Group("concurrent", 2), new Group("orderly", 2)));
     private final List<Writer> writers = new ArrayList<>();
 
     /** A consumer group, and which queue's latest probe came to which member. */
     private static final class Group {
         final String name;
-        final boolean orderly;
+        final int size;
         final Consumption consumption;
         final List<LineProcess> members = new ArrayList<>();
         final List<Set<Integer>> probes = new ArrayList<>();
 
-        Group(String name, boolean orderly) {
+        /** @param name is how its members listen, too */
+        Group(String name, int size) {
             this.name = name;
-            this.orderly = orderly;
-            this.consumption = new Consumption(name, orderly);
+            this.size = size;
+            this.consumption = new Consumption(name, name.equals("orderly"));
         }
 
-        void start(StockVersion version, String nameServers, Path directory, int count, String... options)
-                throws IOException {
-            for (int i = 0; i < count; i++) {
+        void start(StockVersion version, String nameServers, Path directory, String... options) throws IOException {
+            for (int i = 0; i < size; i++) {
                 Set<Integer> queues = ConcurrentHashMap.newKeySet();
                 String member = name + "-" + i;
                 LineProcess process = StockProcess.start(
                         version, nameServers, directory, member, line -> received(line, queues, member), options);
-                process.say("listen " + name + " " + TOPIC + (orderly ? " orderly" : ""));
+                process.say("listen " + name + " " + TOPIC + " " + name);
                 probes.add(queues);
                 members.add(process);
             }
@@ -117,7 +117,6 @@ final class StockConsumersAtLeaderKillIT {
     void membersThatLive_getNothingTwice_whenALeaderDies() throws Exception {
         run(
                 StockVersion.V5_5_0,
-                2,
                 1,
                 "-Ddriver.pollNameServerMillis=1000",
                 "-Drocketmq.client.rebalance.waitInterval=2000",
@@ -128,11 +127,11 @@ final class StockConsumersAtLeaderKillIT {
     @EnumSource
     @Tag("chaos")
     void membersThatLive_getEveryMessageOnce(StockVersion version) throws Exception {
-        run(version, 2, Integer.getInteger("triad.kills", 3));
+        groups.add(new Group("broadcast", 1));
+        run(version, Integer.getInteger("triad.kills", 3));
     }
 
-    /** @param members of each group */
-    private void run(StockVersion version, int members, int kills, String... options) throws Exception {
+    private void run(StockVersion version, int kills, String... options) throws Exception {
         try (LocalCluster cluster =
                 LocalCluster.start(ClusterSpec.in(directory.resolve("cluster")).build())) {
             cluster.awaitReady(PATIENCE);
@@ -142,7 +141,7 @@ final class StockConsumersAtLeaderKillIT {
                             Producer.builder("writers").nameServers(nameServers).build()) {
                 admin.putTopic(TopicSpec.of(TOPIC, QUEUES));
                 for (Group group : groups) {
-                    group.start(version, nameServers, directory, members, options);
+                    group.start(version, nameServers, directory, options);
                 }
                 awaitShared(producer);
                 produce(producer, cluster, kills);
@@ -203,7 +202,7 @@ final class StockConsumersAtLeaderKillIT {
         }
     }
 
-    /** Some messages that are sent from now on have come to both groups. */
+    /** Some messages that are sent from now on have come to all groups. */
     private void awaitConsumption() throws InterruptedException {
         int goal = stored() + 200;
         await("consumption", () -> groups.stream().allMatch(group -> group.consumption.consumed() >= goal));

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** As {@link TakeOverIT}, with unmodified clients: by themselves they look only every 20 seconds who else is there. */
@@ -43,17 +44,18 @@ final class StockTakeOverIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void killedConsumersQueues_goOnAtTheOther(boolean orderly) throws Exception {
-        run(orderly, 1, BEFORE_LOCKS_LAPSE);
+        run(StockVersion.V5_5_0, orderly, 1, BEFORE_LOCKS_LAPSE);
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @CsvSource({"V4_3_2, false", "V4_3_2, true", "V4_9_8, false", "V4_9_8, true", "V5_5_0, false", "V5_5_0, true"})
     @Tag("chaos")
-    void killedConsumersQueues_goOnAtTheOtherWithinThreeSeconds(boolean orderly) throws Exception {
-        run(orderly, Integer.getInteger("triad.kills", 10), Duration.ofSeconds(3));
+    void killedConsumersQueues_goOnAtTheOtherWithinThreeSeconds(StockVersion version, boolean orderly)
+            throws Exception {
+        run(version, orderly, Integer.getInteger("triad.kills", 10), Duration.ofSeconds(3));
     }
 
-    private void run(boolean orderly, int kills, Duration atMost) throws Exception {
+    private void run(StockVersion version, boolean orderly, int kills, Duration atMost) throws Exception {
         try (LocalCluster cluster =
                 LocalCluster.start(ClusterSpec.in(directory.resolve("cluster")).build())) {
             cluster.awaitReady(PATIENCE);
@@ -63,10 +65,10 @@ final class StockTakeOverIT {
                             Producer.builder("writers").nameServers(nameServers).build()) {
                 admin.putTopic(TopicSpec.of(TOPIC, QUEUES));
                 sendToAll(producer); // it is routed then
-                Member heir = start(nameServers, "heir", orderly);
+                Member heir = start(version, nameServers, "heir", orderly);
                 try {
                     for (int i = 0; i < kills; i++) {
-                        killAnother(nameServers, orderly, heir, producer, atMost);
+                        killAnother(start(version, nameServers, "victim", orderly), heir, producer, atMost);
                     }
                 } finally {
                     heir.process().close();
@@ -76,9 +78,7 @@ final class StockTakeOverIT {
     }
 
     /** @param atMost from the kill until the heir has got a message from every queue */
-    private void killAnother(String nameServers, boolean orderly, Member heir, Producer producer, Duration atMost)
-            throws Exception {
-        Member victim = start(nameServers, "victim", orderly);
+    private static void killAnother(Member victim, Member heir, Producer producer, Duration atMost) throws Exception {
         try {
             awaitFairShares(producer, List.of(heir, victim));
             victim.process().kill();
@@ -89,14 +89,15 @@ final class StockTakeOverIT {
                 sendToAll(producer);
                 TimeUnit.MILLISECONDS.sleep(50);
             }
+            System.out.printf("taken over after %d ms%n", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
         } finally {
             victim.process().close();
         }
     }
 
-    private Member start(String nameServers, String name, boolean orderly) throws IOException {
+    private Member start(StockVersion version, String nameServers, String name, boolean orderly) throws IOException {
         Set<Integer> queues = ConcurrentHashMap.newKeySet();
-        LineProcess process = StockProcess.start(StockVersion.V5_5_0, nameServers, directory, name, line -> {
+        LineProcess process = StockProcess.start(version, nameServers, directory, name, line -> {
             String[] words = line.split(" ");
             if (words[0].equals("GOT")) {
                 queues.add(Integer.parseInt(words[1]));

@@ -3,7 +3,14 @@ package io.triadmq.chaos.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.triadmq.chaos.cluster.ChaosCluster;
+import io.triadmq.chaos.cluster.ChaosSpec;
+import io.triadmq.chaos.cluster.Link;
+import io.triadmq.chaos.cluster.LinkState;
+import io.triadmq.chaos.cluster.Network;
+import io.triadmq.chaos.cluster.NetworkKind;
 import io.triadmq.chaos.report.Gaps;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.OrderlyListener;
@@ -18,10 +25,13 @@ import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.cluster.Suspension;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
@@ -45,32 +55,59 @@ final class OrderThroughKillsIT {
      */
     private static final long HELD_MILLIS = 10;
 
+    /** Long enough for a producer to give several attempts up. */
+    private static final Duration MUTED = Duration.ofSeconds(6);
+
     @TempDir
     Path directory;
 
     @Test
     void leaderKilled_everyKeyStaysInOrderAndNothingIsDeliveredTwice() throws Exception {
-        run(1, 0, 1_000, 2_000);
+        run(faults(1, 0), 1_000, 2_000);
     }
 
     @Test
     @Tag("chaos")
     void twentyLeadersKilled_everyKeyStaysInOrderAndNothingIsDeliveredTwice() throws Exception {
-        run(Integer.getInteger("triad.kills", 20), 0, 2_000, 20_000);
+        run(faults(Integer.getInteger("triad.kills", 20), 0), 2_000, 20_000);
     }
 
     /**
      * What a killed leader has stored and not answered is sent again; a stopped one takes sends, and answers them when the
-     * senders have tried again elsewhere.
+     * senders have tried again elsewhere; a muted one leads on, and stores what it cannot answer.
      */
     @Test
     @Tag("chaos")
     void millionSendsWithKillsAndLostAnswers_areStoredOnceEach() throws Exception {
-        run(30, 10, 20_000, 1_000_000);
+        run(faults(30, 6), 20_000, 1_000_000);
     }
 
-    private void run(int kills, int stops, int perSecond, long atLeast) throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(ClusterSpec.in(directory).build())) {
+    /** What is done to the leader. */
+    private enum Fault {
+        KILL,
+        STOP,
+        MUTE
+    }
+
+    /** @param others so many stops, and as many mutings, evenly between the kills */
+    private static List<Fault> faults(int kills, int others) {
+        List<Fault> faults = new ArrayList<>();
+        for (int i = 0; i < kills; i++) {
+            faults.add(Fault.KILL);
+            if (i * others / kills < (i + 1) * others / kills) {
+                faults.addAll(List.of(Fault.STOP, Fault.MUTE));
+            }
+        }
+        return faults;
+    }
+
+    private void run(List<Fault> faults, int perSecond, long atLeast) throws Exception {
+        ChaosSpec spec = ChaosSpec.of(ClusterSpec.in(directory).build())
+                .withNetwork(faults.contains(Fault.MUTE) ? NetworkKind.RELAY : NetworkKind.DIRECT);
+        Optional<String> reason = ChaosCluster.whyNot(spec);
+        assumeTrue(reason.isEmpty(), () -> reason.orElse(""));
+        try (ChaosCluster chaos = ChaosCluster.start(spec)) {
+            LocalCluster cluster = chaos.nodes();
             cluster.awaitReady(PATIENCE);
             createTopic(cluster);
             List<GroupLedger> ledgers = List.of(
@@ -88,7 +125,7 @@ final class OrderThroughKillsIT {
                 }
                 await(() -> consumers.stream().noneMatch(each -> queuesOf(each) != 2), "two queues for each member");
                 KeyedLoad load = new KeyedLoad(producer, TOPIC, KEYS, perSecond);
-                report(underLoad(cluster, load, ledgers, kills, stops, atLeast));
+                report(underLoad(chaos, load, ledgers, faults, atLeast));
                 check(load, ledgers);
             } finally {
                 consumers.forEach(PushConsumer::close);
@@ -140,21 +177,21 @@ final class OrderThroughKillsIT {
 
     /** Answers for each kill how long nothing was acknowledged. */
     private static List<Duration> underLoad(
-            LocalCluster cluster, KeyedLoad load, List<GroupLedger> ledgers, int kills, int stops, long atLeast)
+            ChaosCluster chaos, KeyedLoad load, List<GroupLedger> ledgers, List<Fault> faults, long atLeast)
             throws Exception {
+        LocalCluster cluster = chaos.nodes();
         Thread sender = new Thread(load, "load");
         sender.start();
         List<PushConsumer> guests = new ArrayList<>();
         List<Duration> gaps = new ArrayList<>();
         try {
-            int faults = kills + stops;
-            for (int i = 0; i < faults; i++) {
+            for (Fault fault : faults) {
                 awaitProgress(load, ledgers);
                 joinOrLeave(cluster, ledgers, guests);
-                if (i * stops / faults < (i + 1) * stops / faults) {
-                    stopLeader(cluster, load);
-                } else {
-                    gaps.add(killLeader(cluster, load));
+                switch (fault) {
+                    case KILL -> gaps.add(killLeader(cluster, load));
+                    case STOP -> stopLeader(cluster, load);
+                    case MUTE -> muteLeader(chaos);
                 }
             }
             awaitProgress(load, ledgers);
@@ -210,6 +247,13 @@ final class OrderThroughKillsIT {
             await(() -> load.acknowledged() >= goal || load.fault() != null, "acknowledgements beside " + stopped);
         }
         cluster.awaitReady(PATIENCE);
+    }
+
+    private static void muteLeader(ChaosCluster chaos) throws IOException, InterruptedException {
+        Link answers = new Link(chaos.nodes().awaitLeader(GROUP, PATIENCE).name(), Link.CLIENTS);
+        try (Network.Condition muted = chaos.network().impose(Set.of(answers), LinkState.CUT)) {
+            TimeUnit.MILLISECONDS.sleep(MUTED.toMillis());
+        }
     }
 
     /** How long they may be depends on the machine; a send that waits for a minute is a fault of the load. */

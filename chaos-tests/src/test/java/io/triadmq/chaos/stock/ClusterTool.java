@@ -102,6 +102,10 @@ final class ClusterTool implements AutoCloseable {
         return answer;
     }
 
+    Admin admin() {
+        return admin;
+    }
+
     private GroupMembers brokers() {
         return admin.groups().get(0);
     }

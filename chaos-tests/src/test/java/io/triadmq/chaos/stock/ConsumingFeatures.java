@@ -3,7 +3,10 @@ package io.triadmq.chaos.stock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.protocol.body.ConsumerRunningInfo;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -208,6 +211,27 @@ final class ConsumingFeatures {
         Trial.assertSame(sent, trial.consume("concurrent", "*", sent.size()));
         trial.cluster().reset(trial.topic(), trial.group(), time);
         Trial.assertSame(wanted, trial.consume("concurrent", "*", wanted.size()));
+    }
+
+    /** As {@code mqadmin consumerStatus} and {@code queryMsgById -g} ask it. */
+    static void asked(Trial trial) throws Exception {
+        trial.cluster().put(trial.topic(), 1);
+        List<StockMessage> sent = trial.send("sync", "A", "m");
+        StockClient.Ongoing consuming = trial.beginToConsume("concurrent", sent.size() + 1);
+        Trial.assertSame(sent, consuming.next(sent.size()));
+        Admin admin = trial.cluster().admin();
+        String member = admin.members(trial.group()).iterator().next();
+        ConsumerRunningInfo info = admin.liveConsumers().info(trial.group(), member, false);
+        assertTrue(
+                info.mqTable().keySet().stream().anyMatch(queue -> queue.topic().equals(trial.topic())),
+                info::toString);
+        ReceivedMessage first = admin.messages()
+                .at(admin.content(trial.topic()).get(0).queue(), 0)
+                .orElseThrow();
+        assertEquals(
+                "CR_SUCCESS",
+                admin.liveConsumers().consume(first, trial.group(), member).consumeResult());
+        Trial.assertSame(sent.subList(0, 1), consuming.rest());
     }
 
     static void fromTheLast(Trial trial) throws Exception {

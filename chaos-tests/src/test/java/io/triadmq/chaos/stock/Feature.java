@@ -62,6 +62,7 @@ record Feature(String name, Use use) {
                         "offsets reset to a time while nobody consumes", ConsumingFeatures::resetWhileNobodyConsumes),
                 new Feature("new group begins at the last message", ConsumingFeatures::fromTheLast),
                 new Feature("new group begins at a time", ConsumingFeatures::fromATime),
+                new Feature("a consumer tells how it runs, and consumes a message directly", ConsumingFeatures::asked),
                 new Feature("create a topic", SendingFeatures::newTopic),
                 new Feature("topics that may only be read for a while", SendingFeatures::readOnly),
                 new Feature("topics of a message type", SendingFeatures::messageType),

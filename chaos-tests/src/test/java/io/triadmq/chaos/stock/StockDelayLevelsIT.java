@@ -7,10 +7,11 @@ import io.triadmq.ops.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The first six delay levels, 1 s to 2 min, as a consumer sees them. It takes as long as the last of them. */
+/** The first six delay levels, 1 s to 2 min, as a consumer sees them. Each version takes as long as the last of them. */
 @Tag("long")
 final class StockDelayLevelsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -18,14 +19,16 @@ final class StockDelayLevelsIT {
     private static final int COUNT = 30;
     private static final long LATEST_MILLIS = 1_000;
 
-    @Test
-    void eachLevel_isKeptToTheSecond_andNothingComesEarly(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void eachLevel_isKeptToTheSecond_andNothingComesEarly(StockVersion version, @TempDir Path directory)
+            throws Exception {
         try (LocalCluster cluster =
                 LocalCluster.start(ClusterSpec.in(directory.resolve("cluster")).build())) {
             cluster.awaitReady(PATIENCE);
             try (ClusterTool tool = new ClusterTool(cluster.nameServerAddresses());
-                    StockClient client = StockClient.start(
-                            StockVersion.V5_5_0, cluster.nameServerAddresses(), directory.resolve("client"))) {
+                    StockClient client =
+                            StockClient.start(version, cluster.nameServerAddresses(), directory.resolve("client"))) {
                 tool.put(TOPIC, 1);
                 StockClient.Ongoing consumer = client.begin(
                         "consume concurrent readers " + TOPIC + " * " + (1 + COUNT) + " " + 3 * PATIENCE.toMillis());
