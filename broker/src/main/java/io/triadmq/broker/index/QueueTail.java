@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is known of one queue without asking RocksDB: its range and its newest chunks.
  *
- * <p>The volatile fields are for any thread: {@code min} is written by retention, the others by the apply thread, in
- * this order: chunks, then {@code next}. All other fields are the apply thread's.
+ * <p>Chunks are kept only from the first read on. Followers serve few reads, and of thousands of queues most have no
+ * consumer at the moment: what is kept for them would outlive young collections, and be copied by each, for nobody.
+ *
+ * <p>The volatile fields are for any thread: {@code min} is written by retention, {@code read} is set by readers, the others
+ * are written by the apply thread, in this order: chunks, then {@code next}. All other fields are the apply thread's.
  */
 final class QueueTail {
     /** Chunks kept per queue: enough for consumers that follow closely. */
@@ -21,6 +24,9 @@ final class QueueTail {
     private volatile long min;
     private volatile long next;
     private volatile IndexChunk[] recent = NONE;
+
+    /** Only {@link #forgetRecent} takes it back, so the chunks that are kept have no gap and end with the newest. */
+    private volatile boolean read;
 
     /** Offset that the next message of the round gets. */
     long pendingNext;
@@ -64,12 +70,21 @@ final class QueueTail {
         return recent;
     }
 
+    /** Has the chunks kept that come from now on. */
+    void noteRead() {
+        if (!read) {
+            read = true;
+        }
+    }
+
     void raiseMin(long newMin) {
         min = newMin;
     }
 
     void finish(IndexChunk chunk) {
-        finished = append(finished, chunk);
+        if (read) {
+            finished = append(finished, chunk);
+        }
     }
 
     /**
@@ -78,14 +93,19 @@ final class QueueTail {
      * @return by how much the memory grew
      */
     long publish() {
+        long grown = finished.length == 0 ? 0 : keepFinished();
+        next = pendingNext;
+        inRound = false;
+        return grown;
+    }
+
+    private long keepFinished() {
         int published = finished.length;
         IndexChunk[] all = recent;
         int keep = Math.min(all.length, Math.max(0, MAX_RECENT - published));
         IndexChunk[] merged = Arrays.copyOfRange(all, all.length - keep, all.length + published);
         System.arraycopy(finished, 0, merged, keep, published);
         recent = merged;
-        next = pendingNext;
-        inRound = false;
         long grown = memoryOf(finished, 0, published) - memoryOf(all, 0, all.length - keep);
         finished = NONE;
         recentBytes += grown;
@@ -107,6 +127,7 @@ final class QueueTail {
      */
     long forgetRecent() {
         long before = recentBytes;
+        read = false;
         recent = NONE;
         recentBytes = 0;
         return before;

@@ -25,7 +25,7 @@ final class RecentChunks {
         bytes += tail.publish();
         if (tail.holdsRecent) {
             tail.usedAgain = true;
-        } else {
+        } else if (tail.recent().length > 0) {
             tail.holdsRecent = true;
             holders.add(tail);
         }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The ConsumeQueues in RocksDB, with each queue's newest rows in memory. Thread-safe. */
+/** The ConsumeQueues in RocksDB, with the newest rows of those that are read in memory. Thread-safe. */
 public final class StoredIndex implements ConsumeQueueIndex {
     private static final QueueRange EMPTY = new QueueRange(0, 0);
 
@@ -86,6 +86,7 @@ public final class StoredIndex implements ConsumeQueueIndex {
         if (tail == null || maxRows <= 0) {
             return List.of();
         }
+        tail.noteRead();
         long next = tail.next();
         long from = Math.max(fromOffset, tail.min());
         if (from >= next) {

@@ -8,6 +8,7 @@ import io.triadmq.broker.bytes.BigEndian;
 import io.triadmq.broker.model.QueueId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +21,7 @@ final class RecentChunksTest {
     @BeforeEach
     void boundByChunks() {
         QueueTail measured = queue(0);
+        measured.noteRead();
         measured.finish(chunk(0));
         recent = new RecentChunks(CHUNKS_THAT_FIT * measured.publish());
     }
@@ -53,6 +55,24 @@ final class RecentChunksTest {
     }
 
     @Test
+    void queueThatNobodyReads_keepsNothing_andFromTheFirstReadOnAllThatFollows() {
+        QueueTail queue = queue(0);
+        queue.finish(chunk(queue.pendingNext++));
+        recent.publish(queue);
+        assertEquals(1, queue.next());
+        assertEquals(0, queue.recent().length);
+
+        queue.finish(chunk(queue.pendingNext++));
+        queue.noteRead();
+        queue.finish(chunk(queue.pendingNext++));
+        recent.publish(queue);
+        add(queue);
+        assertEquals(
+                List.of(2L, 3L),
+                Stream.of(queue.recent()).map(IndexChunk::firstOffset).toList());
+    }
+
+    @Test
     void removedTopic_makesRoom() {
         for (int i = 0; i < CHUNKS_THAT_FIT; i++) {
             queues.add(queue(i));
@@ -74,6 +94,7 @@ final class RecentChunksTest {
     }
 
     private void add(QueueTail queue) {
+        queue.noteRead();
         queue.finish(chunk(queue.pendingNext++));
         recent.publish(queue);
     }
