@@ -113,6 +113,7 @@ final class Services implements ConnectionListener {
     private final PullPool queryPool;
     private final PullPool searchPool;
     private final PullPool clientPool;
+    private final PullPool sendBackPool;
     private final PullWaiters waiters;
     private final TimerService timers;
     private final AtomicReference<@Nullable ProducerAsking> askingHolder = new AtomicReference<>();
@@ -181,6 +182,7 @@ final class Services implements ConnectionListener {
         this.queryPool = new PullPool("query", config.pulls().queryThreads(), MAX_QUEUED);
         this.searchPool = new PullPool("search", SEARCH_THREADS, MAX_SEARCHES);
         this.clientPool = new PullPool("client", config.pulls().clientThreads(), MAX_QUEUED);
+        this.sendBackPool = new PullPool("send-back", config.pulls().clientThreads(), MAX_QUEUED);
         this.waiters = new PullWaiters(state.index(), pullPool, System::nanoTime, MAX_WAITING_PULLS);
         this.handover = new Handover(replica.log());
         SharedBarrier barrier = new SharedBarrier(() -> replica.log().readBarrier(BARRIER_TIMEOUT));
@@ -248,6 +250,7 @@ final class Services implements ConnectionListener {
                 queryPool,
                 searchPool,
                 clientPool,
+                sendBackPool,
                 young,
                 barrier,
                 traffic,
@@ -496,6 +499,7 @@ final class Services implements ConnectionListener {
         queryPool.close();
         searchPool.close();
         clientPool.close();
+        sendBackPool.close();
     }
 
     static Thread daemon(Runnable task, String name) {

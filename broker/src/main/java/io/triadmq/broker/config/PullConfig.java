@@ -7,7 +7,7 @@ import java.time.Duration;
  * @param shortPolling how long a pull waits when long polling is off
  * @param threads threads that read messages for pulls
  * @param queryThreads threads for queries, but searches by key, and administration, apart so that they cannot delay clients
- * @param clientThreads threads for what clients ask besides pulls: offsets, messages sent back
+ * @param clientThreads threads for what clients ask besides pulls, offsets for instance; as many again for messages sent back
  * @param memoryShare share of the machine's memory, 0 to 1: what lies further back in the log counts as "on disk"
  * @param propertyFilter whether consumers may choose messages by SQL92 expressions, when the broker starts
  * @param filterRetries whether these apply to retried messages too

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param live what of the configuration may have changed since the start
  * @param sends for messages of clients, which a full disk refuses first
  * @param searchPool for searches by key, which take turns
+ * @param sendBackPool for messages that consumers send back, thousands at a time when what they depend on is down
  * @param levels the delays that levels stand for now
  * @param old which records must not be pointed at any more
  * @param storeHost this node's address for clients
@@ -69,6 +70,7 @@ public record HandlerParts(
         PullPool queryPool,
         PullPool searchPool,
         PullPool clientPool,
+        PullPool sendBackPool,
         YoungQueues young,
         SharedBarrier barrier,
         TrafficMeter traffic,

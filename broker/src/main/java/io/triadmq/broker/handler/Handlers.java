@@ -42,6 +42,12 @@ public final class Handlers {
 
     private static final Logger LOG = LoggerFactory.getLogger(Handlers.class);
 
+    /**
+     * Less than any client waits for the answer (ours 2 s at first, RocketMQ's 5 s). Else a long queue would keep itself
+     * alive: all that is executed was given up already, and stands at its end again.
+     */
+    private static final Duration SEND_BACK_WAIT = Duration.ofSeconds(1);
+
     private final HandlerParts parts;
     private final ReplicaState state;
     private final Outcomes outcomes;
@@ -212,7 +218,9 @@ public final class Handlers {
                 .on(RequestCode.SEND_BATCH_MESSAGE, leader(send))
                 .on(RequestCode.SEND_REPLY_MESSAGE, reply)
                 .on(RequestCode.SEND_REPLY_MESSAGE_V2, reply)
-                .on(RequestCode.CONSUMER_SEND_MSG_BACK, leader(new PooledHandler(parts.clientPool(), sendBack)))
+                .on(
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        leader(new PooledHandler(parts.sendBackPool(), sendBack, SEND_BACK_WAIT, System::nanoTime)))
                 .on(
                         RequestCode.RECALL_MESSAGE,
                         leader(certain(new RecallHandler(

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>May be repeated when its answer was lost: apply recognises the failure ({@code apply.Failures}).
  *
- * <p>Reads the message from disk, so it runs on the query threads.
+ * <p>Reads the message from disk, so it runs on the threads of a pool.
  */
 final class SendBackHandler implements RequestHandler {
     /** As a stock broker: the first retry comes after the third delay, 10 seconds. */

@@ -6,6 +6,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells records that retention will soon delete. A message that becomes visible must stay so for about as long as any
@@ -18,9 +19,15 @@ public final class OldRecords {
     /** One part in so many of a record's life may be over: most of it is left to the message. */
     public static final int OLD_PART = 4;
 
+    /** For so long {@link #dueAtOnce} goes by one look at the log: nothing beside the hours in which a record grows old. */
+    private static final long LOOK_MILLIS = 1_000;
+
+    private record Look(long millis, long before) {}
+
     private final CommitLog<?> log;
     private final Supplier<Duration> keep;
     private final Clock clock;
+    private volatile @Nullable Look lastLook;
 
     /** @param keep how long the log is kept */
     public OldRecords(CommitLog<?> log, Supplier<Duration> keep, Clock clock) {
@@ -31,7 +38,7 @@ public final class OldRecords {
 
     /**
      * Position below which records are old: by the age of their segments, and since a disk that gets full makes retention
-     * forget about ages, also by their number.
+     * forget about ages, also by their number. Asks for the file of every segment, and waits while the log is written.
      */
     public long before() {
         List<SegmentInfo> segments = log.segments();
@@ -57,6 +64,12 @@ public final class OldRecords {
      *     record again
      */
     public long dueAtOnce(long position) {
-        return position >= before() ? 0 : LONG_PAST;
+        long now = clock.millis();
+        Look look = lastLook;
+        if (look == null || Math.abs(now - look.millis()) >= LOOK_MILLIS) {
+            look = new Look(now, before());
+            lastLook = look;
+        }
+        return position >= look.before() ? 0 : LONG_PAST;
     }
 }
