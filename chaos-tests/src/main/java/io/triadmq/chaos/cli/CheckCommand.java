@@ -3,7 +3,9 @@ package io.triadmq.chaos.cli;
 import io.triadmq.chaos.report.Report;
 import io.triadmq.chaos.run.Profile;
 import io.triadmq.chaos.run.Profiles;
+import io.triadmq.chaos.run.RunDiary;
 import io.triadmq.chaos.run.RunSpec;
+import io.triadmq.chaos.run.Verdict;
 import io.triadmq.chaos.scenario.Scenario;
 import io.triadmq.chaos.scenario.Scenarios;
 import java.io.IOException;
@@ -40,6 +42,13 @@ final class CheckCommand implements Callable<Integer> {
                         directory + " was made with the profile '" + spec.profile()
                                 + "', which there is not any more"));
         try {
+            if (RunDiary.of(directory).wasCutShort()) {
+                command.commandLine()
+                        .getErr()
+                        .println("triad: this run was cut short, and what it had not read back would be taken for lost;"
+                                + " nothing is judged. Repeat it: " + spec.command());
+                return Verdict.WEAK.exitCode();
+            }
             TextScreen screen = new TextScreen(command.commandLine().getOut(), false);
             Report report = Report.of(directory, spec, profile, screen::note);
             Summary.print(report, directory, command.commandLine());

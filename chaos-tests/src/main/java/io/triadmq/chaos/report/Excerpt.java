@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -47,6 +49,9 @@ final class Excerpt {
                 }
             }
         }
+        // Readers that stumble at the same place are shown by the same lines.
+        Set<List<String>> shown = new HashSet<>();
+        found.values().removeIf(lines -> !shown.add(lines));
         return found;
     }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The report for people: one page that needs nothing else. What matters most stands first. */
 final class HtmlPage {
@@ -84,10 +85,24 @@ final class HtmlPage {
                 .filter(result -> result.promise().startsWith("acked-is-"))
                 .toList();
         if (judged.stream().anyMatch(Result::isBroken)) {
-            return "some";
+            long least = report.judgement().results().values().stream()
+                    .mapToLong(HtmlPage::leastLost)
+                    .sum();
+            return String.format(Locale.ROOT, "%,d or more", least);
         }
         boolean all = !judged.isEmpty() && judged.stream().allMatch(result -> result.status() == Result.Status.HELD);
         return all ? "none" : "not known";
+    }
+
+    /** Of one workload. Several findings may be of the same message, one for each node, so they are not added up. */
+    private static long leastLost(List<Result> results) {
+        return results.stream()
+                .filter(result -> result.promise().startsWith("acked-is-"))
+                .flatMap(result -> result.counts().entrySet().stream())
+                .filter(count -> count.getKey().startsWith("lost"))
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
     }
 
     private void tile(String value, String what) {

@@ -45,7 +45,7 @@ final class FaultRound {
         neighbours.look();
     }
 
-    /** The fault that is on; empty when none is. */
+    /** The fault that is on, or from which the cluster recovers; empty when all is calm. */
     String current() {
         return current;
     }
@@ -161,6 +161,7 @@ final class FaultRound {
     /** Answers whether all nodes came back and the cluster serves. */
     boolean awaitRecovery(String fault) throws InterruptedException {
         long healed = System.nanoTime();
+        current = "recovering from " + fault;
         try {
             supervisor.awaitReady(RECOVERY_PATIENCE);
             List<String> waiting = acks.awaitMore(PROOF_OF_LIFE, RECOVERY_PATIENCE);
@@ -175,6 +176,8 @@ final class FaultRound {
             stuck(fault, "all nodes are up, but nothing is acknowledged to " + String.join(", ", waiting));
         } catch (ClusterException e) {
             stuck(fault, String.valueOf(e.getMessage()));
+        } finally {
+            current = "";
         }
         return false;
     }

@@ -94,6 +94,11 @@ public final class RunDiary implements Consumer<Operation> {
         return stage;
     }
 
+    /** Whether the run began and never came to its end, as when it was killed: then nobody has read back what it stored. */
+    public boolean wasCutShort() {
+        return !phases.isEmpty() && !phases.containsKey(ENDING);
+    }
+
     /** Faults that were inflicted, in order. */
     public List<FaultWindows.Window> faults() {
         return faults.all();

@@ -73,7 +73,7 @@ public enum Verdict {
             } else {
                 notJudged.stream()
                         .filter(ALWAYS_JUDGED::contains)
-                        .forEach(promise -> weaknesses.add(promise + " could not be judged"));
+                        .forEach(promise -> weaknesses.add(workload + ": " + promise + " could not be judged"));
             }
         });
         return weaknesses;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.chaos.checker.StoredRun;
 import io.triadmq.chaos.history.OpType;
+import io.triadmq.chaos.history.Operation;
 import io.triadmq.chaos.report.Report;
 import io.triadmq.chaos.run.Judgement;
 import io.triadmq.chaos.run.Profile;
@@ -21,6 +22,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +71,14 @@ final class ChaosCommandTest {
                         .map(operation -> operation.f().equals("acknowledged") ? operation.withValue(1L) : operation)
                         .toList())));
         assertTrue(out.toString().contains("1 messages were acknowledged, at least"), out.toString());
+    }
+
+    @Test
+    void check_ofARunThatWasCutShort_judgesNothing() throws Exception {
+        Operation begun = new Operation(0, 0, Operation.NEMESIS, OpType.INFO, "phase", "faults", null, Map.of());
+        assertEquals(TOO_WEAK, check(run -> run.change(Judgement.CLUSTER, history -> List.of(begun))));
+        assertTrue(err.toString().startsWith("triad: this run was cut short"), err.toString());
+        assertFalse(Files.exists(directory.resolve(Report.HTML)));
     }
 
     /** Nobody can say that nothing was lost who has not read what there was to lose. */

@@ -71,6 +71,11 @@ final class StockRepeatsAtLeaderKillIT {
             }
         }
 
+        @Override
+        public String toString() {
+            return version.number() + " has " + acknowledgedAt.size() + " of " + sent;
+        }
+
         long repetitions() throws IOException {
             try (Stream<String> lines = Files.lines(process.errors())) {
                 return lines.filter(line -> line.startsWith("sending ")).count();
@@ -116,7 +121,7 @@ final class StockRepeatsAtLeaderKillIT {
     private static void sendUntil(List<Sender> senders, int acknowledged, int atMost) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (senders.stream().anyMatch(sender -> sender.acknowledgedAt.size() < acknowledged)) {
-            assertTrue(System.nanoTime() - deadline < 0, "waited in vain for acknowledgements");
+            assertTrue(System.nanoTime() - deadline < 0, () -> "waited in vain for acknowledgements: " + senders);
             senders.forEach(sender -> sender.sendUpTo(atMost));
             TimeUnit.MILLISECONDS.sleep(5);
         }
