@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *     more
  * @param messageQueue where it was stored
  * @param queueOffset its number in the queue, from 0; its position in the log while it waits for its time; -1 when the
- *     message is certainly stored, but so long ago that the broker does not keep it any more
+ *     message is certainly stored, but so long ago that the broker does not keep it any more, or was overloaded
+ *     when it was asked just before the deadline
  * @param duplicate true: an earlier attempt had stored it and its answer was lost
  * @param recallHandle text by which a message that waits for its time can be recalled, see {@code Producer.recall};
  *     null for any other message, and when the broker could not tell it any more

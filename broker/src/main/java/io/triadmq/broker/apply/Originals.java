@@ -10,14 +10,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds where messages of idempotent producers were stored the first time, for answers. That changes no state, so only the
  * leader does it, and only when the round that asks is written.
  *
- * <p>A place is not found when there is no time for it, when the message is gone by retention, or when it was a half message whose resolution is
- * forgotten: then it is certain that the message was stored, and that is what the answer says.
+ * <p>A place is not found when the message is gone by retention, or when it was a half message whose resolution is forgotten:
+ * then it is certain that the message was stored, and that is what the answer says. When there is no time to look, the
+ * producer is told to ask again.
  *
  * <p>Owned by the apply thread.
  */
@@ -32,11 +34,13 @@ final class Originals {
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long[] NONE = {};
+    private static final SendResult ASK_AGAIN = new SendResult(Status.ASK_AGAIN, -1, NONE, 0, 0);
 
     private final StoredIndex index;
     private final HalfTable halves;
     private final TimerTable timers;
-    private final List<Runnable> lookups = new ArrayList<>();
+    private final LongSupplier nanoClock;
+    private final List<Lookup> lookups = new ArrayList<>();
     private boolean answering;
 
     /** What a message is, and so what its place is. */
@@ -49,7 +53,15 @@ final class Originals {
         DELAYED
     }
 
+    /** @param noTime is run in the place of {@code find} */
+    private record Lookup(Runnable find, Runnable noTime) {}
+
     Originals(StoredIndex index, HalfTable halves, TimerTable timers) {
+        this(index, halves, timers, System::nanoTime);
+    }
+
+    Originals(StoredIndex index, HalfTable halves, TimerTable timers, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.index = index;
         this.halves = halves;
         this.timers = timers;
@@ -66,9 +78,10 @@ final class Originals {
 
     /** The round is written: finds what was asked for. */
     void find() {
-        long begin = lookups.isEmpty() ? 0 : System.nanoTime();
-        for (int i = 0; i < lookups.size() && (i == 0 || System.nanoTime() - begin < MAX_NANOS); i++) {
-            lookups.get(i).run();
+        long begin = lookups.isEmpty() ? 0 : nanoClock.getAsLong();
+        for (int i = 0; i < lookups.size(); i++) {
+            boolean inTime = i == 0 || nanoClock.getAsLong() - begin < MAX_NANOS;
+            (inTime ? lookups.get(i).find() : lookups.get(i).noTime()).run();
         }
         lookups.clear();
     }
@@ -81,14 +94,15 @@ final class Originals {
      */
     void answer(SendResult[] results, int slot, QueueId queue, Kind kind, long newest, long stepsBack, int count) {
         if (answering && stepsBack >= 0 && stepsBack + count <= MAX_STEPS) {
-            lookups.add(() -> {
+            Runnable find = () -> {
                 SendResult found = kind == Kind.ORDINARY
                         ? ordinary(newest, stepsBack, queue, count)
                         : waiting(kind, newest, stepsBack, queue, results[slot].storeTime());
                 if (found != null) {
                     results[slot] = found;
                 }
-            });
+            };
+            lookups.add(new Lookup(find, () -> results[slot] = ASK_AGAIN));
         }
     }
 
@@ -122,7 +136,8 @@ final class Originals {
         }
         long[] places = new long[(int) Math.min(count, SendField.MAX_PLACES)];
         Arrays.fill(places, -1);
-        lookups.add(apart ? () -> fillApart(places, newest) : () -> fill(places, queue, newest));
+        // Who closes an epoch is near a deadline: that its messages are stored is worth more to it than where.
+        lookups.add(new Lookup(apart ? () -> fillApart(places, newest) : () -> fill(places, queue, newest), () -> {}));
         return places;
     }
 

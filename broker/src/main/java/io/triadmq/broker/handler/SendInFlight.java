@@ -118,6 +118,11 @@ final class SendInFlight extends AtomicBoolean implements Consumer<AppendOutcome
         switch (result.status()) {
             case STORED:
                 return stored(result, ids.fresh(result.positions()), queueId);
+            case ASK_AGAIN:
+                return Command.response(
+                        request,
+                        ResponseCode.SYSTEM_BUSY,
+                        "[OVERLOAD]too many repeated sends at once to look up the place of this one");
             case SEQUENCE_GAP:
                 return Command.response(request, TriadCode.SEQUENCE_GAP, "expected sequence " + result.detail())
                         .with("expected", result.detail());

@@ -17,6 +17,8 @@ public record SendResult(Status status, long firstQueueOffset, long[] positions,
         STORED,
         /** Had been stored by an earlier attempt; offsets and positions are those of the original. */
         DUPLICATE,
+        /** As {@link #DUPLICATE}, but there were too many of them to look up where this one stands. */
+        ASK_AGAIN,
         /**
          * The request does not begin at the expected sequence; nothing stored. Its predecessor is missing, or it
          * begins with messages that are stored and goes on with others that are not (a retry must repeat a request as

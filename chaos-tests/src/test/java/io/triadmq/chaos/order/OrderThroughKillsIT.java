@@ -79,7 +79,7 @@ final class OrderThroughKillsIT {
     @Test
     @Tag("chaos")
     void millionSendsWithKillsAndLostAnswers_areStoredOnceEach() throws Exception {
-        run(faults(30, 6), 20_000, 1_000_000);
+        run(faults(30, 6), 4_000, 1_000_000);
     }
 
     /** What is done to the leader. */
