@@ -121,6 +121,17 @@ final class TimerServiceTest {
         }
     }
 
+    /** Each look waits while the log is written, which thousands of dead letters must not. */
+    @Test
+    void whatIsDueAtOnce_goesByOneLookAtTheLogPerSecond() {
+        OldRecords old = new OldRecords(replica.replica().log(), () -> KEEP, clock);
+        assertEquals(0, old.dueAtOnce(0));
+        stored.seal(now);
+        assertEquals(0, old.dueAtOnce(0));
+        now = now.plusSeconds(1);
+        assertEquals(OldRecords.LONG_PAST, old.dueAtOnce(0));
+    }
+
     /** A day passes: the log gets a segment, and retention does its work until nothing is in its way. */
     private void nextDay() {
         stored.seal(now);

@@ -110,7 +110,7 @@ public final class FaultWindows implements Consumer<Operation> {
     }
 
     /** Whether no other one was on with the fault that stands there in {@link #all}. */
-    boolean isAlone(int number) {
+    public boolean isAlone(int number) {
         int episode = windows.get(number).episode();
         return (number == 0 || windows.get(number - 1).episode() != episode)
                 && (number + 1 == windows.size() || windows.get(number + 1).episode() != episode);

@@ -75,12 +75,12 @@ public final class Campaign {
         lines.add("    seed  minutes  faults  kinds acknowledged  promises");
         lines.addAll(runs);
         lines.add("");
-        lines.add(String.format(Locale.ROOT, "%-36s %5s %8s %8s", "longest wait of clients", "times", "p50", "max"));
+        lines.add(String.format(Locale.ROOT, "%-42s %5s %8s %8s", "longest wait of clients", "times", "p50", "max"));
         gaps.forEach((name, all) -> {
             all.sort(null);
             lines.add(String.format(
                     Locale.ROOT,
-                    "%-36s %5d %6.2f s %6.2f s",
+                    "%-42s %5d %6.2f s %6.2f s",
                     name,
                     all.size(),
                     Gaps.quantile(all, 0.5).toMillis() / 1000.0,

@@ -34,7 +34,8 @@ final class FaultSection {
                 + "<th>waits up to " + WaitBars.LABELS + "</th></tr>\n");
         Gaps.byFault(report).forEach((name, all) -> {
             page.append("<tr><td class='name'>").append(Html.escaped(name)).append("</td><td>");
-            page.append(Html.escaped(FaultWords.of(name))).append("</td>");
+            page.append(Html.escaped(FaultWords.of(name.replace(Gaps.WITH_OTHERS, ""))))
+                    .append("</td>");
             page.append(Html.number(Integer.toString(all.size())));
             page.append(Html.number(Html.seconds(Gaps.quantile(all, 0.5))));
             page.append(Html.number(Html.seconds(Gaps.quantile(all, 0.99))));

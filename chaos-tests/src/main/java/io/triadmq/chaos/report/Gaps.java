@@ -10,6 +10,9 @@ import java.util.TreeMap;
 
 /** The longest gap of a fault over all workloads that send. */
 public final class Gaps {
+    /** Behind the name of a fault that came together with others: nobody can tell whose wait that was. */
+    static final String WITH_OTHERS = " (with others)";
+
     private Gaps() {}
 
     /** @param window as the diary of the run has it */
@@ -23,11 +26,14 @@ public final class Gaps {
                 .orElse(Duration.ZERO);
     }
 
-    /** Those of all faults of a name, ascending. */
+    /** Those of all faults of a name, ascending; apart from them those {@link #WITH_OTHERS}. */
     static Map<String, List<Duration>> byFault(Report report) {
         Map<String, List<Duration>> gaps = new TreeMap<>();
-        report.diary().faults().forEach(window -> gaps.computeIfAbsent(window.name(), name -> new ArrayList<>())
-                .add(of(report, window)));
+        List<FaultWindows.Window> faults = report.diary().faults();
+        for (int i = 0; i < faults.size(); i++) {
+            String name = faults.get(i).name() + (report.diary().cameAlone(i) ? "" : WITH_OTHERS);
+            gaps.computeIfAbsent(name, first -> new ArrayList<>()).add(of(report, faults.get(i)));
+        }
         gaps.values().forEach(all -> all.sort(null));
         return gaps;
     }

@@ -104,6 +104,11 @@ public final class RunDiary implements Consumer<Operation> {
         return faults.all();
     }
 
+    /** Whether no other one was on together with the fault that stands there in {@link #faults}. */
+    public boolean cameAlone(int number) {
+        return faults.isAlone(number);
+    }
+
     /** How many of them did not do what they are there for. */
     public int withoutEffect() {
         return withoutEffect;
