@@ -2,7 +2,6 @@ package stock;
 
 import java.io.BufferedReader;
 import java.io.PrintStream;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +28,8 @@ final class Loading {
         producer.setNamesrvAddr(nameServers);
         // What is recommended for TriadMQ: by itself this client looks for a new leader every half minute.
         producer.setPollNameServerInterval(1000);
+        // Client 4.3.2 gives its own repetition the number of the next request, and takes one's answer for the other's.
+        producer.setRetryTimesWhenSendAsyncFailed(0);
         producer.start();
         try {
             for (String line = commands.readLine(); line != null && !line.equals(END); line = commands.readLine()) {
@@ -70,34 +71,11 @@ final class Loading {
 
     private static void attempt(
             DefaultMQProducer producer, Message message, MessageQueue queue, SendCallback callback) {
-        CompletableFuture<SendResult> outcome = new CompletableFuture<>();
-        // When a connection ends, client 4.3.2 now and then never calls back for a send that was under way on it.
-        outcome.orTimeout(3 * TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((result, failure) -> {
-            if (failure == null) {
-                callback.onSuccess(result);
-            } else {
-                callback.onException(failure);
-            }
-        });
         try {
-            producer.send(message, queue, completing(outcome), TIMEOUT_MILLIS);
+            producer.send(message, queue, callback, TIMEOUT_MILLIS);
         } catch (Exception e) {
-            outcome.completeExceptionally(e);
+            callback.onException(e);
         }
-    }
-
-    private static SendCallback completing(CompletableFuture<SendResult> outcome) {
-        return new SendCallback() {
-            @Override
-            public void onSuccess(SendResult result) {
-                outcome.complete(result);
-            }
-
-            @Override
-            public void onException(Throwable e) {
-                outcome.completeExceptionally(e);
-            }
-        };
     }
 
     static void say(PrintStream answers, String line) {
