@@ -35,12 +35,9 @@ final class StoreFiles {
     }
 
     private static List<Path> all(NodePlan node, StorePart part) throws IOException {
-        try (Stream<Path> tree = Files.walk(node.storeDirectory())) {
-            return tree.filter(path -> !path.startsWith(node.storeDirectory().resolve(LOST_AND_FOUND)))
-                    .filter(path -> part.has(node.storeDirectory().relativize(path)))
-                    .filter(Files::isRegularFile)
-                    .sorted()
-                    .toList();
-        }
+        return DirectoryTree.files(node.storeDirectory()).stream()
+                .filter(path -> !path.startsWith(node.storeDirectory().resolve(LOST_AND_FOUND)))
+                .filter(path -> part.has(node.storeDirectory().relativize(path)))
+                .toList();
     }
 }

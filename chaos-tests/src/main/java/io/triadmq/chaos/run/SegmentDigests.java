@@ -1,5 +1,6 @@
 package io.triadmq.chaos.run;
 
+import io.triadmq.ops.cluster.DirectoryTree;
 import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.raftlog.segment.SegmentedLog;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -54,14 +54,14 @@ final class SegmentDigests {
     }
 
     private static List<Path> segments(NodePlan node) throws IOException {
-        try (Stream<Path> files = Files.walk(node.storeDirectory())) {
-            return files.filter(SegmentDigests::isSegment).toList();
-        }
+        return DirectoryTree.files(node.storeDirectory()).stream()
+                .filter(SegmentDigests::isSegment)
+                .toList();
     }
 
     /** Copies on their way to or from another node look alike, and lie elsewhere. */
     private static boolean isSegment(Path file) {
-        return SEGMENT.matcher(file.toString()).matches() && Files.isRegularFile(file);
+        return SEGMENT.matcher(file.toString()).matches();
     }
 
     private static long position(Path segment) {

@@ -7,6 +7,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A directory with everything below it. */
@@ -22,15 +25,39 @@ public final class DirectoryTree {
     public static void delete(Path root) {
         try {
             Files.walkFileTree(root, new Deletion());
-        } catch (NoSuchFileException e) {
-            // Nothing there, or a node that is just ending removed its file first: both are what was wanted.
-            return;
         } catch (IOException e) {
             throw new ClusterException("cannot delete " + root + ": " + e, e);
         }
     }
 
-    private static final class Deletion extends SimpleFileVisitor<Path> {
+    /** The regular files below {@code root}, sorted. What a running node deletes meanwhile may or may not be among them. */
+    public static List<Path> files(Path root) throws IOException {
+        List<Path> found = new ArrayList<>();
+        Files.walkFileTree(root, new PastWhatIsGone() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (attributes.isRegularFile()) {
+                    found.add(file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        Collections.sort(found);
+        return found;
+    }
+
+    /** {@link Files#walk} fails when a file goes between the listing of its directory and the look at it. */
+    private static class PastWhatIsGone extends SimpleFileVisitor<Path> {
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+            if (failure instanceof NoSuchFileException) {
+                return FileVisitResult.CONTINUE;
+            }
+            throw failure;
+        }
+    }
+
+    private static final class Deletion extends PastWhatIsGone {
         @Override
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
             Files.deleteIfExists(file);
