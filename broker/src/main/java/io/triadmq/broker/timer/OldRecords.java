@@ -19,7 +19,7 @@ public final class OldRecords {
     /** One part in so many of a record's life may be over: most of it is left to the message. */
     public static final int OLD_PART = 4;
 
-    /** For so long {@link #dueAtOnce} goes by one look at the log: nothing beside the hours in which a record grows old. */
+    /** One look at the log serves for so long: nothing beside the hours in which a record grows old. */
     private static final long LOOK_MILLIS = 1_000;
 
     private record Look(long millis, long before) {}
@@ -38,9 +38,20 @@ public final class OldRecords {
 
     /**
      * Position below which records are old: by the age of their segments, and since a disk that gets full makes retention
-     * forget about ages, also by their number. Asks for the file of every segment, and waits while the log is written.
+     * forget about ages, also by their number.
      */
-    public long before() {
+    long before() {
+        long now = clock.millis();
+        Look look = lastLook;
+        if (look == null || Math.abs(now - look.millis()) >= LOOK_MILLIS) {
+            look = new Look(now, lookAtSegments());
+            lastLook = look;
+        }
+        return look.before();
+    }
+
+    /** Asks for the file of every segment, and keeps the log from being written meanwhile. */
+    private long lookAtSegments() {
         List<SegmentInfo> segments = log.segments();
         long sealed = segments.stream().filter(SegmentInfo::sealed).count();
         long oldest = (sealed + OLD_PART - 1) / OLD_PART;
@@ -64,12 +75,6 @@ public final class OldRecords {
      *     record again
      */
     public long dueAtOnce(long position) {
-        long now = clock.millis();
-        Look look = lastLook;
-        if (look == null || Math.abs(now - look.millis()) >= LOOK_MILLIS) {
-            look = new Look(now, before());
-            lastLook = look;
-        }
-        return position >= look.before() ? 0 : LONG_PAST;
+        return position >= before() ? 0 : LONG_PAST;
     }
 }
