@@ -210,13 +210,13 @@ public final class Broker implements AutoCloseable {
                 config.retention().stopWrites(),
                 replica.log()::lastSegmentUse);
         DiskWatch watch = new DiskWatch(
-                config.retention().stopWrites(), disk, clock, services::setRoom, this::giveLeadershipAway);
+                config.retention().stopWrites(), disk, clock, services.disks()::setRoom, this::giveLeadershipAway);
         RetentionService service = new RetentionService(
                 services.live()::retention,
                 replica.log(),
                 replica::deleteLogBefore,
-                services::logNeededFrom,
-                services::releaseLog,
+                services.holders()::neededFrom,
+                services.holders()::release,
                 replica.state().keys()::movedRecord,
                 services.unread()::firstBefore,
                 services.unreadTally(),
@@ -238,7 +238,7 @@ public final class Broker implements AutoCloseable {
         retention.scheduleWithFixedDelay(topics::check, 0, TOPICS_SECONDS, TimeUnit.SECONDS);
         retention.scheduleWithFixedDelay(service::check, 0, RETENTION_SECONDS, TimeUnit.SECONDS);
         retention.scheduleWithFixedDelay(
-                services::releaseLogForFollowers, RETENTION_SECONDS, RETENTION_SECONDS, TimeUnit.SECONDS);
+                services.holders()::releaseForFollowers, RETENTION_SECONDS, RETENTION_SECONDS, TimeUnit.SECONDS);
         diskWatch.scheduleWithFixedDelay(watch::check, 1, DISK_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -8,7 +8,7 @@ final class Deadline {
 
     /** Runs {@code work}, and {@code otherwise} on a thread of its own when that takes longer than {@code longest}. */
     static void run(Runnable work, Duration longest, Runnable otherwise) {
-        Thread watch = Services.daemon(
+        Thread watch = new Thread(
                 () -> {
                     try {
                         Thread.sleep(longest.toMillis());
@@ -18,6 +18,7 @@ final class Deadline {
                     otherwise.run();
                 },
                 "deadline");
+        watch.setDaemon(true);
         watch.start();
         try {
             work.run();

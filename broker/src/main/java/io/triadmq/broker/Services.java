@@ -24,19 +24,17 @@ import io.triadmq.broker.offset.OffsetBuffer;
 import io.triadmq.broker.offset.OffsetCourier;
 import io.triadmq.broker.pop.HeldMessages;
 import io.triadmq.broker.pop.MessageKeeper;
-import io.triadmq.broker.pull.PullPool;
 import io.triadmq.broker.pull.PullService;
 import io.triadmq.broker.pull.PullWaiters;
 import io.triadmq.broker.pull.QueueReader;
 import io.triadmq.broker.pull.ReplicaChoice;
 import io.triadmq.broker.pull.SharedBarrier;
+import io.triadmq.broker.pull.WorkerPools;
 import io.triadmq.broker.pull.YoungQueues;
 import io.triadmq.broker.replica.Replica;
-import io.triadmq.broker.retention.DiskRoom;
 import io.triadmq.broker.retention.FollowerDisks;
 import io.triadmq.broker.retention.UnreadMessages;
 import io.triadmq.broker.retention.UnreadTally;
-import io.triadmq.broker.schedule.Expiring;
 import io.triadmq.broker.schedule.LastingTimer;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.state.ReplicaState;
@@ -64,7 +62,6 @@ import java.lang.management.ManagementFactory;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
@@ -82,18 +79,9 @@ final class Services implements ConnectionListener {
 
     /** Pulls that may wait for messages on one node; each costs some hundred bytes. */
     private static final int MAX_WAITING_PULLS = 100_000;
-    /** Requests that may wait for a thread: more than that would be answered too late to be of use. */
-    private static final int MAX_QUEUED = 10_000;
-
-    /** Searches by key that may wait for a thread. One runs at a time, and takes a millisecond at least. */
-    private static final int MAX_SEARCHES = 1_000;
-
-    /** So many take turns, each with what it has found so far, which may be 4 MiB. */
-    private static final int SEARCH_THREADS = 8;
 
     private static final long SILENT_PEERS_MILLIS = 1_000;
     private static final long SUBSCRIPTIONS_MILLIS = 5_000;
-    private static final long DISKS_MILLIS = 2_000;
 
     private static final Duration BARRIER_TIMEOUT = Duration.ofMillis(1500);
 
@@ -107,33 +95,21 @@ final class Services implements ConnectionListener {
     private final Consumers consumers;
     private final LeaderLink link;
     private final Relay relay;
-    private final ClientSends sends;
     private final OffsetBuffer offsets;
-    private final PullPool pullPool;
-    private final PullPool queryPool;
-    private final PullPool searchPool;
-    private final PullPool clientPool;
-    private final PullPool sendBackPool;
+    private final WorkerPools pools;
     private final PullWaiters waiters;
     private final TimerService timers;
     private final AtomicReference<@Nullable ProducerAsking> askingHolder = new AtomicReference<>();
     private final CheckService checks;
     private final Handover handover;
     private final Handlers handlers;
-    private final HeldMessages held;
-    private final MessageKeeper keeper;
     private final ClaimService claims;
     private final Upkeep upkeep;
     private final TrafficMeter traffic = new TrafficMeter();
     private final UnreadTally unreadTally = new UnreadTally();
     private final long startMillis = System.currentTimeMillis();
-    private final FollowerStates followers;
-    private final FollowerDisks followerDisks;
-    private volatile DiskRoom room = DiskRoom.ENOUGH;
-
-    /** Position before which this node would delete its log for want of room. */
-    private final Expiring<Long> ownWish = new Expiring<>(Duration.ofSeconds(30), System::nanoTime);
-
+    private final DiskPressure disks;
+    private final LogHolders holders;
     private final NodeReadings nodeReadings;
     private final TrafficReadings trafficReadings;
     private volatile @Nullable MetricsServer metrics;
@@ -162,8 +138,6 @@ final class Services implements ConnectionListener {
                 }));
         this.consumers =
                 new Consumers(identity, config.topics().rejectsConflicts(), state, replica.proposals(), rpc, timer);
-        this.followers = new FollowerStates(consumers.membership());
-        this.followerDisks = new FollowerDisks(identity.peers().size());
         this.link = new LeaderLink(rpc, timer, replica.log()::suspectLeader, consumers::leaderLost);
         linkHolder.set(link);
         this.relay = new Relay(
@@ -172,18 +146,16 @@ final class Services implements ConnectionListener {
                 timer,
                 System::nanoTime,
                 RelayLimits.of(config.store().electionTimeout(), config.sends().outcomeTimeout()));
-        this.sends = new ClientSends(replica.proposals());
+        ClientSends sends = new ClientSends(replica.proposals());
+        FollowerDisks followerDisks = new FollowerDisks(identity.peers().size());
+        this.disks = new DiskPressure(replica, sends, new FollowerStates(consumers.membership()), followerDisks);
         this.offsets = new OffsetBuffer(
                 replica.proposals(),
                 state.offsets(),
                 queue -> state.index().range(queue).next(),
                 new OffsetCourier(leadership, state.topics(), rpc, clientAddress, relay::isHopeless));
-        this.pullPool = new PullPool("pull", config.pulls().threads(), MAX_QUEUED);
-        this.queryPool = new PullPool("query", config.pulls().queryThreads(), MAX_QUEUED);
-        this.searchPool = new PullPool("search", SEARCH_THREADS, MAX_SEARCHES);
-        this.clientPool = new PullPool("client", config.pulls().clientThreads(), MAX_QUEUED);
-        this.sendBackPool = new PullPool("send-back", config.pulls().clientThreads(), MAX_QUEUED);
-        this.waiters = new PullWaiters(state.index(), pullPool, System::nanoTime, MAX_WAITING_PULLS);
+        this.pools = WorkerPools.of(config.pulls());
+        this.waiters = new PullWaiters(state.index(), pools.pulls(), System::nanoTime, MAX_WAITING_PULLS);
         this.handover = new Handover(replica.log());
         SharedBarrier barrier = new SharedBarrier(() -> replica.log().readBarrier(BARRIER_TIMEOUT));
         long farBytes = (long) (physicalMemory() * config.pulls().memoryShare());
@@ -194,7 +166,7 @@ final class Services implements ConnectionListener {
         PullService pulls = new PullService(
                 new QueueReader(state.index(), replica.reader()),
                 waiters,
-                pullPool,
+                pools.pulls(),
                 barrier,
                 leadership,
                 choice,
@@ -246,11 +218,7 @@ final class Services implements ConnectionListener {
                 offsets,
                 pulls,
                 waiters,
-                pullPool,
-                queryPool,
-                searchPool,
-                clientPool,
-                sendBackPool,
+                pools,
                 young,
                 barrier,
                 traffic,
@@ -266,8 +234,8 @@ final class Services implements ConnectionListener {
                 claims::route,
                 () -> deleteExpired.run(),
                 changeable));
-        this.held = new HeldMessages(state.shared(), state.index());
-        this.keeper = new MessageKeeper(
+        HeldMessages held = new HeldMessages(state.shared(), state.index());
+        MessageKeeper keeper = new MessageKeeper(
                 leadership,
                 held,
                 replica.reader(),
@@ -275,6 +243,7 @@ final class Services implements ConnectionListener {
                 handlers.deadLetters(),
                 replica.logClock()::millis,
                 live::keep);
+        this.holders = new LogHolders(state, held, keeper, timers, checks, followerDisks);
         this.upkeep = new Upkeep(replica, handlers, claims, timer);
         this.nodeReadings = new NodeReadings(
                 identity, config.store(), replica.log(), state, unreadTally, waiters::size, relay::heldCount);
@@ -311,7 +280,7 @@ final class Services implements ConnectionListener {
         checks.start();
         upkeep.start(offsets, waiters, consumers.clients(), traffic);
         upkeep.every(SILENT_PEERS_MILLIS, consumers.membership()::closeSilentPeers);
-        upkeep.every(DISKS_MILLIS, this::askForDisks);
+        upkeep.every(DiskPressure.ASK_MILLIS, disks::askFollowers);
         upkeep.every(SUBSCRIPTIONS_MILLIS, () -> {
             if (state.leadership().current().leading()) {
                 consumers.subscriptions().look();
@@ -379,38 +348,15 @@ final class Services implements ConnectionListener {
     }
 
     NodeStatus status() {
-        return NodeStatuses.of(config, replica, room, ownWish.get(), clientAddress, startMillis);
+        return NodeStatuses.of(config, replica, disks.room(), holders.ownWish(), clientAddress, startMillis);
     }
 
-    /** Unresolved half messages, undelivered and unfinished ones are needed, however old they are. */
-    long logNeededFrom() {
-        return Math.min(
-                held.eldestPosition(),
-                Math.min(state.halves().eldestPosition(), state.timers().eldestPosition()));
+    DiskPressure disks() {
+        return disks;
     }
 
-    void setRoom(DiskRoom now) {
-        room = now;
-        refuseSendsWithoutRoom();
-        replica.setDiskFull(now == DiskRoom.NOTHING);
-        replica.log().declineLeadership(now != DiskRoom.ENOUGH);
-    }
-
-    private void refuseSendsWithoutRoom() {
-        sends.setDiskFull(room != DiskRoom.ENOUGH || followerDisks.areFull());
-    }
-
-    private void askForDisks() {
-        if (state.leadership().current().leading()) {
-            followers.ask().thenAccept(this::disksAre);
-        } else {
-            disksAre(List.of());
-        }
-    }
-
-    private void disksAre(List<NodeStatus> told) {
-        followerDisks.told(told);
-        refuseSendsWithoutRoom();
+    LogHolders holders() {
+        return holders;
     }
 
     UnreadTally unreadTally() {
@@ -420,28 +366,6 @@ final class Services implements ConnectionListener {
     UnreadMessages unread() {
         return new UnreadMessages(
                 state.topics(), state.groups(), state.offsets(), state.shared(), state.index(), state.keys());
-    }
-
-    /** The log before a position is to be deleted as soon as no message needs it; may block for some seconds. */
-    void releaseLog(long position, boolean forWantOfRoom) {
-        ownWish.set(forWantOfRoom ? position : null);
-        release(position, forWantOfRoom);
-    }
-
-    private void release(long position, boolean forWantOfRoom) {
-        timers.release(position);
-        keeper.release(position);
-        if (forWantOfRoom) {
-            checks.release(position);
-        }
-    }
-
-    /** Does the same for followers that need it, since only the leader can; may block for some seconds. */
-    void releaseLogForFollowers() {
-        long position = followerDisks.wantedBefore();
-        if (position > 0 && state.leadership().current().leading()) {
-            release(position, true);
-        }
     }
 
     ClaimService claims() {
@@ -495,16 +419,6 @@ final class Services implements ConnectionListener {
         relay.close();
         rpc.close();
         timer.shutdownNow();
-        pullPool.close();
-        queryPool.close();
-        searchPool.close();
-        clientPool.close();
-        sendBackPool.close();
-    }
-
-    static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        pools.close();
     }
 }

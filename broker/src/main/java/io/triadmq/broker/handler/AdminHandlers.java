@@ -89,6 +89,6 @@ final class AdminHandlers {
     }
 
     private RequestHandler pooled(RequestHandler handler) {
-        return new PooledHandler(parts.queryPool(), handler);
+        return new PooledHandler(parts.pools().queries(), handler);
     }
 }

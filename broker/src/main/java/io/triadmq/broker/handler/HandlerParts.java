@@ -11,10 +11,10 @@ import io.triadmq.broker.group.SubscriptionWatch;
 import io.triadmq.broker.log.LogClock;
 import io.triadmq.broker.log.Proposals;
 import io.triadmq.broker.offset.OffsetBuffer;
-import io.triadmq.broker.pull.PullPool;
 import io.triadmq.broker.pull.PullService;
 import io.triadmq.broker.pull.PullWaiters;
 import io.triadmq.broker.pull.SharedBarrier;
+import io.triadmq.broker.pull.WorkerPools;
 import io.triadmq.broker.pull.YoungQueues;
 import io.triadmq.broker.state.MessageReader;
 import io.triadmq.broker.state.ReplicaState;
@@ -38,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param live what of the configuration may have changed since the start
  * @param sends for messages of clients, which a full disk refuses first
- * @param searchPool for searches by key, which take turns
- * @param sendBackPool for messages that consumers send back, thousands at a time when what they depend on is down
  * @param levels the delays that levels stand for now
  * @param old which records must not be pointed at any more
  * @param storeHost this node's address for clients
@@ -66,11 +64,7 @@ public record HandlerParts(
         OffsetBuffer offsets,
         PullService pulls,
         PullWaiters waiters,
-        PullPool pullPool,
-        PullPool queryPool,
-        PullPool searchPool,
-        PullPool clientPool,
-        PullPool sendBackPool,
+        WorkerPools pools,
         YoungQueues young,
         SharedBarrier barrier,
         TrafficMeter traffic,

@@ -79,7 +79,7 @@ public final class Handlers {
                 deadLetters,
                 parts.young(),
                 parts.waiters(),
-                parts.pullPool(),
+                parts.pools().pulls(),
                 parts.traffic(),
                 parts.logClock()::millis,
                 System::nanoTime);
@@ -188,7 +188,7 @@ public final class Handlers {
                 delays,
                 parts.traffic(),
                 parts.storeHost(),
-                new MessageIds(parts.storeHost(), parts.reader(), parts.clientPool()),
+                new MessageIds(parts.storeHost(), parts.reader(), parts.pools().clients()),
                 parts.config().identity().cluster());
         SendBackHandler sendBack = new SendBackHandler(
                 parts.reader(),
@@ -220,7 +220,7 @@ public final class Handlers {
                 .on(RequestCode.SEND_REPLY_MESSAGE_V2, reply)
                 .on(
                         RequestCode.CONSUMER_SEND_MSG_BACK,
-                        leader(new PooledHandler(parts.sendBackPool(), sendBack, SEND_BACK_WAIT, System::nanoTime)))
+                        leader(new PooledHandler(parts.pools().sendBacks(), sendBack, SEND_BACK_WAIT, System::nanoTime)))
                 .on(
                         RequestCode.RECALL_MESSAGE,
                         leader(certain(new RecallHandler(
@@ -244,7 +244,7 @@ public final class Handlers {
                         new UpToDateHandler(
                                 parts.barrier(),
                                 new PooledHandler(
-                                        parts.searchPool(), asOfLeader(search), SEARCH_WAIT, System::nanoTime)));
+                                        parts.pools().searches(), asOfLeader(search), SEARCH_WAIT, System::nanoTime)));
     }
 
     private void addOffsets(RequestRouter.Builder router) {
@@ -252,7 +252,7 @@ public final class Handlers {
                 state.leadership(),
                 parts.offsets()::settle,
                 parts.barrier(),
-                parts.clientPool(),
+                parts.pools().clients(),
                 new QueryOffsetHandler(state.topics(), state.offsets(), parts.young()));
         RequestHandler begin =
                 new FormerOwnerReturns(state.topics(), state.locks(), parts.proposals(), outcomes, query);
@@ -337,15 +337,15 @@ public final class Handlers {
                                 parts.log(),
                                 state.leadership(),
                                 parts.traffic(),
-                                parts.pullPool(),
-                                () -> parts.queryPool().waiting()
-                                        + parts.searchPool().waiting(),
+                                parts.pools().pulls(),
+                                () -> parts.pools().queries().waiting()
+                                        + parts.pools().searches().waiting(),
                                 parts.waiters(),
                                 parts.relay(),
                                 state.producers(),
                                 state.timers(),
                                 parts.subscriptions(),
-                                new OldestMessage(state.topics(), state.index(), Clock.systemUTC(), parts.queryPool()),
+                                new OldestMessage(state.topics(), state.index(), Clock.systemUTC(), parts.pools().queries()),
                                 System.currentTimeMillis())))
                 .on(RequestCode.GET_BROKER_CONFIG, config)
                 .on(RequestCode.UPDATE_BROKER_CONFIG, config)
@@ -426,7 +426,7 @@ public final class Handlers {
     }
 
     private RequestHandler pooled(RequestHandler handler) {
-        return new PooledHandler(parts.queryPool(), handler);
+        return new PooledHandler(parts.pools().queries(), handler);
     }
 
     private RequestHandler certain(RequestHandler handler) {
@@ -434,7 +434,7 @@ public final class Handlers {
                 state.leadership(),
                 () -> CompletableFuture.completedFuture(null),
                 parts.barrier(),
-                parts.clientPool(),
+                parts.pools().clients(),
                 handler);
     }
 }

@@ -1,0 +1,57 @@
+package io.triadmq.broker;
+
+import io.triadmq.broker.handler.FollowerStates;
+import io.triadmq.broker.log.ClientSends;
+import io.triadmq.broker.replica.Replica;
+import io.triadmq.broker.retention.DiskRoom;
+import io.triadmq.broker.retention.FollowerDisks;
+import io.triadmq.protocol.command.NodeStatus;
+import java.util.List;
+
+/** What a node stops doing while its disk is full, and a leader while those of its followers are. Thread-safe. */
+final class DiskPressure {
+    /** How often to call {@link #askFollowers}. */
+    static final long ASK_MILLIS = 2_000;
+
+    private final Replica replica;
+    private final ClientSends sends;
+    private final FollowerStates followers;
+    private final FollowerDisks followerDisks;
+    private volatile DiskRoom room = DiskRoom.ENOUGH;
+
+    DiskPressure(Replica replica, ClientSends sends, FollowerStates followers, FollowerDisks followerDisks) {
+        this.replica = replica;
+        this.sends = sends;
+        this.followers = followers;
+        this.followerDisks = followerDisks;
+    }
+
+    /** On this node's own disk. */
+    DiskRoom room() {
+        return room;
+    }
+
+    void setRoom(DiskRoom now) {
+        room = now;
+        refuseSendsWithoutRoom();
+        replica.setDiskFull(now == DiskRoom.NOTHING);
+        replica.log().declineLeadership(now != DiskRoom.ENOUGH);
+    }
+
+    void askFollowers() {
+        if (replica.state().leadership().current().leading()) {
+            followers.ask().thenAccept(this::disksAre);
+        } else {
+            disksAre(List.of());
+        }
+    }
+
+    private void disksAre(List<NodeStatus> told) {
+        followerDisks.told(told);
+        refuseSendsWithoutRoom();
+    }
+
+    private void refuseSendsWithoutRoom() {
+        sends.setDiskFull(room != DiskRoom.ENOUGH || followerDisks.areFull());
+    }
+}
