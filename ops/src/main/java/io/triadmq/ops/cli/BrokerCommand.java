@@ -20,9 +20,9 @@ import picocli.CommandLine.Parameters;
         description = "Shows and changes single broker nodes and groups; see triad status for all of them.",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
-        subcommands = BrokerListCommand.class)
+        subcommands = {BrokerListCommand.class, BrokerConfigCommand.class})
 final class BrokerCommand {
-    private static final String NODE = "Address of the node, host:port; triad status shows them.";
+    static final String NODE = "Address of the node, host:port; triad status shows them.";
 
     @Command(
             name = "show",
@@ -40,8 +40,7 @@ final class BrokerCommand {
     }
 
     /** What a node answers, or each of them when none is named. */
-    private static Listing told(
-            Admin admin, @Nullable String node, String column, Function<String, Map<String, String>> ask) {
+    static Listing told(Admin admin, @Nullable String node, String column, Function<String, Map<String, String>> ask) {
         if (node != null) {
             Listing listing = new Listing(column, "value");
             ask.apply(node).forEach(listing::row);
@@ -52,38 +51,6 @@ final class BrokerCommand {
                 .flatMap(group -> group.addresses().values().stream())
                 .forEach(address -> ask.apply(address).forEach((name, value) -> listing.row(address, name, value)));
         return listing;
-    }
-
-    @Command(
-            name = "config",
-            description = {
-                "Shows the settings in force at a node or at all, or changes one, in the configuration file too.",
-                "A change holds on all nodes of the node's group; of diskMaxUsedSpaceRatio only on that node."
-            },
-            mixinStandardHelpOptions = true)
-    int config(
-            @Mixin NameServerOption nameServers,
-            @Mixin OutputOption output,
-            @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = NODE + " Default: all.")
-                    @Nullable
-                    String node,
-            @Parameters(index = "1", arity = "0..1", paramLabel = "KEY=VALUE", description = "The setting to change.")
-                    @Nullable
-                    String change) {
-        try (Admin admin = nameServers.admin()) {
-            if (node != null && change != null) {
-                int middle = change.indexOf('=');
-                if (middle < 1) {
-                    throw new CommandFailure(ExitCode.USAGE, "'" + change + "' is not KEY=VALUE");
-                }
-                admin.nodes()
-                        .changeSetting(node, change.substring(0, middle), change.substring(middle + 1))
-                        .ifPresent(output::note);
-                return ExitCode.OK;
-            }
-            output.show(told(admin, node, "key", admin.nodes()::settings));
-        }
-        return ExitCode.OK;
     }
 
     @Command(

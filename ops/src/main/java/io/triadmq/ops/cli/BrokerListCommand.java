@@ -63,11 +63,19 @@ final class BrokerListCommand implements Callable<Integer> {
     @Option(names = "--mqadmin-columns", hidden = true, description = "Those of mqadmin clusterList, in a table.")
     private boolean mqadminColumns;
 
+    @Option(names = "--cluster", paramLabel = "NAME", description = "Only those of this cluster.")
+    private @Nullable String cluster;
+
     @Override
     public Integer call() throws InterruptedException {
         try (RpcClient rpc = RpcClients.create()) {
-            Collection<BrokerData> groups =
-                    new RemoteCluster(rpc, nameServers.addresses()).groups().values();
+            Collection<BrokerData> groups = new RemoteCluster(rpc, nameServers.addresses())
+                    .groups().values().stream()
+                            .filter(group -> cluster == null || cluster.equals(group.cluster()))
+                            .toList();
+            if (cluster != null && groups.isEmpty()) {
+                throw new CommandFailure("the NameServers know no broker of cluster " + cluster);
+            }
             NodeProbe probe = new NodeProbe(rpc, RemoteCluster.PATIENCE);
             boolean all = mqadminColumns && output.isTable();
             Listing listing = new Listing(all ? MQADMIN_COLUMNS : COLUMNS);

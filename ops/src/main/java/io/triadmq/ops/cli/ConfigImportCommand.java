@@ -85,7 +85,8 @@ final class ConfigImportCommand implements Callable<Integer> {
             List<Step<SubscriptionGroupConfig>> groupSteps =
                     plan(groups, known, SubscriptionGroupConfig.class, admin.consumerGroups()::settings);
             topicSteps.forEach(ConfigImportCommand::refuseToCut);
-            topicSteps.forEach(step -> take("topic", step, wanted -> admin.putTopic(spec(wanted), step.brokers)));
+            topicSteps.forEach(step ->
+                    take("topic", step, wanted -> admin.putTopic(spec(step.change.now(), wanted), step.brokers)));
             groupSteps.forEach(
                     step -> take("group", step, wanted -> admin.consumerGroups().put(wanted, step.brokers)));
         }
@@ -149,13 +150,19 @@ final class ConfigImportCommand implements Callable<Integer> {
         }
     }
 
-    private static TopicSpec spec(TopicConfig wanted) {
+    private static TopicSpec spec(@Nullable TopicConfig now, TopicConfig wanted) {
+        Map<String, String> changes = new HashMap<>(wanted.attributes());
+        if (now != null) {
+            now.attributes().keySet().stream()
+                    .filter(name -> !wanted.attributes().containsKey(name))
+                    .forEach(name -> changes.put("-" + name, ""));
+        }
         return new TopicSpec(
                 wanted.topicName(),
                 wanted.readQueueNums(),
                 wanted.writeQueueNums(),
                 wanted.perm(),
                 wanted.order(),
-                wanted.attributes());
+                changes);
     }
 }

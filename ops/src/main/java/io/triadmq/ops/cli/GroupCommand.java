@@ -128,6 +128,7 @@ final class GroupCommand {
     int create(
             @Mixin NameServerOption nameServers,
             @Mixin OnlyClusterOption onlyCluster,
+            @Mixin OnlyBrokerOption onlyBroker,
             @Parameters(paramLabel = "GROUP", description = "Name of the group.") String group,
             @Option(
                             names = "--retries",
@@ -138,8 +139,12 @@ final class GroupCommand {
                     Integer retries,
             @Option(names = "--paused", negatable = true, description = "It may not consume, or may again.") @Nullable
                     Boolean paused) {
+        if (retries != null && retries < 0) {
+            throw new CommandFailure(ExitCode.USAGE, "retries are 0 or more, got " + retries);
+        }
         try (Admin admin = nameServers.admin()) {
             onlyCluster.require(admin);
+            onlyBroker.require(admin);
             admin.consumerGroups()
                     .change(
                             group,
@@ -212,6 +217,11 @@ final class GroupCommand {
                     String topic,
             @Option(names = "--dry-run", description = "Only show where it would go on.") boolean dryRun) {
         try (Admin admin = nameServers.admin()) {
+            if (admin.progress(from, topic).isEmpty()) {
+                throw new CommandFailure(
+                        "group " + from + " has no offsets" + (topic == null ? "" : " in topic " + topic)
+                                + ", so nothing is changed; see triad group list");
+            }
             if (!dryRun) {
                 admin.consumerGroups().cloneOffsets(from, to, topic);
                 return ExitCode.OK;
@@ -247,6 +257,7 @@ final class GroupCommand {
     int delete(
             @Mixin NameServerOption nameServers,
             @Mixin OnlyClusterOption onlyCluster,
+            @Mixin OnlyBrokerOption onlyBroker,
             @Mixin DryRunOption dryRun,
             @Parameters(paramLabel = "GROUP", description = "Name of the group.") String group,
             @Option(
@@ -256,6 +267,7 @@ final class GroupCommand {
                     boolean keepOffsets) {
         try (Admin admin = nameServers.admin()) {
             onlyCluster.require(admin);
+            onlyBroker.require(admin);
             requireNoMembers(admin, group);
             KnownGroup.requireDeletable(admin, group, keepOffsets);
             dryRun.run(

@@ -1,11 +1,14 @@
 package io.triadmq.ops.cli;
 
 import io.triadmq.client.admin.Admin;
+import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Lets more members than queues share a topic, or gives each queue to one member. */
 @Command(
@@ -30,6 +33,12 @@ final class GroupModeCommand implements Callable<Integer> {
     @Mixin
     private OnlyClusterOption onlyCluster;
 
+    @Mixin
+    private OnlyBrokerOption onlyBroker;
+
+    @Spec
+    private CommandSpec command;
+
     @Parameters(index = "0", paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
@@ -50,7 +59,13 @@ final class GroupModeCommand implements Callable<Integer> {
     public Integer call() {
         try (Admin admin = nameServers.admin()) {
             onlyCluster.require(admin);
+            onlyBroker.require(admin);
             admin.consumerGroups().share(group, topic, mode == Mode.POP, others);
+            if (admin.topic(topic).isEmpty()) {
+                PrintWriter err = command.commandLine().getErr();
+                err.println("There is no topic " + topic + " yet; the mode holds for it if that is its name.");
+                err.flush();
+            }
         }
         return ExitCode.OK;
     }

@@ -12,6 +12,7 @@ import io.triadmq.client.admin.TraceStep;
 import io.triadmq.client.produce.Compression;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.console.BodyText;
+import io.triadmq.protocol.message.TagExpression;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -92,6 +93,9 @@ final class MessageCommand {
             admin.messages()
                     .byKey(topic, key, window.from(), window.to(), window.max)
                     .forEach(message -> add(message, listing, output));
+            if (listing.isEmpty() && admin.topic(topic).isEmpty()) {
+                throw new CommandFailure("there is no topic " + topic);
+            }
             output.show(listing);
         }
         return ExitCode.OK;
@@ -108,15 +112,25 @@ final class MessageCommand {
             @Parameters(paramLabel = "TOPIC", description = "Name of the topic.") String topic,
             @Option(names = "--queue", paramLabel = "BROKER:N", description = "Only this queue of this broker group.")
                     @Nullable
-                    String only) {
+                    String only,
+            @Option(
+                            names = "--tags",
+                            paramLabel = "A||B",
+                            defaultValue = "*",
+                            description = "Only with one of these tags.")
+                    String tags) {
+        TagExpression wantedTags = TagExpression.parse(tags);
         try (Admin admin = nameServers.admin()) {
             Listing listing = messages();
             int[] left = {window.max}; // below 0: there are more
             Map<MessageQueue, Long> ends = admin.consumerGroups().offsetsAt(topic, window.behind());
             admin.consumerGroups().offsetsAt(topic, window.from()).forEach((queue, begin) -> {
-                boolean wanted = only == null || only.equals(queue.brokerName() + ":" + queue.queueId());
+                boolean wanted = only == null || only.equals(nameOf(queue));
                 if (wanted && left[0] >= 0) {
                     admin.messages().browse(queue, begin, ends.getOrDefault(queue, begin), message -> {
+                        if (!wantedTags.matches(message.tag())) {
+                            return true;
+                        }
                         left[0]--;
                         if (left[0] >= 0) {
                             add(message, listing, output);
@@ -142,7 +156,10 @@ final class MessageCommand {
             @Parameters(index = "1", paramLabel = "TEXT", description = "Its body.") String text,
             @Option(names = "--tag", paramLabel = "TAG", description = "Its tag.") @Nullable String tag,
             @Option(names = "--key", paramLabel = "KEY", description = "A key; may be repeated.") @Nullable
-                    List<String> keys) {
+                    List<String> keys,
+            @Option(names = "--queue", paramLabel = "BROKER:N", description = "To this queue of this broker group.")
+                    @Nullable
+                    String queue) {
         Message message = new Message(topic, text.getBytes(StandardCharsets.UTF_8));
         if (tag != null) {
             message.withTag(tag);
@@ -153,12 +170,26 @@ final class MessageCommand {
         try (Producer producer = Producer.builder("triad-admin")
                 .nameServers(nameServers.addresses())
                 .build()) {
-            SendResult sent = producer.send(message);
+            SendResult sent = queue == null
+                    ? producer.send(message)
+                    : producer.send(message, named(queue, producer.queues(topic)));
             PrintWriter out = command.commandLine().getOut();
             out.println("stored as " + sent.messageQueue() + " offset " + sent.queueOffset() + " id " + sent.msgId());
             out.flush();
         }
         return ExitCode.OK;
+    }
+
+    private static MessageQueue named(String name, List<MessageQueue> queues) {
+        return queues.stream()
+                .filter(queue -> name.equals(nameOf(queue)))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure("the topic has no queue " + name + " to send to, only "
+                        + queues.stream().map(MessageCommand::nameOf).toList()));
+    }
+
+    private static String nameOf(MessageQueue queue) {
+        return queue.brokerName() + ":" + queue.queueId();
     }
 
     @Command(name = "at", description = "Shows the message at an offset of a queue.", mixinStandardHelpOptions = true)

@@ -2,8 +2,6 @@ package io.triadmq.ops.cli;
 
 import io.triadmq.client.admin.KeyValues;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +24,7 @@ final class MqadminNames {
 
     /**
      * By name: options of {@code mqadmin} without which our command does and shows the same, or more than was asked. With
-     * a value, only that one: {@code r={w}} is an {@code -r} that says the same as {@code -w}. Any other option that has
+     * a value, only that one. Any other option that has
      * no counterpart is refused: a reset of one queue must not become one of all.
      */
     private static final Map<String, Set<String>> IDLE = idle();
@@ -49,22 +47,27 @@ final class MqadminNames {
         commands.put("topicStatus", "topic show {t}");
         commands.put("topicClusterList", "topic route {t}");
         commands.put(
-                "updateTopic", "topic create {t} [--queues {w}] [--permission {p}] [--attributes {a}] [--cluster {c}]");
-        commands.put("updateTopicPerm", "topic create {t} --existing --permission {p} [--cluster {c}]");
+                "updateTopic",
+                "topic create {t} [--queues {w}] [--read-queues {r}] [--permission {p}] [--attributes {a}]"
+                        + " [--ordered={o}] [--group {b}] [--cluster {c}]");
+        commands.put("updateTopicPerm", "topic create {t} --existing --permission {p} [--group {b}] [--cluster {c}]");
         commands.put("deleteTopic", "topic delete {t} [--cluster {c}]");
         commands.put("allocateMQ", "topic allocate {t} {i}");
         commands.put("statsAll", "topic stats [{t}]");
         commands.put("brokerConsumeStats", "topic stats");
         commands.put("updateOrderConf", "kv {m} " + KeyValues.ORDERED_TOPICS + " {t} [{v}]");
         commands.put("updateTopicList", "config import {f} [--cluster {c}]");
-        commands.put("updateSubGroup", "group create {g} [--retries {r}] [--cluster {c}]");
-        commands.put("updateSubGroup -s=true", "group create {g} --no-paused [--retries {r}] [--cluster {c}]");
-        commands.put("updateSubGroup -s=false", "group create {g} --paused [--retries {r}] [--cluster {c}]");
-        commands.put("deleteSubGroup", "group delete {g} --keep-offsets [--cluster {c}]");
-        commands.put("deleteSubGroup -r=true", "group delete {g} [--cluster {c}]");
+        commands.put("updateSubGroup", "group create {g} [--retries {r}] [--broker {b}] [--cluster {c}]");
+        commands.put(
+                "updateSubGroup -s=true",
+                "group create {g} --no-paused [--retries {r}] [--broker {b}] [--cluster {c}]");
+        commands.put(
+                "updateSubGroup -s=false", "group create {g} --paused [--retries {r}] [--broker {b}] [--cluster {c}]");
+        commands.put("deleteSubGroup", "group delete {g} --keep-offsets [--broker {b}] [--cluster {c}]");
+        commands.put("deleteSubGroup -r=true", "group delete {g} [--broker {b}] [--cluster {c}]");
         commands.put("updateSubGroupList", "config import {f} [--cluster {c}]");
         commands.put("getConsumerConfig", "group settings {g}");
-        commands.put("setConsumeMode", "group mode {g} {t} {m} [--others {q}] [--cluster {c}]");
+        commands.put("setConsumeMode", "group mode {g} {t} {m} [--others {q}] [--broker {b}] [--cluster {c}]");
         commands.put("consumerProgress", "group list");
         commands.put("consumerProgress -g", "group show {g} [--topic {t}]");
         commands.put("startMonitoring", "group list");
@@ -72,6 +75,7 @@ final class MqadminNames {
         commands.put("consumerStatus", "group members {g}");
         commands.put("consumerStatus -i", "group client {g} {i} [--stacks{s}]");
         commands.put("resetOffsetByTime", "group reset {g} --topic {t} --to {s}");
+        commands.put("resetOffsetByTime -s=-1", "group reset {g} --topic {t} --to now");
         commands.put("skipAccumulatedMessage", "group reset {g} --topic {t} --to now");
         commands.put("cloneGroupOffset", "group clone {s} {d} [--topic {t}]");
         commands.put("queryMsgById", "message show {i} [--topic {t}]");
@@ -80,14 +84,15 @@ final class MqadminNames {
         commands.put("queryMsgByKey", "message find {t} {k} [--max {m}] [--from {b}] [--to {e}]");
         commands.put("queryMsgByOffset", "message at {t} {b} {i} {o}");
         commands.put("queryMsgTraceById", "message trace {i}");
-        commands.put("printMsg", "message list {t} [--from {b}] [--to {e}]");
-        commands.put("printMsgByQueue", "message list {t} --queue {a}:{i} [--from {b}] [--to {e}]");
+        commands.put("printMsg", "message list {t} [--tags {s}] [--from {b}] [--to {e}]");
+        commands.put("printMsgByQueue", "message list {t} --queue {a}:{i} [--tags {s}] [--from {b}] [--to {e}]");
         commands.put("consumeMessage", "message list {t} [--from {s}] [--to {e}] [--max {c}]");
         commands.put("sendMessage", "message send {t} {p} [--key {k}] [--tag {c}]");
+        commands.put("sendMessage -b", "message send {t} {p} --queue {b}:{i} [--key {k}] [--tag {c}]");
         commands.put("checkMsgSendRT", "message probe {t} [--count {a}] [--size {s}]");
         commands.put("sendMsgStatus", "message probe {b} [--count {c}] [--size {s}]");
         commands.put("clusterRT", "message probe [--count {a}] [--size {s}] [--cluster {c}]");
-        commands.put("clusterList", "broker list --mqadmin-columns");
+        commands.put("clusterList", "broker list --mqadmin-columns [--cluster {c}]");
         commands.put("haStatus", "status");
         commands.put("getSyncStateSet", "status");
         commands.put("getControllerMetaData", "status");
@@ -103,6 +108,7 @@ final class MqadminNames {
         commands.put("getBrokerConfig", "broker config {b}");
         commands.put("getBrokerConfig -c", "broker config");
         commands.put("updateBrokerConfig", "broker config {b} {k}={v}");
+        commands.put("updateBrokerConfig -c", "broker config --cluster {c} {k}={v}");
         commands.put("deleteExpiredCommitLog", "broker clean {b}");
         commands.put("producer", "broker producers");
         commands.put("producerConnection", "broker producers [{g}]");
@@ -131,9 +137,9 @@ final class MqadminNames {
         idle.put("topicList", Set.of("c"));
         idle.put("topicRoute", Set.of("l"));
         idle.put("topicStatus", Set.of("c"));
-        idle.put("updateTopic", Set.of("r={w}"));
+        idle.put("cloneGroupOffset", Set.of("o"));
         idle.put("statsAll", Set.of("a"));
-        idle.put("brokerConsumeStats", Set.of("b", "l", "t"));
+        idle.put("brokerConsumeStats", Set.of("b", "l", "t", "o=false"));
         idle.put("updateSubGroup", Set.of("s=true", "s=false"));
         idle.put("brokerStatus", Set.of("c"));
         idle.put("getBrokerConfig", Set.of("c"));
@@ -141,15 +147,14 @@ final class MqadminNames {
         idle.put("consumerProgress", Set.of("c"));
         idle.put("consumerConnection", Set.of("b"));
         idle.put("consumerStatus", Set.of("b"));
-        idle.put("resetOffsetByTime", Set.of("c", "f=true"));
+        idle.put("resetOffsetByTime", Set.of("c", "f=true", "s=-1"));
         idle.put("skipAccumulatedMessage", Set.of("c", "f=true"));
         idle.put("queryMsgById", Set.of("c"));
         idle.put("queryMsgByUniqueKey", Set.of("c"));
         idle.put("queryMsgByKey", Set.of("c", "p=K"));
-        idle.put("printMsg", Set.of("d", "s=*"));
-        idle.put("printMsgByQueue", Set.of("d", "p", "s=*"));
+        idle.put("printMsg", Set.of("d"));
+        idle.put("printMsgByQueue", Set.of("d", "p"));
         idle.put("sendMessage", Set.of("m=false"));
-        idle.put("clusterList", Set.of("c"));
         idle.put("electMaster", Set.of("a", "c"));
         idle.put("getBrokerEpoch", Set.of("c"));
         idle.put("exportMetrics", Set.of("c"));
@@ -243,28 +248,13 @@ final class MqadminNames {
         if (command == null) {
             return arguments;
         }
-        Map<String, String> options = new HashMap<>();
-        List<String> passedOn = new ArrayList<>();
-        for (int i = 1; i < arguments.length; i++) {
-            String option = arguments[i];
-            boolean ours = !option.matches("-\\w{1,2}")
-                    || option.equals("-n")
-                    || option.equals("-o") && !command.contains("{o}");
-            boolean hasValue = i + 1 < arguments.length && !arguments[i + 1].startsWith("-");
-            if (ours || option.equals("-h")) {
-                passedOn.add(option);
-                if (hasValue) {
-                    passedOn.add(arguments[++i]);
-                }
-            } else {
-                options.put(option.substring(1), hasValue ? arguments[++i] : "");
-            }
-        }
+        MqadminLine line = MqadminLine.of(arguments);
+        Map<String, String> options = line.options();
         for (Map.Entry<String, String> option : options.entrySet()) {
             String name = arguments[0] + " -" + option.getKey();
             command = COMMANDS.getOrDefault(name + "=" + option.getValue(), COMMANDS.getOrDefault(name, command));
         }
-        boolean help = passedOn.contains("-h") || passedOn.contains("--help");
+        boolean help = line.asksForHelp();
         if (!help) {
             refuseUnused(arguments[0], command, options);
         }
@@ -274,16 +264,12 @@ final class MqadminNames {
                 words.add(filled(word, arguments[0], command, options));
             }
         }
-        words.addAll(passedOn);
+        words.addAll(line.passedOn());
         return words.toArray(String[]::new);
     }
 
     private static void refuseUnused(String name, String command, Map<String, String> options) {
-        Set<String> idle = new HashSet<>();
-        for (String pattern : IDLE.getOrDefault(name, Set.of())) {
-            idle.add(OPTION.matcher(pattern)
-                    .replaceAll(other -> Matcher.quoteReplacement(options.getOrDefault(other.group(1), ""))));
-        }
+        Set<String> idle = IDLE.getOrDefault(name, Set.of());
         options.forEach((option, value) -> {
             if (!command.contains("{" + option + "}")
                     && !idle.contains(option)
@@ -297,7 +283,7 @@ final class MqadminNames {
     }
 
     private static String synopsis(String command) {
-        return OPTION.matcher(command).replaceAll("-$1");
+        return OPTION.matcher(command).replaceAll("<$1>");
     }
 
     private static String withoutAbsent(String command, Map<String, String> options) {

@@ -1,6 +1,7 @@
 package io.triadmq.ops.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BodyCodec;
@@ -20,22 +21,30 @@ record SettingsChange<T extends Body>(@Nullable T now, T wanted) {
 
     /**
      * Lays what is named over what there is, and over the usual when there is nothing. Attributes are added to those
-     * that there are.
+     * that there are; as for {@code mqadmin}, {@code +name} is {@code name}, and {@code -name} removes one.
      */
     static <T extends Body> SettingsChange<T> of(@Nullable T now, JsonNode named, Class<T> type) {
-        if (now == null) {
-            return new SettingsChange<>(null, read(named, type));
-        }
-        ObjectNode laid = (ObjectNode) Json.of(now);
+        ObjectNode laid = now == null ? JsonNodeFactory.instance.objectNode() : (ObjectNode) Json.of(now);
         for (Map.Entry<String, JsonNode> field : named.properties()) {
             JsonNode value = field.getValue();
             if (field.getKey().equals(ATTRIBUTES) && value instanceof ObjectNode attributes) {
-                laid.withObjectProperty(ATTRIBUTES).setAll(attributes);
+                lay(attributes, laid.withObjectProperty(ATTRIBUTES));
             } else if (!value.isNull()) {
                 laid.set(field.getKey(), value);
             }
         }
         return new SettingsChange<>(now, read(laid, type));
+    }
+
+    private static void lay(ObjectNode changes, ObjectNode attributes) {
+        for (Map.Entry<String, JsonNode> change : changes.properties()) {
+            String name = change.getKey();
+            if (name.startsWith("-")) {
+                attributes.remove(name.substring(1));
+            } else {
+                attributes.set(name.startsWith("+") ? name.substring(1) : name, change.getValue());
+            }
+        }
     }
 
     /** Settings with the usual for what is not named. */

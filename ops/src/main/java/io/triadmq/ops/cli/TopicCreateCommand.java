@@ -53,6 +53,19 @@ final class TopicCreateCommand implements Callable<Integer> {
     private @Nullable Integer queues;
 
     @Option(
+            names = "--read-queues",
+            paramLabel = "N",
+            description =
+                    "So many for consumers, whatever --queues says: with more, they drain those that get nothing new.")
+    private @Nullable Integer readQueues;
+
+    @Option(
+            names = "--ordered",
+            arity = "0..1",
+            description = "RocketMQ's mark of an ordered topic; order is kept without.")
+    private @Nullable Boolean ordered;
+
+    @Option(
             names = "--permission",
             paramLabel = "6|4|2",
             description =
@@ -68,7 +81,8 @@ final class TopicCreateCommand implements Callable<Integer> {
     @Option(
             names = {"-g", "--group"},
             paramLabel = "GROUP",
-            description = "Broker group to hold it; may be repeated. Default: those that have it, all for a new topic.")
+            description = "Broker group to hold it, or host:port of one of its nodes; may be repeated."
+                    + " Default: those that have it, all for a new topic.")
     private List<String> groups = new ArrayList<>();
 
     @Option(names = "--existing", description = "Only change it where it is, and fail when there is no such topic.")
@@ -81,10 +95,10 @@ final class TopicCreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (queues != null && queues < 1) {
-            throw new CommandFailure(ExitCode.USAGE, "a topic has at least one queue, got " + queues);
-        }
-        TopicSpec wanted = new TopicSpec(topic, queues, queues, permission, null, changes(attributes));
+        requireSome(queues);
+        requireSome(readQueues);
+        Integer readable = readable();
+        TopicSpec wanted = new TopicSpec(topic, readable, queues, permission, ordered, changes(attributes));
         try (Admin admin = nameServers.admin()) {
             List<String> allowed = targets(admin.groups());
             Map<String, TopicConfig> present = new TreeMap<>();
@@ -96,9 +110,10 @@ final class TopicCreateCommand implements Callable<Integer> {
             }
             boolean spreads = !existing && (!groups.isEmpty() || onlyCluster.isGiven());
             List<String> targets = present.isEmpty() || spreads ? allowed : List.copyOf(present.keySet());
-            if (queues != null && !force) {
-                int wantedQueues = queues;
+            if (readable != null && !force) {
+                int wantedQueues = readable;
                 present.forEach((group, now) -> refuseToCut(topic, group, now.readQueueNums(), wantedQueues));
+                targets.forEach(group -> refuseUnread(wantedQueues, present.get(group)));
             }
             List<String> changed = targets.stream()
                     .filter(group -> !wanted.isNothing() || !present.containsKey(group))
@@ -114,6 +129,27 @@ final class TopicCreateCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
+    private static void requireSome(@Nullable Integer number) {
+        if (number != null && number < 1) {
+            throw new CommandFailure(ExitCode.USAGE, "a topic has at least one queue, got " + number);
+        }
+    }
+
+    /** @param now null: it is a new topic */
+    private void refuseUnread(int readable, @Nullable TopicConfig now) {
+        int written = queues != null ? queues : now == null ? TopicSpec.DEFAULT_QUEUES : now.writeQueueNums();
+        if (written > readable) {
+            throw new CommandFailure(
+                    "producers would send to " + written + " queues of " + topic + " and consumers see " + readable
+                            + ". Nothing is changed; triad topic create --force does it all the same");
+        }
+    }
+
+    /** Queues that consumers are to see; null: as many as now. */
+    private @Nullable Integer readable() {
+        return readQueues == null ? queues : readQueues;
+    }
+
     /**
      * What happens in a broker group, for {@link DryRunOption}.
      *
@@ -123,13 +159,14 @@ final class TopicCreateCommand implements Callable<Integer> {
         if (now == null) {
             return "created " + topic + " in " + group;
         }
-        if (queues == null || queues == now.readQueueNums()) {
+        Integer readable = readable();
+        if (readable == null || readable == now.readQueueNums()) {
             return "changed " + topic + " in " + group + ", with the queues that it has";
         }
-        String given = "given " + topic + " " + queues + " queues in " + group + " instead of " + now.readQueueNums();
-        return queues > now.readQueueNums()
+        String given = "given " + topic + " " + readable + " queues in " + group + " instead of " + now.readQueueNums();
+        return readable > now.readQueueNums()
                 ? given
-                : given + ", and hidden " + held(admin, group, queues) + " message(s) that the others hold";
+                : given + ", and hidden " + held(admin, group, readable) + " message(s) that the others hold";
     }
 
     /** @param first number of the first queue that counts */
@@ -165,15 +202,19 @@ final class TopicCreateCommand implements Callable<Integer> {
         }
         List<String> names = known.stream().map(GroupMembers::brokerName).toList();
         for (String group : groups) {
-            if (!names.contains(group)) {
+            if (known.stream().noneMatch(each -> isMeant(each, group))) {
                 throw new CommandFailure("no group " + group + "; the groups of the cluster are " + names);
             }
         }
         List<GroupMembers> targets = known.stream()
-                .filter(group -> groups.isEmpty() || groups.contains(group.brokerName()))
+                .filter(group -> groups.isEmpty() || groups.stream().anyMatch(named -> isMeant(group, named)))
                 .toList();
         onlyCluster.require(targets.stream().map(GroupMembers::cluster));
         return targets.stream().map(GroupMembers::brokerName).toList();
+    }
+
+    private static boolean isMeant(GroupMembers group, String nameOrNode) {
+        return group.brokerName().equals(nameOrNode) || group.addresses().containsValue(nameOrNode);
     }
 
     /**

@@ -75,6 +75,8 @@ public final class Triad {
         CommandLine line = new CommandLine(new Triad());
         // Before the settings below, which reach only subcommands that are there.
         ServiceLoader.load(SubcommandProvider.class).forEach(provider -> line.addSubcommand(provider.command()));
+        // Bodies, keys and passwords may begin with @.
+        line.setExpandAtFiles(false);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler(Triad::wrongUsage);
         line.setExecutionExceptionHandler((failure, command, parsed) -> failed(failure, command.getErr()));

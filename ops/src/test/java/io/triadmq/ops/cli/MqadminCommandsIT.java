@@ -13,6 +13,7 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.body.QueryAssignmentRequest;
+import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.transport.RpcClient;
@@ -21,8 +22,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -83,6 +86,62 @@ final class MqadminCommandsIT {
         assertSaid("^CLUSTER +BROKER +ID +ADDRESS +VERSION +INTPS +OUTTPS +HOURS +SPACE +ROLE +TERM +LAG\n");
         done("clusterList -o json");
         assertSaid("\"role\" : \"leader\"");
+    }
+
+    @Test
+    void brokerInsteadOfACluster_isItsGroup() {
+        assertEquals(ExitCode.FAILED, run("updateTopic -t Narrowed -w 4 -r 2"));
+        done("updateTopic -b " + node + " -t Narrowed -w 2 -r 4 -o true");
+        TopicConfig topic = admin.topicSettings("Narrowed", "broker-a").orElseThrow();
+        assertEquals(List.of(2, 4, true), List.of(topic.writeQueueNums(), topic.readQueueNums(), topic.order()));
+        done("updateSubGroup -b " + node + " -g narrowed");
+        assertEquals(ExitCode.FAILED, run("deleteSubGroup -b 127.0.0.1:1 -g narrowed"));
+        done("deleteSubGroup -b " + node + " -g narrowed");
+    }
+
+    @Test
+    void settingOfACluster_changesAtItsNodes() {
+        done("updateBrokerConfig -c DefaultCluster -k deleteWhen -v 05");
+        assertEquals("05", admin.nodes().settings(node).get("deleteWhen"));
+    }
+
+    @Test
+    void message_goesAsItIsTypedToTheQueueThatIsNamed_andIsListedByItsTag() throws Exception {
+        String body = "@" + Files.writeString(files.resolve("secret"), "content");
+        done("updateTopic -t Typed -w 4");
+        done("sendMessage -t Typed -b broker-a -i 3 -c A -p " + body);
+        done("sendMessage -t Typed -c B -p -5");
+        done("printMsg -t Typed -s A -o json");
+        assertSaid("\"queue\" : 3.*" + Pattern.quote(body));
+        assertFalse(cluster.out().contains("\"-5\""), cluster.out());
+        assertEquals(ExitCode.FAILED, run("sendMessage -t Typed -b broker-a -i 4 -p x"));
+    }
+
+    @Test
+    void attributesInAListOfTopics_areChanges() throws Exception {
+        String list = "[{\"topicName\":\"Listed\",\"attributes\":{%s}}]";
+        Path file = files.resolve("topics.json");
+        done("updateTopicList -f " + Files.writeString(file, list.formatted("\"+message.type\":\"FIFO\"")));
+        String changes = "\"-message.type\":\"\",\"+reserve.time\":\"1\"";
+        done("updateTopicList -f " + Files.writeString(file, list.formatted(changes)));
+        assertEquals(
+                Map.of("reserve.time", "1"),
+                admin.topicSettings("Listed", "broker-a").orElseThrow().attributes());
+    }
+
+    @Test
+    void slipInAName_isNoSuccess() {
+        for (String line : List.of(
+                "cloneGroupOffset -s nosuch -d heir -t Orders",
+                "queryMsgByKey -t nosuch -k a",
+                "clusterList -c nosuch",
+                "updateBrokerConfig -c nosuch -k deleteWhen -v 05")) {
+            assertEquals(ExitCode.FAILED, run(line), line);
+            assertTrue(cluster.err().contains("nosuch"), cluster.err());
+        }
+        assertEquals(ExitCode.USAGE, run("updateSubGroup -g never -r -1"));
+        done("setConsumeMode -g early -t nosuch -m POP");
+        assertTrue(cluster.err().contains("no topic nosuch"), cluster.err());
     }
 
     @Test

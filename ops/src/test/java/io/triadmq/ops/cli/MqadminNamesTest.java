@@ -23,7 +23,7 @@ final class MqadminNamesTest {
     @Test
     void optionsBecomeWhatOurCommandWants() {
         assertEquals("topic route Orders -n h:1", translated("topicRoute -n h:1 -t Orders"));
-        assertEquals("topic create Orders --queues 8", translated("updatetopic -t Orders -w 8 -r 8"));
+        assertEquals("topic create Orders --queues 8 --read-queues 8", translated("updatetopic -t Orders -w 8 -r 8"));
         assertEquals("group list -n h:1", translated("consumerProgress -n h:1"));
         assertEquals("group show billing", translated("consumerProgress -g billing"));
         assertEquals(
@@ -99,8 +99,7 @@ final class MqadminNamesTest {
                 "resetOffsetByTime -g billing -t Orders -s now -q 2",
                 "resetOffsetByTime -g billing -t Orders -s now -b 127.0.0.1:10911",
                 "resetOffsetByTime -g billing -t Orders -s now -f false",
-                "updateTopic -b 127.0.0.1:10911 -t Orders",
-                "updateTopic -c DefaultCluster -t Orders -w 8 -r 4",
+                "brokerConsumeStats -o true",
                 "queryMsgById -i 7F00 -t Orders -s true",
                 "consumerProgress -t Orders")) {
             CommandFailure failure = assertThrows(CommandFailure.class, () -> translated(line), line);
@@ -110,7 +109,7 @@ final class MqadminNamesTest {
                 CommandFailure.class, () -> translated("resetOffsetByTime -g billing -t Orders -s now -q 2"));
         assertEquals(
                 "resetOffsetByTime takes no '-q 2' here, so nothing was done; use Apache RocketMQ's own"
-                        + " mqadmin, or: triad group reset -g --topic -t --to -s",
+                        + " mqadmin, or: triad group reset <g> --topic <t> --to <s>",
                 failure.getMessage());
     }
 
@@ -151,7 +150,17 @@ final class MqadminNamesTest {
         assertEquals("broker show", translated("brokerStatus -c DefaultCluster"));
         assertEquals("broker config -n h:1", translated("getBrokerConfig -n h:1 -c DefaultCluster"));
         assertEquals("broker config h:2", translated("getBrokerConfig -b h:2"));
-        assertThrows(CommandFailure.class, () -> translated("updateBrokerConfig -c A -k deleteWhen -v 04"));
+        assertEquals(
+                "broker config --cluster A deleteWhen=04", translated("updateBrokerConfig -c A -k deleteWhen -v 04"));
+    }
+
+    @Test
+    void valuesMayBeginWithADash_andTheUsualOptionsHaveLongNames() {
+        assertEquals("group reset g --topic T --to now", translated("resetOffsetByTime -g g -t T -s -1"));
+        assertEquals("topic create T --attributes -reserve.time", translated("updateTopic -t T -a -reserve.time"));
+        assertEquals(
+                "topic create T --cluster A -n h:1",
+                translated("updateTopic --topic T --clusterName A --namesrvAddr h:1"));
     }
 
     @Test
@@ -180,7 +189,7 @@ final class MqadminNamesTest {
     void missingOption_isWrongUsage_thatShowsTheCommand() {
         CommandFailure failure = assertThrows(CommandFailure.class, () -> translated("topicRoute -n h:1"));
         assertEquals(ExitCode.USAGE, failure.exitCode());
-        assertEquals("topicRoute needs -t; here it is: triad topic route -t", failure.getMessage());
+        assertEquals("topicRoute needs -t; here it is: triad topic route <t>", failure.getMessage());
     }
 
     /** A command that was renamed must not leave its old name in the table. */

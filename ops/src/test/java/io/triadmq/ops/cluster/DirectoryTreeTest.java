@@ -20,7 +20,8 @@ final class DirectoryTreeTest {
     /** As RocksDB does beside the log of a running node. */
     @Test
     void files_whileOthersComeAndGo_hasThoseThatStay() throws Exception {
-        Path segment = Files.createFile(Files.createDirectory(root.resolve("log")).resolve("0"));
+        Path segment =
+                Files.createFile(Files.createDirectory(root.resolve("log")).resolve("0"));
         Path state = Files.createDirectory(root.resolve("state"));
         FutureTask<Void> compactions = new FutureTask<>(() -> {
             for (int i = 0; i < PASSING_FILES; i++) {

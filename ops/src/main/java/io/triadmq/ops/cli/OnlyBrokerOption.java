@@ -1,0 +1,29 @@
+package io.triadmq.ops.cli;
+
+import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.GroupMembers;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** {@code --broker}: for scripts that name one broker to a command that changes every broker group. */
+final class OnlyBrokerOption {
+    @Option(
+            names = "--broker",
+            paramLabel = "NODE",
+            description = "Do it only if the NameServers know the broker group of this node, host:port, and no other.")
+    private @Nullable String node;
+
+    /** @throws CommandFailure if the command would reach another broker group than that of the node */
+    void require(Admin admin) {
+        if (node == null) {
+            return;
+        }
+        List<GroupMembers> known = admin.groups();
+        if (known.size() != 1 || !known.get(0).addresses().containsValue(node)) {
+            throw new CommandFailure("nothing changed: this would reach "
+                    + known.stream().map(GroupMembers::brokerName).toList() + ", which is not just the group of " + node
+                    + "; leave the node out if that is meant");
+        }
+    }
+}
