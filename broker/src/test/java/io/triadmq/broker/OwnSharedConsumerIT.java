@@ -115,6 +115,26 @@ final class OwnSharedConsumerIT {
     }
 
     @Test
+    void topicWithPriorities_givesOutTheMostUrgentFirst() throws Exception {
+        topic += "-urgent";
+        try (Admin admin = new Admin(address, PATIENCE);
+                Producer producer =
+                        Producer.builder("shop").nameServers(address).build()) {
+            List<String> oneGroup = List.of(admin.groups().get(0).brokerName());
+            admin.putTopic(new TopicSpec(topic, 4, 4, null, null, Map.of("message.type", "PRIORITY")), oneGroup);
+            admin.awaitRoute(topic, oneGroup);
+            for (int priority : new int[] {0, 2, 9, 1, 0, 3, 2, 1}) {
+                byte[] body = Integer.toString(priority).getBytes(StandardCharsets.UTF_8);
+                producer.send(new Message(topic, body).withPriority(priority));
+            }
+        }
+        try (SharedConsumer consumer = builder().threads(1).takeBatch(1).start(this::take)) {
+            BrokerGroup.until("all messages", () -> received.size() >= 8);
+        }
+        assertEquals(List.of("9", "3", "2", "2", "1", "1", "0", "0"), List.copyOf(received));
+    }
+
+    @Test
     void messagesOfAllQueuesAndGroups_comeOnce_andNotAgainToTheNextMember() throws Exception {
         send("m", 100);
         try (SharedConsumer consumer = builder().start(this::take)) {

@@ -21,7 +21,8 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /**
  * The ways to send. Messages have the properties {@code number}, from 0, and {@code sex}, in Chinese. {@code lasting}: by
- * the producer that sent so to this topic before, which tries each message until it is stored.
+ * the producer that sent so to this topic before, which tries each message until it is stored. {@code priority}: falling, down
+ * to 0.
  */
 final class Sending {
     private static final int TIMEOUT_MILLIS = Integer.getInteger("driver.sendTimeoutMillis", 15_000);
@@ -119,6 +120,14 @@ final class Sending {
                     report(
                             message(i),
                             producer.send(message(i), new SelectMessageQueueByHash(), i));
+                }
+                break;
+            case "priority":
+                for (int i = 0; i < count; i++) {
+                    Message message = message(i);
+                    // Only version 5 has it.
+                    Message.class.getMethod("setPriority", int.class).invoke(message, count - 1 - i);
+                    report(message, producer.send(message));
                 }
                 break;
             case "batch":

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,20 @@ public final class Message {
         return put(PropertyName.SHARDING_KEY, given("the sharding key", key));
     }
 
+    /**
+     * Sends it to the queue of that number, or to the last one if there are fewer; a sharding key, a selector or a queue that
+     * is named goes before that. Of a topic with {@code message.type=PRIORITY} consumers that share messages take those of
+     * higher queues first.
+     *
+     * @param priority from 0 on, the higher the more urgent
+     */
+    public Message withPriority(int priority) {
+        if (priority < 0) {
+            throw new IllegalArgumentException("a priority is not negative, got " + priority);
+        }
+        return put(PropertyName.PRIORITY, Integer.toString(priority));
+    }
+
     /** Sets a number that consumers get back unchanged. */
     public Message withFlag(int value) {
         flag = value;
@@ -86,12 +101,20 @@ public final class Message {
         if (given("the delay", delay).isNegative()) {
             throw new IllegalArgumentException("a delay is not negative, got " + delay);
         }
-        return delay(PropertyName.TIMER_DELAY_MS, delay.toMillis());
+        return delay(PropertyName.TIMER_DELAY_MS, millis(delay, delay::toMillis));
     }
 
     /** Delivers at a time, by the brokers' clock; at once when it has passed. Brokers accept up to 366 days from now. */
     public Message withDeliverAt(Instant time) {
-        return delay(PropertyName.TIMER_DELIVER_MS, given("the time", time).toEpochMilli());
+        return delay(PropertyName.TIMER_DELIVER_MS, millis(time, given("the time", time)::toEpochMilli));
+    }
+
+    private static long millis(Object time, LongSupplier inMillis) {
+        try {
+            return inMillis.getAsLong();
+        } catch (ArithmeticException e) {
+            throw new IllegalArgumentException("a message waits for 366 days at most, got " + time, e);
+        }
     }
 
     /** The last one that was set counts. */
@@ -169,6 +192,12 @@ public final class Message {
 
     public @Nullable String shardingKey() {
         return properties.get(PropertyName.SHARDING_KEY);
+    }
+
+    /** -1 when it has none. */
+    public int priority() {
+        String priority = properties.get(PropertyName.PRIORITY);
+        return priority == null ? -1 : Integer.parseInt(priority);
     }
 
     /** All properties, those of the system too; a view that cannot be changed. */

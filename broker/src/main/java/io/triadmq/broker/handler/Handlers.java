@@ -220,7 +220,8 @@ public final class Handlers {
                 .on(RequestCode.SEND_REPLY_MESSAGE_V2, reply)
                 .on(
                         RequestCode.CONSUMER_SEND_MSG_BACK,
-                        leader(new PooledHandler(parts.pools().sendBacks(), sendBack, SEND_BACK_WAIT, System::nanoTime)))
+                        leader(new PooledHandler(
+                                parts.pools().sendBacks(), sendBack, SEND_BACK_WAIT, System::nanoTime)))
                 .on(
                         RequestCode.RECALL_MESSAGE,
                         leader(certain(new RecallHandler(
@@ -345,7 +346,11 @@ public final class Handlers {
                                 state.producers(),
                                 state.timers(),
                                 parts.subscriptions(),
-                                new OldestMessage(state.topics(), state.index(), Clock.systemUTC(), parts.pools().queries()),
+                                new OldestMessage(
+                                        state.topics(),
+                                        state.index(),
+                                        Clock.systemUTC(),
+                                        parts.pools().queries()),
                                 System.currentTimeMillis())))
                 .on(RequestCode.GET_BROKER_CONFIG, config)
                 .on(RequestCode.UPDATE_BROKER_CONFIG, config)

@@ -61,7 +61,8 @@ final class ResetOffsetHandler implements RequestHandler {
             responder.respond(Command.response(
                     request,
                     ResponseCode.SYSTEM_ERROR,
-                    "the members of group " + group + " are not all known yet after a change of leader; ask again"));
+                    "the members of group " + group + " are not all known yet: the leader is new, or one consumes whose"
+                            + " heartbeat has not come; ask again"));
         } else {
             reset(group, topic, !members.get().isEmpty(), request, responder);
         }

@@ -133,7 +133,8 @@ final class SendHandler implements RequestHandler {
     private void store(
             SendHeader header, TopicSettings topic, Command request, Responder responder, Connection connection) {
         HostAddress bornHost = Records.bornHost(connection, request);
-        int queueId = SendChecks.queueId(header, topic);
+        SendProperties properties = new SendProperties(header.properties());
+        int queueId = SendChecks.queueId(header, topic, properties.priority);
         byte[] body = request.body() == null ? new byte[0] : request.body();
         if (body.length > limits.maxMessageBytes()) {
             throw new SendRefusal(
@@ -141,7 +142,6 @@ final class SendHandler implements RequestHandler {
                     "message body of " + body.length + " bytes, at most " + limits.maxMessageBytes()
                             + " (maxMessageSize)");
         }
-        SendProperties properties = new SendProperties(header.properties());
         if (properties.replyTo != null && isFromClient(request)) {
             clients.waitsForReply(properties.replyTo, connection);
         }

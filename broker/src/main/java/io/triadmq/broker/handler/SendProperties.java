@@ -38,6 +38,9 @@ final class SendProperties {
     /** Delay level asked for; 0 when none. */
     int delayLevel;
 
+    /** From 0 on; -1 when it has none. */
+    long priority = -1;
+
     /** A half message: it waits for its resolution. */
     boolean transactional;
 
@@ -106,7 +109,7 @@ final class SendProperties {
                 break;
             case 'C':
                 if (is(text, start, length, PropertyName.CHECK_IMMUNITY_TIME)) {
-                    checkImmunitySeconds = seconds(text.substring(middle + 1, end));
+                    checkImmunitySeconds = natural(text.substring(middle + 1, end));
                 }
                 break;
             case 'D':
@@ -117,6 +120,11 @@ final class SendProperties {
             case 'R':
                 if (is(text, start, length, PropertyName.REPLY_TO_CLIENT)) {
                     replyTo = text.substring(middle + 1, end);
+                }
+                break;
+            case '_':
+                if (is(text, start, length, PropertyName.PRIORITY)) {
+                    priority = natural(text.substring(middle + 1, end));
                 }
                 break;
             default:
@@ -152,7 +160,8 @@ final class SendProperties {
         }
     }
 
-    private static long seconds(String value) {
+    /** -1 for what is no number from 0 on. */
+    private static long natural(String value) {
         try {
             return Math.max(-1, Long.parseLong(value.trim()));
         } catch (NumberFormatException e) {

@@ -22,11 +22,11 @@ public final class TopicConfigs {
 
     private static final String KEPT_FOR_A_TIME = "DELETE";
 
-    private static final String MESSAGE_TYPE = "message.type";
+    private static final String MESSAGE_TYPE = TopicSettings.MESSAGE_TYPE;
 
-    /** Those of RocketMQ 5.5. */
+    /** Those of RocketMQ 5.5, without LITE: there are no lite topics. */
     private static final List<String> MESSAGE_TYPES =
-            List.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE", "MIXED");
+            List.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", TopicSettings.PRIORITY, "MIXED");
 
     private static final Set<String> ATTRIBUTES = Set.of(
             "queue.type",

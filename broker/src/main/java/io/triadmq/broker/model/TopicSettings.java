@@ -65,6 +65,17 @@ public record TopicSettings(
         return text.matches("[1-9][0-9]{0,5}") ? Integer.parseInt(text) : -1;
     }
 
+    /** Attribute, as in RocketMQ: what kind of messages the topic is for. */
+    public static final String MESSAGE_TYPE = "message.type";
+
+    /** The value of {@link #MESSAGE_TYPE} for {@link #hasPriorities}. */
+    public static final String PRIORITY = "PRIORITY";
+
+    /** Whether each queue stands for the priority of its number, and groups that share messages take the highest first. */
+    public boolean hasPriorities() {
+        return !attributes.isEmpty() && PRIORITY.equals(attributes.get(MESSAGE_TYPE));
+    }
+
     public boolean readable() {
         return (perm & PERM_READ) != 0;
     }

@@ -184,10 +184,17 @@ public final class PopService {
         }
     }
 
-    /** From a queue chosen at random on, so that none is always the last; but first what an answer was lost about. */
+    /**
+     * From the highest priority down, or else from a queue chosen at random on, so that none is always the last; but first
+     * what an answer was lost about.
+     */
     private List<QueueId> inTurn(Wish wish, List<QueueId> queues) {
         List<QueueId> turn = new ArrayList<>(queues);
-        Collections.rotate(turn, ThreadLocalRandom.current().nextInt(Math.max(1, queues.size())));
+        if (wish.topic().hasPriorities()) {
+            Collections.reverse(turn);
+        } else {
+            Collections.rotate(turn, ThreadLocalRandom.current().nextInt(Math.max(1, queues.size())));
+        }
         if (!wish.attempt().isEmpty()) {
             turn.sort(Comparator.comparing(queue -> state.shared()
                     .repeatable(wish.group().name(), queue, wish.attempt())

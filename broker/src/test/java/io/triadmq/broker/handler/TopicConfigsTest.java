@@ -18,19 +18,19 @@ final class TopicConfigsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE", "MIXED"})
+    @ValueSource(strings = {"UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "MIXED"})
     void messageTypesOfRocketMq_areTaken(String type) {
         assertEquals(type, withType(type).attributes().get("message.type"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BOGUS", "fifo", ""})
+    @ValueSource(strings = {"BOGUS", "LITE", "fifo", ""})
     void otherMessageType_isRefused_withThoseThatThereAre(String type) {
         BadRequestException refusal = assertThrows(BadRequestException.class, () -> withType(type));
         assertEquals(
                 "attribute message.type is '" + type
                         + "', expected one of UNSPECIFIED, NORMAL, FIFO, DELAY, TRANSACTION,"
-                        + " PRIORITY, LITE, MIXED",
+                        + " PRIORITY, MIXED",
                 refusal.getMessage());
     }
 }

@@ -167,6 +167,16 @@ final class ConsumingFeatures {
                 received.stream().map(StockMessage.Delivery::reconsumeTimes).toList());
     }
 
+    /** That higher queues go first shows only at a consumer with one thread: see {@code OwnSharedConsumerIT}. */
+    static void priorities(Trial trial) throws Exception {
+        trial.cluster().put(new TopicSpec(trial.topic(), 3, 3, null, null, Map.of("message.type", "PRIORITY")));
+        trial.cluster().share(trial.topic(), trial.group());
+        List<StockMessage> sent = trial.client().send("priority", trial.topic(), "A", "m", 5);
+        assertEquals(
+                List.of(2, 2, 2, 1, 0), sent.stream().map(StockMessage::queueId).toList());
+        Trial.assertSame(sent, trial.consume("shared", "*", sent.size()));
+    }
+
     static void retries(Trial trial) throws Exception {
         trial.client().send("sync", trial.topic(), "A", "m", 1);
         trial.cluster().awaitRouted(trial.topic());

@@ -54,6 +54,7 @@ record Feature(String name, Use use) {
                 new Feature("lite pull of assigned queues, from an offset on", ConsumingFeatures::litePullAssigned),
                 new Feature("POP", ConsumingFeatures::pop),
                 new Feature("POP, retries of failed messages", ConsumingFeatures::popAgain),
+                new Feature("priorities, a queue for each", ConsumingFeatures::priorities),
                 new Feature("retries of failed messages", ConsumingFeatures::retries),
                 new Feature("dead letters", ConsumingFeatures::deadLetters),
                 new Feature("offsets survive the consumer", ConsumingFeatures::savedOffsets),

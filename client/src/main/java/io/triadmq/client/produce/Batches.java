@@ -88,6 +88,10 @@ final class Batches {
                 throw new IllegalArgumentException("a batch has one sharding key or none, got " + first.shardingKey()
                         + " and " + message.shardingKey());
             }
+            if (message.priority() != first.priority()) {
+                throw new IllegalArgumentException(
+                        "the messages of a batch go to one queue, so they have one priority");
+            }
             if (message.isDelayed()) {
                 throw new IllegalArgumentException("messages of a batch cannot be delayed, got " + message);
             }

@@ -12,6 +12,7 @@ import io.triadmq.client.route.TopicRoute;
 import io.triadmq.client.route.TopicSearch;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ final class QueueChooser {
 
     /**
      * The queue that the message goes to: by selector if there is one, by its sharding key if it has one, else in turn,
-     * leaving out groups that do not answer as long as there are others.
+     * leaving out groups that do not answer as long as there are others; within the group by its priority if it has one.
      *
      * @throws SendRefusedException when the topic's queues cannot be found before the deadline
      * @throws IllegalArgumentException when the selector answers with anything but one of the topic's queues
@@ -72,7 +73,19 @@ final class QueueChooser {
             return requireOneOf(queues, selector.select(queues, message, key), message.topic());
         }
         String shardingKey = message.shardingKey();
-        return shardingKey != null ? BY_HASH.select(queues, message, shardingKey) : inTurn(message.topic(), queues);
+        if (shardingKey != null) {
+            return BY_HASH.select(queues, message, shardingKey);
+        }
+        MessageQueue next = inTurn(message.topic(), queues);
+        int priority = message.priority();
+        return priority < 0 ? next : forPriority(priority, next.brokerName(), queues);
+    }
+
+    private static MessageQueue forPriority(int priority, String group, List<MessageQueue> queues) {
+        return queues.stream()
+                .filter(queue -> queue.brokerName().equals(group) && queue.queueId() <= priority)
+                .max(Comparator.comparingInt(MessageQueue::queueId))
+                .orElseThrow();
     }
 
     private static MessageQueue requireOneOf(List<MessageQueue> queues, @Nullable MessageQueue selected, String topic) {

@@ -60,6 +60,9 @@ public final class PropertyName {
     public static final List<String> DELAYS = List.of(DELAY, TIMER_DELAY_SEC, TIMER_DELAY_MS, TIMER_DELIVER_MS);
 
     public static final String SHARDING_KEY = "__SHARDINGKEY";
+    /** From 0 on, the higher the more urgent (RocketMQ's RIP-80). */
+    public static final String PRIORITY = "_SYS_MSG_PRIORITY_";
+
     public static final String DLQ_ORIGIN_TOPIC = "DLQ_ORIGIN_TOPIC";
     public static final String DLQ_ORIGIN_MESSAGE_ID = "DLQ_ORIGIN_MESSAGE_ID";
     /** Prefix of properties that are never stored. */
@@ -131,7 +134,7 @@ public final class PropertyName {
             "INNER_MULTI_DISPATCH",
             "INNER_MULTI_QUEUE_OFFSET",
             "__LITE_TOPIC",
-            "_SYS_MSG_PRIORITY_",
+            PRIORITY,
             "TRACE_CONTEXT",
             "E_T");
 
