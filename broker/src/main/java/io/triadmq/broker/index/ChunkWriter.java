@@ -6,8 +6,9 @@ import io.triadmq.broker.model.Retry;
 
 /** Builds one {@link IndexChunk} of a queue while an entry is applied. Reused; not thread-safe. */
 final class ChunkWriter {
-    private final ByteSink rows = new ByteSink(256);
-    private final ByteSink value = new ByteSink(256);
+    /** Small at first: with thousands of queues an entry takes a writer for each of its messages. */
+    private final ByteSink rows = new ByteSink(32);
+
     private long firstOffset;
     private long firstPosition;
     private long endPosition;
@@ -66,14 +67,16 @@ final class ChunkWriter {
         count++;
     }
 
-    IndexChunk finish(long storeTime) {
+    long firstOffset() {
+        return firstOffset;
+    }
+
+    /** Replaces what {@code value} holds by the chunk's bytes. */
+    void encode(long storeTime, ByteSink value) {
         value.clear();
         value.putLong(moved ? storeTime | IndexChunk.MOVED : storeTime)
                 .putLong(firstPosition)
                 .putVarint(count)
                 .putBytes(rows.array(), 0, rows.length());
-        IndexChunk chunk = new IndexChunk(firstOffset, count, value.toArray(), value.length());
-        count = 0;
-        return chunk;
     }
 }

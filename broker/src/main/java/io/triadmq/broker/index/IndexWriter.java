@@ -1,6 +1,7 @@
 package io.triadmq.broker.index;
 
 import io.triadmq.broker.bytes.BigEndian;
+import io.triadmq.broker.bytes.ByteSink;
 import io.triadmq.broker.kv.StoreBatch;
 import io.triadmq.broker.kv.Table;
 import io.triadmq.broker.model.Move;
@@ -31,6 +32,7 @@ public final class IndexWriter {
     private final List<QueueTail> inEntry = new ArrayList<>();
     private final List<QueueTail> inRound = new ArrayList<>();
     private final byte[] indexKey = new byte[16];
+    private final ByteSink indexValue = new ByteSink(256);
 
     private final RecentChunks recent = new RecentChunks(MAX_RECENT_BYTES);
     private QueueDirectory queues;
@@ -146,11 +148,14 @@ public final class IndexWriter {
     }
 
     private void finish(QueueTail tail, ChunkWriter writer, long storeTime, StoreBatch batch) {
-        IndexChunk chunk = writer.finish(storeTime);
+        writer.encode(storeTime, indexValue);
         System.arraycopy(tail.key, 0, indexKey, 0, tail.key.length);
-        BigEndian.putLong(indexKey, tail.key.length, chunk.firstOffset());
-        batch.put(Table.INDEX, indexKey, indexKey.length, chunk.bytes(), chunk.length());
-        tail.finish(chunk);
+        BigEndian.putLong(indexKey, tail.key.length, writer.firstOffset());
+        batch.put(Table.INDEX, indexKey, indexKey.length, indexValue.array(), indexValue.length());
+        if (tail.isRead()) {
+            tail.finish(
+                    new IndexChunk(writer.firstOffset(), writer.count(), indexValue.toArray(), indexValue.length()));
+        }
         if (!tail.inRound) {
             tail.inRound = true;
             inRound.add(tail);

@@ -77,6 +77,11 @@ final class QueueTail {
         }
     }
 
+    /** Whether {@link #finish} keeps chunks. */
+    boolean isRead() {
+        return read;
+    }
+
     void raiseMin(long newMin) {
         min = newMin;
     }

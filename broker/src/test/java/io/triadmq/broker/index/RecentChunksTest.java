@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.bytes.BigEndian;
+import io.triadmq.broker.bytes.ByteSink;
 import io.triadmq.broker.model.QueueId;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +104,9 @@ final class RecentChunksTest {
         ChunkWriter writer = new ChunkWriter();
         writer.begin(offset, 1000);
         writer.add(1000, 100, 7, 0);
-        return writer.finish(1);
+        ByteSink value = new ByteSink(32);
+        writer.encode(1, value);
+        return IndexChunk.of(writer.firstOffset(), value.toArray(), value.length());
     }
 
     private boolean holds(int queue) {
