@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param live what of the configuration may have changed since the start
  * @param sends for messages of clients, which a full disk refuses first
- * @param levels the delays that levels stand for now
+ * @param levels the delay of each level, as currently set
  * @param old which records must not be pointed at any more
  * @param storeHost this node's address for clients
  * @param handOver hands leadership to a node id, or (empty) to any member

@@ -37,9 +37,8 @@ final class SendChecks {
 
     /**
      * The queue to store in; chosen here when the sender leaves it open, when the message goes to another topic, or by
-     * its priority (-1: none). A sender
-     * that numbers its messages does so by queue, so it has to know which one it is: elsewhere the number would belong to
-     * another message, and this one would be taken for a retry of that.
+     * its priority (-1: none). A sender that numbers its messages does so by queue, so it has to know which one it is:
+     * elsewhere the number would belong to another message, and this one would be taken for a retry of that.
      */
     static int queueId(SendHeader header, TopicSettings topic, long priority) {
         if (priority >= 0 && header.stamp() == null && topic.hasPriorities()) {

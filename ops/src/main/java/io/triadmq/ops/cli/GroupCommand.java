@@ -217,7 +217,8 @@ final class GroupCommand {
                     String topic,
             @Option(names = "--dry-run", description = "Only show where it would go on.") boolean dryRun) {
         try (Admin admin = nameServers.admin()) {
-            if (admin.progress(from, topic).isEmpty()) {
+            List<QueueProgress> source = admin.progress(from, topic);
+            if (source.isEmpty()) {
                 throw new CommandFailure(
                         "group " + from + " has no offsets" + (topic == null ? "" : " in topic " + topic)
                                 + ", so nothing is changed; see triad group list");
@@ -230,7 +231,7 @@ final class GroupCommand {
             Map<MessageQueue, Long> before = new HashMap<>();
             admin.progress(to, topic).forEach(queue -> before.put(queue.queue(), queue.savedOffset()));
             Listing listing = new Listing("topic", "broker", "queue", "before", "would be");
-            for (QueueProgress queue : admin.progress(from, topic)) {
+            for (QueueProgress queue : source) {
                 listing.row(
                         queue.queue().topic(),
                         queue.queue().brokerName(),

@@ -24,8 +24,8 @@ final class MqadminNames {
 
     /**
      * By name: options of {@code mqadmin} without which our command does and shows the same, or more than was asked. With
-     * a value, only that one. Any other option that has
-     * no counterpart is refused: a reset of one queue must not become one of all.
+     * a value, only that one. Any other option that has no counterpart is refused: a reset of one queue must not become one
+     * of all.
      */
     private static final Map<String, Set<String>> IDLE = idle();
 
