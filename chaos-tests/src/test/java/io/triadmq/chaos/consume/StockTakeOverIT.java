@@ -13,6 +13,7 @@ import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.LocalCluster;
+import io.triadmq.protocol.body.ConsumerRunningInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,11 +30,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** As {@link TakeOverIT}, with unmodified clients: by themselves they look only every 20 seconds who else is there. */
 final class StockTakeOverIT {
     private static final String TOPIC = "Inherited";
+    private static final String GROUP = "heirs";
     private static final int QUEUES = 4;
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     /** Locks last for a minute: whoever waits for their end is too late. */
     private static final Duration BEFORE_LOCKS_LAPSE = Duration.ofSeconds(50);
+
+    private static final Duration PROMISED = Duration.ofSeconds(3);
+
+    /**
+     * Client 4.3.2 does not note the lock that it gets with a new queue. It finds out when it next renews all of them, which
+     * it does every 20 seconds, and tries the pull again every three. No answer of a broker shortens that.
+     */
+    private static final Duration UNTIL_IT_KNOWS_ITS_LOCK = Duration.ofSeconds(20 + 3);
 
     @TempDir
     Path directory;
@@ -41,10 +51,13 @@ final class StockTakeOverIT {
     /** A process, and from which queues it got messages since somebody looked. */
     private record Member(LineProcess process, Set<Integer> queues) {}
 
+    /** From the kill until the heir holds every queue, and until it has got a message from each. */
+    private record Bounds(Duration holds, Duration consumes) {}
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void killedConsumersQueues_goOnAtTheOther(boolean orderly) throws Exception {
-        run(StockVersion.V5_5_0, orderly, 1, BEFORE_LOCKS_LAPSE);
+        run(StockVersion.V5_5_0, orderly, 1, new Bounds(BEFORE_LOCKS_LAPSE, BEFORE_LOCKS_LAPSE));
     }
 
     @ParameterizedTest
@@ -52,10 +65,12 @@ final class StockTakeOverIT {
     @Tag("chaos")
     void killedConsumersQueues_goOnAtTheOtherWithinThreeSeconds(StockVersion version, boolean orderly)
             throws Exception {
-        run(version, orderly, Integer.getInteger("triad.kills", 10), Duration.ofSeconds(3));
+        Duration consumes =
+                orderly && version == StockVersion.V4_3_2 ? PROMISED.plus(UNTIL_IT_KNOWS_ITS_LOCK) : PROMISED;
+        run(version, orderly, Integer.getInteger("triad.kills", 10), new Bounds(PROMISED, consumes));
     }
 
-    private void run(StockVersion version, boolean orderly, int kills, Duration atMost) throws Exception {
+    private void run(StockVersion version, boolean orderly, int kills, Bounds atMost) throws Exception {
         try (LocalCluster cluster =
                 LocalCluster.start(ClusterSpec.in(directory.resolve("cluster")).build())) {
             cluster.awaitReady(PATIENCE);
@@ -68,7 +83,7 @@ final class StockTakeOverIT {
                 Member heir = start(version, nameServers, "heir", orderly);
                 try {
                     for (int i = 0; i < kills; i++) {
-                        killAnother(start(version, nameServers, "victim", orderly), heir, producer, atMost);
+                        killAnother(start(version, nameServers, "victim", orderly), heir, producer, admin, atMost);
                     }
                 } finally {
                     heir.process().close();
@@ -77,22 +92,48 @@ final class StockTakeOverIT {
         }
     }
 
-    /** @param atMost from the kill until the heir has got a message from every queue */
-    private static void killAnother(Member victim, Member heir, Producer producer, Duration atMost) throws Exception {
+    private static void killAnother(Member victim, Member heir, Producer producer, Admin admin, Bounds atMost)
+            throws Exception {
         try {
             awaitFairShares(producer, List.of(heir, victim));
             victim.process().kill();
             long killed = System.nanoTime();
             heir.queues().clear();
-            while (heir.queues().size() < QUEUES) {
-                assertTrue(System.nanoTime() - killed < atMost.toNanos(), "the heir has only " + heir.queues());
-                sendToAll(producer);
-                TimeUnit.MILLISECONDS.sleep(50);
+            while (heir.queues().size() < QUEUES && !oneHoldsAll(admin)) {
+                sendWithin(atMost.holds(), killed, producer, "the heir does not hold all queues");
             }
-            System.out.printf("taken over after %d ms%n", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
+            long held = System.nanoTime();
+            while (heir.queues().size() < QUEUES) {
+                sendWithin(atMost.consumes(), killed, producer, "the heir has consumed only from " + heir.queues());
+            }
+            System.out.printf(
+                    "taken over after %d ms, consumed after %d ms%n",
+                    TimeUnit.NANOSECONDS.toMillis(held - killed),
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
         } finally {
             victim.process().close();
         }
+    }
+
+    private static void sendWithin(Duration atMost, long sinceNanos, Producer producer, String otherwise)
+            throws InterruptedException {
+        assertTrue(System.nanoTime() - sinceNanos < atMost.toNanos(), otherwise + " after " + atMost);
+        sendToAll(producer);
+        TimeUnit.MILLISECONDS.sleep(50);
+    }
+
+    /** By the consumer's own word. An orderly one lists a queue only when it has been given its lock. */
+    private static boolean oneHoldsAll(Admin admin) {
+        Set<String> members = admin.members(GROUP);
+        if (members.size() != 1) {
+            return false;
+        }
+        ConsumerRunningInfo heir =
+                admin.liveConsumers().info(GROUP, members.iterator().next(), false);
+        return heir.mqTable().keySet().stream()
+                        .filter(queue -> queue.topic().equals(TOPIC))
+                        .count()
+                == QUEUES;
     }
 
     private Member start(StockVersion version, String nameServers, String name, boolean orderly) throws IOException {
@@ -103,7 +144,7 @@ final class StockTakeOverIT {
                 queues.add(Integer.parseInt(words[1]));
             }
         });
-        process.say("listen heirs " + TOPIC + (orderly ? " orderly" : ""));
+        process.say("listen " + GROUP + " " + TOPIC + (orderly ? " orderly" : ""));
         return new Member(process, queues);
     }
 
