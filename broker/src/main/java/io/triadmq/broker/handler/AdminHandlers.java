@@ -10,19 +10,21 @@ import java.time.Clock;
 final class AdminHandlers {
     private final HandlerParts parts;
     private final ReplicaState state;
+    private final Placement on;
     private final Outcomes outcomes;
 
-    AdminHandlers(HandlerParts parts, Outcomes outcomes) {
+    AdminHandlers(HandlerParts parts, Placement on, Outcomes outcomes) {
         this.parts = parts;
         this.state = parts.state();
+        this.on = on;
         this.outcomes = outcomes;
     }
 
     void addTo(RequestRouter.Builder router) {
         addGroups(router);
         addNode(router);
-        new UserHandlers(state.settings(), parts.proposals(), outcomes).addTo(router, this::leader);
-        new AclHandlers(state.settings(), parts.proposals(), outcomes).addTo(router, this::leader);
+        new UserHandlers(state.settings(), parts.proposals(), outcomes).addTo(router, on::leader);
+        new AclHandlers(state.settings(), parts.proposals(), outcomes).addTo(router, on::leader);
         NotSupported.addTo(router);
     }
 
@@ -30,25 +32,25 @@ final class AdminHandlers {
         String brokerName = parts.config().identity().group();
         GroupProgress progress =
                 new GroupProgress(state, parts.directory(), parts.pulls().pulled(), brokerName);
-        RequestHandler clientCall = pooled(new ClientCallHandler(parts.clients(), parts.reader(), parts.relay()));
+        RequestHandler clientCall = on.pooled(new ClientCallHandler(parts.clients(), parts.reader(), parts.relay()));
         router.on(
                         RequestCode.GET_CONSUME_STATS,
-                        leader(pooled(new ConsumeStatsHandler(
+                        on.leader(on.pooled(new ConsumeStatsHandler(
                                 progress, parts.traffic().named()))))
                 .on(
                         RequestCode.GET_BROKER_CONSUME_STATS,
-                        leader(pooled(new BrokerConsumeStatsHandler(progress, address()))))
+                        on.leader(on.pooled(new BrokerConsumeStatsHandler(progress, address()))))
                 .on(
                         RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
-                        leader(new PutGroupListHandler(parts.proposals(), outcomes)))
+                        on.leader(new PutGroupListHandler(parts.proposals(), outcomes)))
                 .on(
                         RequestCode.CLONE_GROUP_OFFSET,
-                        leader(new CloneOffsetsHandler(state, parts.directory(), parts.offsets(), outcomes)))
+                        on.leader(new CloneOffsetsHandler(state, parts.directory(), parts.offsets(), outcomes)))
                 .on(
                         RequestCode.QUERY_CONSUME_TIME_SPAN,
-                        leader(pooled(new ConsumeTimeSpanHandler(state, brokerName, Clock.systemUTC()))))
-                .on(RequestCode.QUERY_SUBSCRIPTION_BY_CONSUMER, leader(new SubscriptionHandler(parts.directory())))
-                .on(RequestCode.GET_ALL_PRODUCER_INFO, leader(new ProducerTableHandler(parts.clients())))
+                        on.leader(on.pooled(new ConsumeTimeSpanHandler(state, brokerName, Clock.systemUTC()))))
+                .on(RequestCode.QUERY_SUBSCRIPTION_BY_CONSUMER, on.leader(new SubscriptionHandler(parts.directory())))
+                .on(RequestCode.GET_ALL_PRODUCER_INFO, on.leader(new ProducerTableHandler(parts.clients())))
                 .on(RequestCode.GET_CONSUMER_RUNNING_INFO, clientCall)
                 .on(RequestCode.CONSUME_MESSAGE_DIRECTLY, clientCall);
     }
@@ -58,10 +60,10 @@ final class AdminHandlers {
         FollowerStates followers = new FollowerStates(parts.membership());
         router.on(
                         RequestCode.VIEW_BROKER_STATS_DATA,
-                        leader(new StatsHandler(parts.traffic().named())))
+                        on.leader(new StatsHandler(parts.traffic().named())))
                 .on(
                         RequestCode.QUERY_CONSUME_QUEUE,
-                        pooled(new QueueIndexHandler(
+                        on.pooled(new QueueIndexHandler(
                                 state.topics(), state.index(), parts.reader(), parts.directory(), parts.filters())))
                 .on(RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER, new SystemTopicsHandler(parts.config(), address()))
                 .on(RequestCode.GET_BROKER_HA_STATUS, new HaStatusHandler(parts.status(), followers))
@@ -70,10 +72,12 @@ final class AdminHandlers {
                         new TermsHandler(
                                 state.terms(), parts.log(), parts.config().identity()))
                 .on(RequestCode.CONTROLLER_GET_METADATA_INFO, new ControllerMetadataHandler(parts.status()))
-                .on(RequestCode.CONTROLLER_GET_SYNC_STATE_DATA, leader(new SyncStateHandler(parts.status(), followers)))
+                .on(
+                        RequestCode.CONTROLLER_GET_SYNC_STATE_DATA,
+                        on.leader(new SyncStateHandler(parts.status(), followers)))
                 .on(
                         RequestCode.CONTROLLER_ELECT_MASTER,
-                        leader(new ElectLeaderHandler(parts.config().identity(), parts.handOver())))
+                        on.leader(new ElectLeaderHandler(parts.config().identity(), parts.handOver())))
                 .on(RequestCode.DELETE_EXPIRED_COMMITLOG, clean)
                 .on(RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, clean)
                 .on(RequestCode.CLEAN_UNUSED_TOPIC, clean);
@@ -82,13 +86,5 @@ final class AdminHandlers {
     /** Of this node for clients. */
     private String address() {
         return parts.storeHost().toString();
-    }
-
-    private RequestHandler leader(RequestHandler handler) {
-        return parts.relay().leaderOnly(handler);
-    }
-
-    private RequestHandler pooled(RequestHandler handler) {
-        return new PooledHandler(parts.pools().queries(), handler);
     }
 }

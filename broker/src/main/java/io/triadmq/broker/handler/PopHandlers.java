@@ -7,12 +7,12 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.HeaderFields;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
-import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.RequestRouter;
 
 /** The requests of shared consumption (POP), all of them on the leader. */
 final class PopHandlers {
     private final HandlerParts parts;
+    private final Placement on;
     private final Outcomes outcomes;
     private final TopicMaker topics;
     private final ConsumeChecks checks;
@@ -21,12 +21,14 @@ final class PopHandlers {
 
     PopHandlers(
             HandlerParts parts,
+            Placement on,
             Outcomes outcomes,
             TopicMaker topics,
             ConsumeChecks checks,
             PopService pops,
             RetryFilters retries) {
         this.parts = parts;
+        this.on = on;
         this.outcomes = outcomes;
         this.topics = topics;
         this.checks = checks;
@@ -42,33 +44,31 @@ final class PopHandlers {
         RequestModes modes = new RequestModes(state.settings());
         router.onQuestion(
                         RequestCode.POP_MESSAGE,
-                        PopHandler.impatient(state.leadership(), new SaverStamp(parts.clients(), leader(pop))))
-                .onQuestion(RequestCode.PEEK_MESSAGE, leader(pop::handlePeek))
+                        PopHandler.impatient(state.leadership(), new SaverStamp(parts.clients(), on.leader(pop))))
+                .onQuestion(RequestCode.PEEK_MESSAGE, on.leader(pop::handlePeek))
                 .onQuestion(
                         RequestCode.NOTIFICATION,
-                        PopHandler.impatient(state.leadership(), leader(pop::handleNotification)))
-                .on(RequestCode.ACK_MESSAGE, leader(ack))
-                .on(RequestCode.BATCH_ACK_MESSAGE, leader(ack::handleBatch))
+                        PopHandler.impatient(state.leadership(), on.leader(pop::handleNotification)))
+                .on(RequestCode.ACK_MESSAGE, on.leader(ack))
+                .on(RequestCode.BATCH_ACK_MESSAGE, on.leader(ack::handleBatch))
                 .on(
                         RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
-                        leader(new InvisibleTimeHandler(state.topics(), parts.proposals(), outcomes)))
+                        on.leader(new InvisibleTimeHandler(state.topics(), parts.proposals(), outcomes)))
                 .on(
                         RequestCode.POLLING_INFO,
-                        leader((connection, request, responder) ->
+                        on.leader((connection, request, responder) ->
                                 responder.respond(Command.response(request, ResponseCode.SUCCESS)
                                         .with("pollingNum", waiting(request.fields())))))
-                .on(RequestCode.SET_MESSAGE_REQUEST_MODE, leader(new RequestModeHandler(parts.proposals(), outcomes)))
+                .on(
+                        RequestCode.SET_MESSAGE_REQUEST_MODE,
+                        on.leader(new RequestModeHandler(parts.proposals(), outcomes)))
                 .on(
                         RequestCode.QUERY_ASSIGNMENT,
-                        leader(new AssignmentHandler(modes, parts.membership(), parts.routes())));
+                        on.leader(new AssignmentHandler(modes, parts.membership(), parts.routes())));
     }
 
     private int waiting(HeaderFields fields) {
         TopicSettings topic = topics.find(fields.required("topic"));
         return topic == null ? 0 : pops.waiting(fields.required("consumerGroup"), topic.id());
-    }
-
-    private RequestHandler leader(RequestHandler handler) {
-        return parts.relay().leaderOnly(handler);
     }
 }
