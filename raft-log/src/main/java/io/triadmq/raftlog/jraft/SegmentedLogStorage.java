@@ -62,6 +62,7 @@ final class SegmentedLogStorage implements LogStorage {
     private final MembershipHistory members;
     private final StandingFile standing;
     private final BrokenSwitch broken;
+    private final RecentEntries recent = new RecentEntries();
     private volatile @Nullable Adoption arriving;
     private volatile @Nullable Adoption pending;
     /** What JRaft's threads are reading. */
@@ -140,6 +141,10 @@ final class SegmentedLogStorage implements LogStorage {
     /** @return null when the entry is not there, or (after the switch tripped) when it cannot be read */
     @Override
     public @Nullable LogEntry getEntry(long index) {
+        LogRecord kept = recent.get(index);
+        if (kept != null) {
+            return toEntry(kept);
+        }
         reading.put(Thread.currentThread(), index);
         try {
             LogRecord record = mender.entry(index, MENDING);
@@ -186,6 +191,7 @@ final class SegmentedLogStorage implements LogStorage {
                 records.add(record);
             }
             log.append(records);
+            records.forEach(recent::add);
             endFounding();
             return entries.size();
         } catch (IOException | RuntimeException e) {
@@ -196,6 +202,7 @@ final class SegmentedLogStorage implements LogStorage {
 
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
+        recent.clear();
         try {
             members.truncateSuffix(lastIndexKept);
             log.truncateSuffix(lastIndexKept);
@@ -208,6 +215,7 @@ final class SegmentedLogStorage implements LogStorage {
 
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
+        recent.clear();
         try {
             if (adoptFor(firstIndexKept)) {
                 return true;
@@ -227,6 +235,7 @@ final class SegmentedLogStorage implements LogStorage {
 
     @Override
     public boolean reset(long nextLogIndex) {
+        recent.clear();
         try {
             if (!adoptFor(nextLogIndex)) {
                 throw new IOException("told to reset to entry " + nextLogIndex + ", but no installed segments wait");
