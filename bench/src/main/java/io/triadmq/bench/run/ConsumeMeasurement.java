@@ -5,14 +5,22 @@ import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.WarmUp;
 import io.triadmq.bench.report.Result;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
-/** Fills a backlog, has groups consume it until all are warm, and measures the next one. */
+/** Fills a backlog, has groups consume it until all are warm, and measures some more: the figures are those of the middle one. */
 final class ConsumeMeasurement {
     private static final Duration FILL_PATIENCE = Duration.ofMinutes(10);
     private static final Duration CONSUME_PATIENCE = Duration.ofMinutes(5);
 
     /** A backlog lasts some seconds, which is not enough for the compilers. */
     private static final int MOST_WARM_UPS = 8;
+
+    /** Nor is it enough for a figure: one collection or compaction changes it by a tenth. */
+    private static final int PASSES = 5;
+
+    private record Pass(Fields report, CpuWindow.Use cpu) {}
 
     private final Row row;
     private final Session session;
@@ -32,11 +40,20 @@ final class ConsumeMeasurement {
         generator.call("stop");
         warmUp(topic, result);
 
-        CpuWindow cpu = session.openWindow();
-        Fields report = consume(topic, topic + "-measured");
-        result.cpu(cpu.close(), report.longNumber("messages") * row.scannedPerMessage());
-        result.consumed(report, row.scannedPerMessage());
-        generator.call("stop");
+        List<Pass> passes = new ArrayList<>();
+        for (int i = 0; i < PASSES; i++) {
+            CpuWindow cpu = session.openWindow();
+            Fields report = consume(topic, topic + "-measured-" + i);
+            passes.add(new Pass(report, cpu.close()));
+            generator.call("stop");
+        }
+        passes.sort(Comparator.comparingLong(pass -> pass.report().longNumber("consumeNanos")));
+        Pass shown = passes.stream() // errors are never hidden
+                .filter(pass -> pass.report().longNumber("errors") > 0)
+                .findFirst()
+                .orElse(passes.get(PASSES / 2));
+        result.cpu(shown.cpu(), shown.report().longNumber("messages") * row.scannedPerMessage());
+        result.consumed(shown.report(), row.scannedPerMessage());
     }
 
     private void warmUp(String topic, Result result) throws Exception {
