@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * RequestFailedException} when it fails. Thread-safe.
  */
 public final class ConsumerGroups {
+    /** Before the name of a group, among the numbers that a node tells of itself. */
+    private static final String FILTERED_OUT = "messagesFilteredOut_";
+
     private final AdminCalls calls;
 
     ConsumerGroups(AdminCalls calls) {
@@ -47,6 +50,32 @@ public final class ConsumerGroups {
     /** Names of the groups that may not consume, be it at one broker only. */
     public Set<String> paused() {
         return names(group -> !group.consumeEnable());
+    }
+
+    /**
+     * How many messages each group was not given because of its tags or its SQL92 expression, by name. Each node counts what it
+     * has served since it was started, and tells of the hundred groups with the most; one that does not answer is left out.
+     */
+    public SortedMap<String, Long> filteredOut() {
+        SortedMap<String, Long> sums = new TreeMap<>();
+        for (GroupMembers brokers : calls.groups()) {
+            for (String address : brokers.addresses().values()) {
+                numbersIfAlive(address).forEach((name, value) -> {
+                    if (name.startsWith(FILTERED_OUT)) {
+                        sums.merge(name.substring(FILTERED_OUT.length()), Long.parseLong(value), Long::sum);
+                    }
+                });
+            }
+        }
+        return sums;
+    }
+
+    private Map<String, String> numbersIfAlive(String address) {
+        try {
+            return new Nodes(calls).numbers(address);
+        } catch (RequestFailedException e) { // a node that has just died counts nothing
+            return Map.of();
+        }
     }
 
     private Set<String> names(Predicate<SubscriptionGroupConfig> wanted) {

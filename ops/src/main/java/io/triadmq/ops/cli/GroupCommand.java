@@ -122,6 +122,22 @@ final class GroupCommand {
     }
 
     @Command(
+            name = "filtered",
+            description = {
+                "Shows how many messages groups were not given because of their tags or SQL92 expressions.",
+                "Nodes count from their start on."
+            },
+            mixinStandardHelpOptions = true)
+    int filtered(@Mixin NameServerOption nameServers, @Mixin OutputOption output) {
+        try (Admin admin = nameServers.admin()) {
+            Listing listing = new Listing("group", "filteredOut");
+            admin.consumerGroups().filteredOut().forEach(listing::row);
+            output.show(listing);
+        }
+        return ExitCode.OK;
+    }
+
+    @Command(
             name = "create",
             description = "Creates a consumer group, or changes one that exists: only what is named.",
             mixinStandardHelpOptions = true)

@@ -1,12 +1,9 @@
 package io.triadmq.ops.console;
 
-import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMember;
-import io.triadmq.client.admin.GroupMembers;
 import io.triadmq.client.admin.QueueProgress;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** All consumer groups, and how far one of them is. */
 final class GroupPages implements Page {
-    /** Of the numbers that nodes tell of themselves: how many messages a group's filter has left out. */
-    private static final String FILTERED = "messagesFilteredOut_";
-
     private final Admin admin;
     private final Templates templates;
 
@@ -62,7 +56,7 @@ final class GroupPages implements Page {
     @Override
     public Reply answer(Visit visit) {
         Set<String> paused = admin.consumerGroups().paused();
-        Map<String, Long> filtered = filtered();
+        Map<String, Long> filtered = admin.consumerGroups().filteredOut();
         String name = visit.word(1);
         if (!name.isEmpty()) {
             List<QueueProgress> progress = admin.progress(name, null);
@@ -92,28 +86,5 @@ final class GroupPages implements Page {
                 GroupMember.agree(members),
                 paused.contains(name),
                 filtered.getOrDefault(name, 0L));
-    }
-
-    /** Each node counts what it serves, since it was started. */
-    private Map<String, Long> filtered() {
-        Map<String, Long> sums = new HashMap<>();
-        for (GroupMembers brokers : admin.groups()) {
-            for (String address : brokers.addresses().values()) {
-                numbers(address).forEach((name, value) -> {
-                    if (name.startsWith(FILTERED)) {
-                        sums.merge(name.substring(FILTERED.length()), Long.parseLong(value), Long::sum);
-                    }
-                });
-            }
-        }
-        return sums;
-    }
-
-    private Map<String, String> numbers(String address) {
-        try {
-            return admin.nodes().numbers(address);
-        } catch (RequestFailedException e) { // a node that has just died counts nothing
-            return Map.of();
-        }
     }
 }

@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -575,6 +576,28 @@ final class OperationsIT {
             assertNotEquals(ExitCode.OK, cluster.run("doctor"));
             assertSaid("different message models, in [mixed]");
         }
+    }
+
+    @Test
+    void messagesThatAFilterLeftOut_areCountedForItsGroup() throws Exception {
+        done("topic", "create", "Tagged", "--queues", "1");
+        CountDownLatch got = new CountDownLatch(1);
+        ConcurrentListener listener = messages -> {
+            got.countDown();
+            return ConcurrentListener.Result.SUCCESS;
+        };
+        PushConsumer picky = PushConsumer.builder("picky")
+                .nameServers(cluster.nameServers())
+                .subscribe("Tagged", "paid")
+                .start(listener);
+        try (picky) {
+            for (String tag : List.of("open", "open", "paid")) {
+                producer.send(message("Tagged", tag).withTag(tag));
+            }
+            assertTrue(got.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        }
+        done("group", "filtered");
+        assertLine("picky 2");
     }
 
     private static PushConsumer wanting(String tags) {
