@@ -7,9 +7,10 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.CommandCodec;
 import io.triadmq.protocol.command.MalformedFrameException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the byte stream of one connection into commands. Memory follows what arrived, not what a length field
+ * Cuts the byte stream of one connection into commands. A server's memory follows what arrived, not what a length field
  * promises. After the first bad frame nothing is read any more: the connection is about to close.
  */
 final class FrameDecoder extends ByteToMessageDecoder {
@@ -22,19 +23,40 @@ final class FrameDecoder extends ByteToMessageDecoder {
     /** Far above what any request has. */
     private static final int MAX_FIELDS = 1_000;
 
+    /** What a client believes of a server's length field: above any answer to a pull but that with one large message. */
+    private static final int BELIEVED_OF_A_SERVER = 2 << 20;
+
     private final int maxFrameBytes;
+    private final int believedBytes;
     private final Scratch scratch;
     private final MemoryShare partialFrames;
     private boolean broken;
     /** Bytes of a frame that has not arrived in full. */
     private int partial;
 
+    /** A command of whose body only {@link #filled} bytes have arrived. */
+    private @Nullable Command begun;
+
+    private int filled;
+
     /**
      * @param maxFrameBytes including the length field
      * @param partialFrames what all connections may hold of frames that have not arrived in full
      */
-    FrameDecoder(int maxFrameBytes, Scratch scratch, MemoryShare partialFrames) {
+    static FrameDecoder ofServer(int maxFrameBytes, Scratch scratch, MemoryShare partialFrames) {
+        return new FrameDecoder(maxFrameBytes, 0, scratch, partialFrames);
+    }
+
+    /** Puts the pieces of a body into its array as they come: to collect them first would copy all of it twice more. */
+    static FrameDecoder ofClient(Scratch scratch) {
+        return new FrameDecoder(
+                RpcServerConfig.DEFAULT_MAX_FRAME_BYTES, BELIEVED_OF_A_SERVER, scratch, MemoryShare.unlimited());
+    }
+
+    /** @param believedBytes a body up to so long gets its memory before it has arrived */
+    private FrameDecoder(int maxFrameBytes, int believedBytes, Scratch scratch, MemoryShare partialFrames) {
         this.maxFrameBytes = maxFrameBytes;
+        this.believedBytes = believedBytes;
         this.scratch = scratch;
         this.partialFrames = partialFrames;
     }
@@ -45,9 +67,13 @@ final class FrameDecoder extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
             return;
         }
+        if (begun != null) {
+            fill(begun, in, out);
+            return;
+        }
         try {
-            boolean whole = in.readableBytes() >= Integer.BYTES && decodeFrame(in, out);
-            hold(whole ? 0 : memoryOf(in));
+            boolean taken = in.readableBytes() >= Integer.BYTES && decodeFrame(in, out);
+            hold(taken ? 0 : memoryOf(in));
         } catch (MalformedFrameException e) {
             broken = true;
             hold(0);
@@ -79,7 +105,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         partial = 0;
     }
 
-    /** @return whether there was one */
+    /** @return whether one was taken from {@code in}, or begun with all that is there */
     private boolean decodeFrame(ByteBuf in, List<Object> out) throws MalformedFrameException {
         int start = in.readerIndex();
         int total = in.getInt(start);
@@ -95,25 +121,38 @@ final class FrameDecoder extends ByteToMessageDecoder {
             throw new MalformedFrameException("header of " + headerBytes + " bytes, at most "
                     + RpcServerConfig.MAX_HEADER_BYTES + " are accepted");
         }
-        if (readable < Integer.BYTES + total) {
+        int bodyBytes = total - 4 - headerBytes;
+        int needed = CommandCodec.PREFIX_BYTES + headerBytes + (bodyBytes <= believedBytes ? 0 : bodyBytes);
+        if (readable < needed) {
             return false;
         }
         byte[] header = scratch.header(headerBytes);
         in.getBytes(start + CommandCodec.PREFIX_BYTES, header, 0, headerBytes);
-        int bodyBytes = total - 4 - headerBytes;
-        byte[] body = null;
-        if (bodyBytes > 0) {
-            body = new byte[bodyBytes];
-            in.getBytes(start + CommandCodec.PREFIX_BYTES + headerBytes, body);
-        }
-        in.readerIndex(start + Integer.BYTES + total);
-        Command command = CommandCodec.decode(word >>> 24, header, headerBytes, body);
+        Command command =
+                CommandCodec.decode(word >>> 24, header, headerBytes, bodyBytes > 0 ? new byte[bodyBytes] : null);
         if (command.fields().size() > MAX_FIELDS) {
             throw new MalformedFrameException(
                     "header of " + command.fields().size() + " fields, at most " + MAX_FIELDS + " are accepted");
         }
-        out.add(command);
+        in.readerIndex(start + CommandCodec.PREFIX_BYTES + headerBytes);
+        filled = 0;
+        fill(command, in, out);
         return true;
+    }
+
+    private void fill(Command command, ByteBuf in, List<Object> out) {
+        byte[] body = command.body();
+        if (body != null) {
+            int bytes = Math.min(body.length - filled, in.readableBytes());
+            in.readBytes(body, filled, bytes);
+            filled += bytes;
+            if (filled < body.length) {
+                begun = command;
+                return;
+            }
+        }
+        begun = null;
+        out.add(command);
     }
 
     private void checkTotal(int total) throws MalformedFrameException {

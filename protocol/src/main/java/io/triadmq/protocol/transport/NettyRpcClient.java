@@ -183,9 +183,7 @@ public final class NettyRpcClient implements RpcClient {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        FrameDecoder decoder = new FrameDecoder(
-                                RpcServerConfig.DEFAULT_MAX_FRAME_BYTES, side.scratch(), MemoryShare.unlimited());
-                        channel.pipeline().addLast(decoder, connection);
+                        channel.pipeline().addLast(FrameDecoder.ofClient(side.scratch()), connection);
                     }
                 })
                 .connect(resolved)

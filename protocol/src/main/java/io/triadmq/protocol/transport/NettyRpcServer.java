@@ -141,7 +141,8 @@ public final class NettyRpcServer implements RpcServer {
         InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
         NettyConnection connection = new NettyConnection(channel.eventLoop(), side, remote);
         connections.add(connection);
-        channel.pipeline().addLast(new FrameDecoder(config.maxFrameBytes(), side.scratch(), partialFrames), connection);
+        channel.pipeline()
+                .addLast(FrameDecoder.ofServer(config.maxFrameBytes(), side.scratch(), partialFrames), connection);
     }
 
     @Override
