@@ -6,6 +6,7 @@ import io.triadmq.client.consume.ConcurrentTakenQueue.Slice;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.LastingWork;
 import io.triadmq.client.route.Settings;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -43,8 +44,12 @@ final class ConcurrentConsumption implements ConcurrentTakenQueue.Consumer {
     }
 
     @Override
-    public void consume(Slice slice) {
-        pool.submit(() -> attempt(slice, slice.messages()));
+    public void consume(List<Slice> slices) {
+        List<Runnable> tasks = new ArrayList<>(slices.size());
+        for (Slice slice : slices) {
+            tasks.add(() -> attempt(slice, slice.messages()));
+        }
+        pool.submitAll(tasks);
     }
 
     private void attempt(Slice slice, List<ReceivedMessage> messages) {

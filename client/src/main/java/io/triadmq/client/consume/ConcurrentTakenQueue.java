@@ -4,6 +4,7 @@ import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,9 +91,9 @@ final class ConcurrentTakenQueue extends TakenQueue {
         }
     }
 
-    /** Receives slices to be consumed. */
+    /** Receives the slices of one pull to be consumed, in order; perhaps none. */
     interface Consumer {
-        void consume(Slice slice);
+        void consume(List<Slice> slices);
     }
 
     private final int sliceMessages;
@@ -144,9 +145,7 @@ final class ConcurrentTakenQueue extends TakenQueue {
             }
             fetched(nextOffset);
         }
-        for (Slice slice : slices) {
-            consumer.consume(slice);
-        }
+        consumer.consume(Arrays.asList(slices));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.triadmq.client.consume;
 
 import io.triadmq.client.route.DaemonThreads;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -65,8 +66,22 @@ final class WorkPool {
     void submit(Runnable task) {
         waiting.incrementAndGet();
         work.add(task);
+        addWorkersFor(1);
+    }
+
+    /**
+     * Threads are woken when all tasks are there. Given one by one, quick tasks would be done as fast as they come, and a thread
+     * be parked and woken for every few of them.
+     */
+    void submitAll(List<Runnable> tasks) {
+        waiting.addAndGet(tasks.size());
+        work.addAll(tasks);
+        addWorkersFor(tasks.size());
+    }
+
+    private void addWorkersFor(int tasks) {
         int wanted = averageNanos < QUICK_NANOS ? quickThreads : maxThreads;
-        if (workers.get() < wanted) {
+        for (int missing = Math.min(tasks, wanted - workers.get()); missing > 0 && !work.isEmpty(); missing--) {
             addWorker(wanted);
         }
     }

@@ -31,7 +31,7 @@ class TakenQueueTest {
     private final List<OrderlyLine> lines = new ArrayList<>();
 
     private ConcurrentTakenQueue concurrent() {
-        return new ConcurrentTakenQueue(QUEUE, 1, LIMITS, slices::add, UNREAD);
+        return new ConcurrentTakenQueue(QUEUE, 1, LIMITS, slices::addAll, UNREAD);
     }
 
     private OrderlyTakenQueue orderly() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,22 @@ class WorkPoolTest {
             submitter.join();
         }
         assertEquals(100_000, ran.get());
+    }
+
+    @Test
+    void tasksGivenTogether_getAThreadEach() throws InterruptedException {
+        CountDownLatch begun = new CountDownLatch(4);
+        CountDownLatch release = new CountDownLatch(1);
+        Runnable task = () -> {
+            begun.countDown();
+            awaitQuietly(release);
+        };
+        pool.submitAll(List.of(task, task, task, task));
+        try {
+            assertTrue(begun.await(20, TimeUnit.SECONDS), () -> begun.getCount() + " have not begun");
+        } finally {
+            release.countDown();
+        }
     }
 
     @Test
