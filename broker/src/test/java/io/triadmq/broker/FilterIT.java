@@ -23,6 +23,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.message.MessageRecord;
+import io.triadmq.protocol.message.TagExpression;
 import io.triadmq.protocol.transport.NettyRpcClient;
 import io.triadmq.protocol.transport.RpcClient;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** SQL92 filters in a group of three, asked of the leader and of a follower, as stock consumers ask. */
+/** Filters in a group of three, asked of the leader and of a follower, as stock consumers ask. */
 final class FilterIT {
     private static final String WANTED = "sex='女' AND age>=18";
 
@@ -213,6 +214,42 @@ final class FilterIT {
         subscribed = Set.of(subscription(WANTED, 8));
 
         assertEquals(List.of("女30", "女18"), bodies(ok(ask(leader(), subscribed(8)))));
+    }
+
+    private SubscriptionData tags(String expression, long version) {
+        return SubscriptionData.ofTags(topic, TagExpression.parse(expression), version);
+    }
+
+    @Test
+    void pullNewerThanTheHeartbeat_isJudgedByTheTagsThatItsClientSays() throws Exception {
+        ok(ask(leader(), send(topic, 0, "old", property("TAGS", "open"))));
+        ok(ask(leader(), send(topic, 0, "new", property("TAGS", "paid"))));
+        heartbeat(leader(), tags("open", 7));
+        subscribed = Set.of(tags("paid", 8));
+
+        assertEquals(List.of("new"), bodies(ok(ask(leader(), subscribed(8).with("expressionType", "TAG")))));
+    }
+
+    @Test
+    void consumerThatDoesNotSayItsNewTags_getsEverything() throws Exception {
+        heartbeat(leader(), tags("open", 7));
+
+        assertEquals(
+                5,
+                bodies(ok(ask(leader(), subscribed(8).with("expressionType", "TAG"))))
+                        .size());
+        assertEquals(1, questions.get());
+    }
+
+    @Test
+    void consumerThatWantedEverything_isNotAskedAgain() throws Exception {
+        heartbeat(leader(), tags("*", 7));
+
+        assertEquals(
+                5,
+                bodies(ok(ask(leader(), subscribed(8).with("expressionType", "TAG"))))
+                        .size());
+        assertEquals(0, questions.get());
     }
 
     @Test

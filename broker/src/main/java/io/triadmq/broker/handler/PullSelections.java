@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Works out which messages a pull wants.
  *
  * <p>A consumer's messages are chosen by what its own client said it wants, not by what another member of the group
- * said last. Where that is not known (its heartbeat has not come yet, or is older than the pull) it gets everything:
+ * said last. Where that is not known (its heartbeat has not come yet, or is outdated and it does not say more) it gets everything:
  * clients compare tags again themselves, and an error would cost it up to 30 seconds. Expressions are always known, see
  * {@link SubscribedPull}.
  */

@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
  * Writes the expression into pulls that leave it out because the client's heartbeat said it, so that the pull is
  * complete wherever it is answered.
  *
- * <p>Only for SQL92. Clients compare tags again themselves, so a pull whose tags are not known for certain gets
- * everything; but nobody looks at an expression after the broker, neither at messages too many nor at those withheld.
- * When the heartbeat is older than the pull, or has not come, the client itself is asked: stock clients date their
- * subscriptions anew when queues are allotted anew, and may tell brokers so only half a minute later.
+ * <p>When the heartbeat is older than the pull, the client itself is asked: stock clients date their subscriptions anew when
+ * queues are allotted anew, and may tell brokers so only half a minute later.
+ *
+ * <p>An SQL92 expression has to be known, because nobody looks at it after the broker, neither at messages too many nor at
+ * those withheld. Clients compare tags again themselves, so a pull whose tags cannot be learnt gets everything. They are asked
+ * for only of consumers that had some: else what those drop of a backlog would be sent in vain, and not be counted.
  */
 final class SubscribedPull implements RequestHandler {
     private final ClientRegistry clients;
@@ -35,31 +37,38 @@ final class SubscribedPull implements RequestHandler {
     @Override
     public void handle(Connection connection, Command request, Responder responder) {
         HeaderFields fields = request.fields();
-        boolean complete = !SubscriptionData.SQL92.equals(fields.get("expressionType"))
-                || (fields.intOr("sysFlag", 0) & PullRequest.FLAG_SUBSCRIPTION) != 0
+        boolean complete = (fields.intOr("sysFlag", 0) & PullRequest.FLAG_SUBSCRIPTION) != 0
                 || fields.get(SendField.FORWARDED_FOR) != null;
         if (complete) {
             pulls.handle(connection, request, responder);
             return;
         }
-        String group = fields.required("consumerGroup");
-        String topic = fields.required("topic");
-        long version = fields.longOr("subVersion", 0);
-        ConsumerMember member = clients.memberOn(connection, group);
+        ConsumerMember member = clients.memberOn(connection, fields.required("consumerGroup"));
         SubscriptionData registered =
-                member == null ? null : member.subscriptions().get(topic);
-        if (registered != null && registered.subVersion() >= version) {
-            pulls.handle(connection, with(request, registered), responder);
-            return;
+                member == null ? null : member.subscriptions().get(fields.required("topic"));
+        boolean byProperties = SubscriptionData.SQL92.equals(fields.get("expressionType"));
+        if (registered != null && registered.subVersion() >= fields.longOr("subVersion", 0)) {
+            pulls.handle(connection, byProperties ? with(request, registered) : request, responder);
+        } else if (byProperties || (registered != null && !registered.codeSet().isEmpty())) {
+            ask(connection, request, responder, byProperties);
+        } else {
+            pulls.handle(connection, request, responder);
         }
+    }
+
+    /** @param needed whether the pull fails without an answer */
+    private void ask(Connection connection, Command request, Responder responder, boolean needed) {
+        String group = request.fields().required("consumerGroup");
+        String topic = request.fields().required("topic");
+        long version = request.fields().longOr("subVersion", 0);
         questions.ask(connection, group, topic, version).whenComplete((told, failure) -> {
-            if (told == null) {
+            if (told == null && needed) {
                 responder.respond(
                         Command.response(request, ResponseCode.FILTER_DATA_NOT_EXIST, unknown(group, topic, failure)));
                 return;
             }
             try {
-                pulls.handle(connection, with(request, told), responder);
+                pulls.handle(connection, told == null ? request : with(request, told), responder);
             } catch (RuntimeException e) {
                 // Nobody else would hear of it, and the client would wait in vain.
                 responder.respond(Command.response(request, ResponseCode.SYSTEM_ERROR, e.getMessage()));
