@@ -133,6 +133,8 @@ final class GroupCommand {
             Listing listing = new Listing("group", "filteredOut");
             admin.consumerGroups().filteredOut().forEach(listing::row);
             output.show(listing);
+            output.note(
+                    "Each node counts what it serves, from its start on; what nodes had counted that are down is missing.");
         }
         return ExitCode.OK;
     }
@@ -210,6 +212,11 @@ final class GroupCommand {
             output.show(listing);
             if (!admin.consumerGroups().names().contains(group)) {
                 output.note("Nobody has consumed as " + group + " yet; it begins there if that is its name.");
+            }
+            if (admin.consumerGroups().members(group).stream()
+                    .anyMatch(member -> member.model().equals("BROADCASTING"))) {
+                output.note(
+                        "Members that broadcast keep their own offsets: not every one of them may follow, and what they consume stays listed as left.");
             }
         }
         return ExitCode.OK;

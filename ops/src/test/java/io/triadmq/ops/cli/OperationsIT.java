@@ -575,6 +575,8 @@ final class OperationsIT {
                     cluster.out().matches("(?s).*" + other.clientId() + " .* BROADCASTING +Orders .*"), cluster.out());
             assertNotEquals(ExitCode.OK, cluster.run("doctor"));
             assertSaid("different message models, in [mixed]");
+            done("group", "reset", "mixed", "--topic", "Orders", "--to", "now", "--dry-run");
+            assertSaid("Members that broadcast keep their own offsets");
         }
     }
 
