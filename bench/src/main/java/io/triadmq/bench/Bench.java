@@ -12,7 +12,6 @@ import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,8 +34,6 @@ import picocli.CommandLine.Spec;
         description = "Measures TriadMQ and Apache RocketMQ side by side on this machine.")
 public final class Bench implements Callable<Integer> {
     private static final Duration READY_PATIENCE = Duration.ofMinutes(2);
-    /** A row writes a few gigabytes; a full disk would measure something else. */
-    private static final long LEAST_FREE_BYTES = 20L << 30;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -117,12 +114,12 @@ public final class Bench implements Callable<Integer> {
         Path directoryOfSystem = data.path().resolve(system.key());
         long start = System.nanoTime();
         try (Cluster cluster = system.start(heap, peerLibraries, directoryOfSystem, rpc)) {
-            data.running(cluster);
+            data.started(cluster);
             out.printf("%n%s%n", cluster.setUp());
             out.flush();
             cluster.awaitReady(READY_PATIENCE);
             Duration untilReady = Duration.ofNanos(System.nanoTime() - start);
-            measureRows(system, cluster, untilReady, wanted, effort, report, out);
+            measureRows(system, cluster, data, untilReady, wanted, effort, report, out);
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
@@ -132,13 +129,14 @@ public final class Bench implements Callable<Integer> {
             out.println("  FAILED: " + reason);
             out.flush();
         }
-        data.running(null);
+        data.ended();
         data.remove(directoryOfSystem);
     }
 
     private void measureRows(
             SystemUnderTest system,
             Cluster cluster,
+            DataDirectory data,
             Duration untilReady,
             Set<Row> wanted,
             Effort effort,
@@ -149,21 +147,13 @@ public final class Bench implements Callable<Integer> {
         try (Session session = new Session(cluster, system.name(), system.isSyncFlush(), untilReady, clients, effort)) {
             for (Row row : wanted) {
                 if (system.measures(row)) {
-                    checkDisk(cluster.directory());
+                    data.checkRoom();
                     report.add(session.measure(row, result -> {
                         out.println("  " + result);
                         out.flush();
                     }));
                 }
             }
-        }
-    }
-
-    private static void checkDisk(Path data) throws IOException {
-        long free = Files.getFileStore(data).getUsableSpace();
-        if (free < LEAST_FREE_BYTES) {
-            throw new IOException("only " + (free >> 30) + " GiB are free below " + data + ", a row may need "
-                    + (LEAST_FREE_BYTES >> 30) + "; use --dir");
         }
     }
 

@@ -6,21 +6,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a run's clusters write. It is removed when the run ends, by Ctrl-C or SIGTERM too: then the cluster that still
- * runs is ended first.
+ * Where a run's clusters write. It is removed when the run ends, by Ctrl-C or SIGTERM too: then the clusters that still
+ * run are ended first.
  */
 final class DataDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
+    /** A row writes a few gigabytes; a full disk would measure something else. */
+    private static final long LEAST_FREE_BYTES = 20L << 30;
+
     private final Path path;
     private final boolean keep;
     private final Thread atExit = new Thread(this::endAndRemove, "bench-exit");
-    private volatile @Nullable AutoCloseable running;
+    private final List<AutoCloseable> running = new CopyOnWriteArrayList<>();
 
     private DataDirectory(Path path, boolean keep) {
         this.path = path;
@@ -39,9 +44,23 @@ final class DataDirectory implements AutoCloseable {
         return path;
     }
 
-    /** What to end when the run is ended from outside; null: nothing. */
-    void running(@Nullable AutoCloseable value) {
-        running = value;
+    /** What to end when the run is ended from outside. */
+    void started(AutoCloseable cluster) {
+        running.add(cluster);
+    }
+
+    /** No cluster runs any more. */
+    void ended() {
+        running.clear();
+    }
+
+    /** @throws IOException if the disk may not hold another row */
+    void checkRoom() throws IOException {
+        long free = Files.getFileStore(path).getUsableSpace();
+        if (free < LEAST_FREE_BYTES) {
+            throw new IOException("only " + (free >> 30) + " GiB are free below " + path + ", a row may need "
+                    + (LEAST_FREE_BYTES >> 30) + "; use --dir");
+        }
     }
 
     /** Removes what a cluster has written. */
@@ -58,10 +77,12 @@ final class DataDirectory implements AutoCloseable {
     }
 
     private void endAndRemove() {
-        try (AutoCloseable ended = running) {
-            LOG.info("ending {}", ended);
-        } catch (Exception e) {
-            LOG.error("the cluster cannot be ended", e);
+        for (AutoCloseable cluster : running) {
+            try (cluster) {
+                LOG.info("ending {}", cluster);
+            } catch (Exception e) {
+                LOG.error("the cluster cannot be ended", e);
+            }
         }
         try {
             remove(path);

@@ -28,7 +28,6 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
 
     private static final String PEER_VERSION = "5.5.0";
     private static final String STOCK_CLIENT = "io.triadmq.bench.stock.StockClient";
-    private static final String OWN_CLIENT = "io.triadmq.bench.own.OwnClient";
 
     /** The systems of a run, in its order: ours first in each flush mode. */
     static List<SystemUnderTest> choose(boolean ours, List<String> peers, List<Boolean> flushModes) {
@@ -72,7 +71,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
 
     Cluster start(String heap, Path peerLibraries, Path directory, RpcClient rpc) throws Exception {
         if (peer == null) {
-            return new TriadCluster(isOurs() ? 3 : 1, isSyncFlush, mebibytes(heap), directory, rpc);
+            return new TriadCluster(isOurs() ? 3 : 1, isSyncFlush, Build.own().jvm(heap), directory, rpc);
         }
         return new RocketMqCluster(
                 peer, isSyncFlush, PEER_VERSION, heap, peerLibraries, locationOf(LoadGenerator.class), directory, rpc);
@@ -80,21 +79,17 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
 
     /** The clients that load it: the same stock client everywhere, and our own against TriadMQ. */
     List<LoadClient> clients(Path peerLibraries) {
+        LoadClient stock = stockClient(peerLibraries);
+        return isOurs() ? List.of(stock, Build.own().client()) : List.of(stock);
+    }
+
+    static LoadClient stockClient(Path peerLibraries) {
         String classPath = String.join(
                 ":",
                 locationOf(LoadGenerator.class),
                 locationOf(Histogram.class),
                 peerLibraries.resolve("*").toString());
-        LoadClient stock = new LoadClient("stock", STOCK_CLIENT, classPath);
-        return isOurs()
-                ? List.of(stock, new LoadClient("own", OWN_CLIENT, System.getProperty("java.class.path")))
-                : List.of(stock);
-    }
-
-    /** {@code 512m} or {@code 2g}. */
-    private static int mebibytes(String heap) {
-        int number = Integer.parseInt(heap.substring(0, heap.length() - 1));
-        return heap.endsWith("g") ? 1024 * number : number;
+        return new LoadClient("stock", STOCK_CLIENT, classPath);
     }
 
     private static String locationOf(Class<?> type) {

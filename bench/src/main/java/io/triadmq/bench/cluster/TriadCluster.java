@@ -29,17 +29,17 @@ public final class TriadCluster implements Cluster {
      * Starts all processes.
      *
      * @param nodes of the group
-     * @param heapMiB of each broker
+     * @param jvm says which build the nodes run, and with what heap
      */
-    public TriadCluster(int nodes, boolean syncFlush, int heapMiB, Path directory, RpcClient rpc)
+    public TriadCluster(int nodes, boolean syncFlush, JvmSpec jvm, Path directory, RpcClient rpc)
             throws InterruptedException {
         this.nodes = nodes;
         this.syncFlush = syncFlush;
-        this.heapMiB = heapMiB;
+        this.heapMiB = jvm.brokerHeapMiB();
         ClusterSpec spec = ClusterSpec.in(directory)
                 .nodesPerGroup(nodes)
                 .flush(syncFlush ? FlushMode.SYNC : FlushMode.ASYNC)
-                .jvm(JvmSpec.likeThisOne().withBrokerHeapMiB(heapMiB))
+                .jvm(jvm)
                 .brokerProperty("mappedFileSizeCommitLog", Long.toString(SEGMENT_BYTES))
                 .build();
         cluster = LocalCluster.start(spec);

@@ -22,6 +22,11 @@ public enum Compared {
         return words;
     }
 
+    /** Its name among the figures of a result. */
+    String figure() {
+        return figure;
+    }
+
     /** Not a finite number when one of them lacks the figure. */
     double ratio(Result ours, Result peer) {
         return isMoreBetter ? quotient(ours, peer, figure) : quotient(peer, ours, figure);

@@ -171,7 +171,7 @@ public final class ReportTable {
         }
     }
 
-    private static void appendTable(StringBuilder text, List<List<String>> rows) {
+    static void appendTable(StringBuilder text, List<List<String>> rows) {
         int columns = rows.get(0).size();
         int[] widths = new int[columns];
         for (List<String> row : rows) {

@@ -26,6 +26,7 @@ final class ConsumeMeasurement {
     private final Session session;
     private final GeneratorProcess generator;
     private final long backlog;
+    private int passesDone;
 
     ConsumeMeasurement(Row row, Session session, GeneratorProcess generator, long backlog) {
         this.row = row;
@@ -35,25 +36,45 @@ final class ConsumeMeasurement {
     }
 
     void run(String topic, Result result) throws Exception {
-        generator.call(row.fill(topic, backlog));
-        generator.awaitMessages(backlog - backlog % 32, FILL_PATIENCE, "filling the backlog");
-        generator.call("stop");
-        warmUp(topic, result);
-
+        prepare(topic, result);
         List<Pass> passes = new ArrayList<>();
         for (int i = 0; i < PASSES; i++) {
-            CpuWindow cpu = session.openWindow();
-            Fields report = consume(topic, topic + "-measured-" + i);
-            passes.add(new Pass(report, cpu.close()));
-            generator.call("stop");
+            passes.add(pass(topic));
         }
         passes.sort(Comparator.comparingLong(pass -> pass.report().longNumber("consumeNanos")));
         Pass shown = passes.stream() // errors are never hidden
                 .filter(pass -> pass.report().longNumber("errors") > 0)
                 .findFirst()
                 .orElse(passes.get(PASSES / 2));
-        result.cpu(shown.cpu(), shown.report().longNumber("messages") * row.scannedPerMessage());
-        result.consumed(shown.report(), row.scannedPerMessage());
+        show(shown, result);
+    }
+
+    /** Fills the backlog and warms up. */
+    void prepare(String topic, Result result) throws Exception {
+        generator.call(row.fill(topic, backlog));
+        generator.awaitMessages(backlog - backlog % 32, FILL_PATIENCE, "filling the backlog");
+        generator.call("stop");
+        warmUp(topic, result);
+    }
+
+    /** One pass over a prepared backlog; returns {@code result} with its figures. */
+    Result once(String topic, Result result) throws Exception {
+        show(pass(topic), result);
+        return result;
+    }
+
+    private Pass pass(String topic) throws Exception {
+        CpuWindow cpu = session.openWindow();
+        Fields report = consume(topic, topic + "-measured-" + passesDone);
+        Pass pass = new Pass(report, cpu.close());
+        generator.call("stop");
+        passesDone++;
+        return pass;
+    }
+
+    private void show(Pass pass, Result result) {
+        result.cpu(pass.cpu(), pass.report().longNumber("messages") * row.scannedPerMessage());
+        result.consumed(pass.report(), row.scannedPerMessage());
     }
 
     private void warmUp(String topic, Result result) throws Exception {

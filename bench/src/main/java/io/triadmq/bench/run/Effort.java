@@ -24,6 +24,9 @@ public record Effort(
             6,
             Duration.ofSeconds(32),
             1_000_000);
+    /** For {@link Turns}: the shorter a turn is, the less the machine changes until the other's. */
+    public static final Effort TURNS = new Effort(
+            Duration.ofSeconds(150), Duration.ofSeconds(40), Duration.ofSeconds(3), 0, Duration.ZERO, 1_000_000);
 
     /** The same with another number of kills; null: unchanged. */
     public Effort withKills(@Nullable Integer other) {

@@ -75,6 +75,11 @@ public enum Row {
         return this == RETRY_1K || this == MANY_TOPICS || this == IDLE || this == QUERY_FLOOD;
     }
 
+    /** Whether its figure is that of a load which can be stopped and started again. */
+    boolean takesTurns() {
+        return this != IDLE && this != FAILOVER && this != QUERY_FLOOD && this != MANY_TOPICS;
+    }
+
     /** What two systems are compared by. */
     Compared compared() {
         return switch (this) {
@@ -88,6 +93,15 @@ public enum Row {
     /** How long the load is measured. */
     Duration window(Effort effort) {
         return this == MANY_TOPICS ? ManyTopics.ROUTE_POLL : effort.window();
+    }
+
+    /** How long a warm load takes from its start to its pace; those that follow what comes out have to find it. */
+    Duration runUp() {
+        return switch (this) {
+            case DELAY_1K, RETRY_1K -> Duration.ofSeconds(8);
+            case TX_1K, E2E_500 -> Duration.ofSeconds(3);
+            default -> Duration.ofSeconds(1);
+        };
     }
 
     /** Messages that went before the window opens, however warm all are: each topic has its route then. */

@@ -9,9 +9,12 @@ import io.triadmq.bench.report.Result;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +34,7 @@ public final class Session implements AutoCloseable {
     private final List<GeneratorProcess> generators = new ArrayList<>();
     private final List<LoadClient> clients;
     private final DiskWrites disk;
-    private int rowsDone;
+    private final Set<Row> rowsBegun = EnumSet.noneOf(Row.class);
     private int topics;
 
     /**
@@ -66,17 +69,10 @@ public final class Session implements AutoCloseable {
      */
     public List<Result> measure(Row row, Consumer<Result> progress) throws InterruptedException {
         List<Result> results = new ArrayList<>();
-        for (int i = 0; i < clients.size(); i++) {
-            if (row.needsStockClient() && !clients.get(i).isStock()) {
-                continue;
-            }
-            Result result = new Result(
-                            system, cluster.setUp(), clients.get(i).name(), row.key(), row.words(), syncFlush)
-                    .comparedBy(row.compared());
-            topics++;
-            String topic = "bench-" + topics; // stored with every message, so as long as an application's
+        for (int i : clientsOf(row)) {
+            Result result = newResult(row, i);
             try {
-                measure(row, topic, generators.get(i), result);
+                measure(row, newTopic(row, generators.get(i)), generators.get(i), result);
             } catch (InterruptedException e) {
                 throw e;
             } catch (Exception e) {
@@ -86,12 +82,54 @@ public final class Session implements AutoCloseable {
             results.add(result);
             progress.accept(result);
         }
-        rowsDone++;
         return results;
     }
 
-    private void measure(Row row, String topic, GeneratorProcess generator, Result result) throws Exception {
+    /** Warms a row up that {@linkplain Row#takesTurns takes turns}, with one of {@link #clientsOf}. */
+    Trial prepare(Row row, int client) throws Exception {
+        GeneratorProcess generator = generators.get(client);
+        String topic = newTopic(row, generator);
+        Result warmUp = newResult(row, client);
+        if (row == Row.CONSUME_1K || row == Row.FILTER_1K) {
+            ConsumeMeasurement backlog = new ConsumeMeasurement(row, this, generator, effort.backlog());
+            backlog.prepare(topic, warmUp);
+            return () -> backlog.once(topic, newResult(row, client));
+        }
+        startLoad(row, topic, generator, warmUp);
+        generator.call("stop");
+        return () -> {
+            disk.sync(); // or this turn would pay for what the one before left in the page cache
+            generator.call(row.workload(topic));
+            Thread.sleep(row.runUp().toMillis());
+            Result result = newResult(row, client);
+            measureWindow(row, generator, result);
+            generator.call("stop");
+            return result;
+        };
+    }
+
+    /** Positions of those that can do the row. */
+    List<Integer> clientsOf(Row row) {
+        return IntStream.range(0, clients.size())
+                .filter(i -> !row.needsStockClient() || clients.get(i).isStock())
+                .boxed()
+                .toList();
+    }
+
+    private Result newResult(Row row, int client) {
+        return new Result(system, cluster.setUp(), clients.get(client).name(), row.key(), row.words(), syncFlush)
+                .comparedBy(row.compared());
+    }
+
+    private String newTopic(Row row, GeneratorProcess generator) throws IOException, InterruptedException {
+        rowsBegun.add(row);
+        topics++;
+        String topic = "bench-" + topics; // stored with every message, so as long as an application's
         generator.call(Fields.of("create").with("topic", topic).with("queues", row.queues()));
+        return topic;
+    }
+
+    private void measure(Row row, String topic, GeneratorProcess generator, Result result) throws Exception {
         switch (row) {
             case CONSUME_1K, FILTER_1K ->
                 new ConsumeMeasurement(row, this, generator, effort.backlog()).run(topic, result);
@@ -124,12 +162,7 @@ public final class Session implements AutoCloseable {
         OptionalLong writtenBefore = disk.bytes();
         long loggedBefore = cluster.commitLogBytes();
         startLoad(row, topic, generator, result);
-        CpuWindow cpu = openWindow();
-        generator.call("begin");
-        Thread.sleep(row.window(effort).toMillis());
-        Fields report = generator.call("end");
-        result.cpu(cpu.close(), report.longNumber("messages"));
-        result.load(report);
+        measureWindow(row, generator, result);
         long sent = generator.call("stop").longNumber("messages");
         result.commitLog(cluster.commitLogBytes() - loggedBefore, sent, row.bodyBytes());
         disk.sync();
@@ -138,6 +171,15 @@ public final class Session implements AutoCloseable {
             long bytes = writtenAfter.getAsLong() - writtenBefore.getAsLong();
             result.disk(bytes, sent, row.bodyBytes(), cluster.replicas());
         }
+    }
+
+    private void measureWindow(Row row, GeneratorProcess generator, Result result) throws Exception {
+        CpuWindow cpu = openWindow();
+        generator.call("begin");
+        Thread.sleep(row.window(effort).toMillis());
+        Fields report = generator.call("end");
+        result.cpu(cpu.close(), report.longNumber("messages"));
+        result.load(report);
     }
 
     /** After a failure: the next row must not have this one's load beside it. */
@@ -151,7 +193,7 @@ public final class Session implements AutoCloseable {
 
     /** Everything is cold in a session's first row; with the second client in it only that client is. */
     private Duration longestWarmUp(GeneratorProcess generator) {
-        if (rowsDone > 0) {
+        if (rowsBegun.size() > 1) {
             return effort.warmUp();
         }
         return generator == generators.get(0)

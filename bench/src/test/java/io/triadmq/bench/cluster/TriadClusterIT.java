@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.bench.own.OwnClient;
+import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.transport.RpcClient;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ class TriadClusterIT {
     @Test
     void groupOfOne_takesMessagesIntoItsLog() throws Exception {
         try (RpcClient rpc = RpcClients.create();
-                TriadCluster cluster = new TriadCluster(1, false, 256, directory, rpc)) {
+                TriadCluster cluster = new TriadCluster(1, false, JvmSpec.likeThisOne(), directory, rpc)) {
             cluster.awaitReady(Duration.ofMinutes(2));
             assertEquals(1, cluster.brokerPids().size());
             assertEquals(2, cluster.pids().size());

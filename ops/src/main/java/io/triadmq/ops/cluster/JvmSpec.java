@@ -67,6 +67,10 @@ public record JvmSpec(
         return new JvmSpec(value, classPath, brokerHeapMiB, nameServerHeapMiB, arguments);
     }
 
+    public JvmSpec withClassPath(String value) {
+        return new JvmSpec(javaHome, value, brokerHeapMiB, nameServerHeapMiB, arguments);
+    }
+
     public JvmSpec withBrokerHeapMiB(int value) {
         return new JvmSpec(javaHome, classPath, value, nameServerHeapMiB, arguments);
     }

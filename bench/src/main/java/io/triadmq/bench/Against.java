@@ -1,0 +1,141 @@
+package io.triadmq.bench;
+
+import io.triadmq.bench.cluster.Cluster;
+import io.triadmq.bench.cluster.TriadCluster;
+import io.triadmq.bench.report.Rounds;
+import io.triadmq.bench.report.RoundsTable;
+import io.triadmq.bench.run.Effort;
+import io.triadmq.bench.run.LoadClient;
+import io.triadmq.bench.run.Row;
+import io.triadmq.bench.run.Session;
+import io.triadmq.bench.run.Turns;
+import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.protocol.transport.RpcClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Says whether this checkout is slower than another commit. Main class of {@code bench/against}. */
+@Command(
+        name = "bench/against",
+        sortOptions = false,
+        description = "Measures this checkout and another commit in short turns, so that both meet the same machine.",
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {"0:no row is slower", "1:a row is slower, or the run broke", "2:wrong arguments"})
+public final class Against implements Callable<Integer> {
+    private static final Duration READY_PATIENCE = Duration.ofMinutes(2);
+
+    @Parameters(paramLabel = "COMMIT", description = "The baseline, as git names it; the first argument.")
+    private String commit = "";
+
+    @Option(
+            names = "--rows",
+            split = ",",
+            paramLabel = "ROW",
+            defaultValue = "sync-128-1k,async-1k,consume-1k",
+            description = "Those of bench/run, but for idle, failover, query-flood and many-topics"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private List<String> rows = new ArrayList<>();
+
+    @Option(names = "--rounds", paramLabel = "N", description = "Turns of each build (default: ${DEFAULT-VALUE}).")
+    private int rounds = 9;
+
+    @Option(names = "--sync-flush", description = "SYNC_FLUSH instead of ASYNC_FLUSH.")
+    private boolean syncFlush;
+
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker (default: ${DEFAULT-VALUE}).")
+    private String heap = "1g";
+
+    @Option(names = "--dir", paramLabel = "DIR", description = "For the data; emptied at the end.")
+    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    private boolean help;
+
+    @Option(names = "--baseline", required = true, hidden = true)
+    private Path baseline = Path.of("");
+
+    @Option(names = "--peer-libraries", required = true, hidden = true)
+    private Path peerLibraries = Path.of("");
+
+    private final CommandLine commandLine = new CommandLine(this);
+
+    public static void main(String[] args) {
+        System.exit(new Against()
+                .commandLine
+                .setExecutionExceptionHandler(Against::explain)
+                .execute(args));
+    }
+
+    private static int explain(Exception error, CommandLine line, CommandLine.ParseResult parsed) throws Exception {
+        if (!(error instanceof IOException || error instanceof IllegalStateException)) {
+            throw error;
+        }
+        line.getErr().println("bench: " + error.getMessage());
+        return 1;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        List<Row> wanted = checkedRows();
+        Build other = Build.in(baseline);
+        PrintWriter out = commandLine.getOut();
+        Conditions.describe(heap).forEach((name, value) -> out.println(name + ": " + value));
+        out.printf("baseline: %s%nflush: %s%n%n", commit, syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH");
+        List<Rounds> results = new ArrayList<>();
+        try (RpcClient rpc = RpcClients.create();
+                DataDirectory data = DataDirectory.create(directory, false);
+                Cluster ours = start(Build.own(), "this", data, rpc);
+                Cluster theirs = start(other, "base", data, rpc);
+                Session ourSession = open(ours, Build.own(), "this");
+                Session theirSession = open(theirs, other, "baseline")) {
+            Turns turns = new Turns(ourSession, theirSession, rounds);
+            for (Row row : wanted) {
+                data.checkRoom();
+                turns.measure(row, result -> {
+                    results.add(result);
+                    out.println("  " + result);
+                    out.flush();
+                });
+            }
+        } finally {
+            out.printf("%n%s", RoundsTable.format(results)); // what was measured before a failure took its time too
+            out.flush();
+        }
+        return results.stream().anyMatch(result -> result.verdict() == Rounds.Verdict.SLOWER) ? 1 : 0;
+    }
+
+    private List<Row> checkedRows() {
+        try {
+            List<Row> wanted = rows.stream().map(Row::of).toList();
+            Turns.check(wanted, rounds);
+            return wanted;
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.ParameterException(commandLine, e.getMessage(), e);
+        }
+    }
+
+    private Cluster start(Build build, String name, DataDirectory data, RpcClient rpc) throws InterruptedException {
+        Cluster cluster =
+                new TriadCluster(3, syncFlush, build.jvm(heap), data.path().resolve(name), rpc);
+        data.started(cluster);
+        return cluster;
+    }
+
+    private Session open(Cluster cluster, Build build, String name) throws Exception {
+        cluster.awaitReady(READY_PATIENCE);
+        List<LoadClient> clients = List.of(SystemUnderTest.stockClient(peerLibraries), build.client());
+        return new Session(cluster, name, syncFlush, Duration.ZERO, clients, Effort.TURNS);
+    }
+}

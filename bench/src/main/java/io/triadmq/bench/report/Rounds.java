@@ -1,0 +1,102 @@
+package io.triadmq.bench.report;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * One row and client, measured by two builds in turn. Only the two turns of a round are compared with each other.
+ *
+ * @param all at least {@link #LEAST}
+ */
+public record Rounds(List<Round> all) {
+    /** With fewer, one of two equal builds wins them all by chance too often. */
+    public static final int LEAST = 6;
+
+    /** How often chance alone may put the interval on one given side of the true ratio. */
+    private static final double CHANCE = 0.025;
+
+    public record Round(Result ours, Result baseline) {
+        /** Above 1 when ours is better. */
+        double ratio() {
+            return ours.compared().ratio(ours, baseline);
+        }
+    }
+
+    public enum Verdict {
+        FASTER,
+        /** The rounds do not tell the two apart. */
+        LEVEL,
+        SLOWER
+    }
+
+    public Rounds {
+        if (all.size() < LEAST) {
+            throw new IllegalArgumentException("at least " + LEAST + " rounds, got " + all.size());
+        }
+        all = List.copyOf(all);
+    }
+
+    /** The median of the rounds' ratios. */
+    double ratio() {
+        return median(Round::ratio);
+    }
+
+    /** Lower end of the 95 % confidence interval of {@link #ratio}. */
+    double low() {
+        return ascending(Round::ratio).get(outliers());
+    }
+
+    /** Its upper end. */
+    double high() {
+        return ascending(Round::ratio).get(all.size() - 1 - outliers());
+    }
+
+    public Verdict verdict() {
+        if (high() < 1) {
+            return Verdict.SLOWER;
+        }
+        return low() > 1 ? Verdict.FASTER : Verdict.LEVEL;
+    }
+
+    /**
+     * Rounds that lie outside the interval, at each end. It is that of the sign test (Conover, Practical Nonparametric
+     * Statistics, 3.2), which assumes no distribution: a turn that a pause spoils counts as one lost round and no more.
+     */
+    private int outliers() {
+        int rounds = all.size();
+        double exactly = Math.pow(0.5, rounds);
+        double atMost = exactly;
+        int count = 0;
+        while (true) {
+            exactly *= (rounds - count) / (count + 1.0);
+            atMost += exactly;
+            if (atMost > CHANCE) {
+                return count;
+            }
+            count++;
+        }
+    }
+
+    double median(ToDoubleFunction<Round> figure) {
+        return Result.median(ascending(figure));
+    }
+
+    private List<Double> ascending(ToDoubleFunction<Round> figure) {
+        return all.stream().map(figure::applyAsDouble).sorted().toList();
+    }
+
+    /** Any of ours: all are of the same row and client. */
+    Result example() {
+        return all.get(0).ours();
+    }
+
+    /** One line for the progress of a run. */
+    @Override
+    public String toString() {
+        StringBuilder text = new StringBuilder(String.format(
+                Locale.ROOT, "%s %s: %.2f, of", example().row(), example().client(), ratio()));
+        all.forEach(round -> text.append(String.format(Locale.ROOT, " %.2f", round.ratio())));
+        return text.toString();
+    }
+}

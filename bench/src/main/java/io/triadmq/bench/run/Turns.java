@@ -1,0 +1,56 @@
+package io.triadmq.bench.run;
+
+import io.triadmq.bench.report.Result;
+import io.triadmq.bench.report.Rounds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Two builds measure a row in turn, a few seconds each. A shared machine changes its speed by a fifth within minutes,
+ * which is more than most changes do; within one round it hardly does. Used by one thread.
+ */
+public final class Turns {
+    private final Session ours;
+    private final Session baseline;
+    private final int rounds;
+
+    /** Both sessions have the same clients in the same order. */
+    public Turns(Session ours, Session baseline, int rounds) {
+        this.ours = ours;
+        this.baseline = baseline;
+        this.rounds = rounds;
+    }
+
+    /** @throws IllegalArgumentException if that cannot be measured in turns, saying why */
+    public static void check(List<Row> rows, int rounds) {
+        for (Row row : rows) {
+            if (!row.takesTurns()) {
+                throw new IllegalArgumentException(
+                        "row " + row.key() + " cannot take turns; use bench/run in both checkouts");
+            }
+        }
+        if (rounds < Rounds.LEAST) {
+            throw new IllegalArgumentException("fewer than " + Rounds.LEAST + " rounds decide nothing; got " + rounds);
+        }
+    }
+
+    /** @param progress told the rounds of each client as soon as they are over */
+    public void measure(Row row, Consumer<Rounds> progress) throws Exception {
+        for (int client : ours.clientsOf(row)) {
+            progress.accept(alternate(ours.prepare(row, client), baseline.prepare(row, client), rounds));
+        }
+    }
+
+    /** Who was second begins the next round: a machine that slows down steadily then favours neither. */
+    static Rounds alternate(Trial ours, Trial baseline, int rounds) throws Exception {
+        List<Rounds.Round> all = new ArrayList<>();
+        for (int i = 0; i < rounds; i++) {
+            boolean oursFirst = i % 2 == 0;
+            Result first = (oursFirst ? ours : baseline).turn();
+            Result second = (oursFirst ? baseline : ours).turn();
+            all.add(oursFirst ? new Rounds.Round(first, second) : new Rounds.Round(second, first));
+        }
+        return new Rounds(all);
+    }
+}
