@@ -242,6 +242,17 @@ final class FilterIT {
     }
 
     @Test
+    void consumerThatDoesNotSayItsNewTags_isAskedOnceForEachVersion() throws Exception {
+        heartbeat(leader(), tags("open", 7));
+        ok(ask(leader(), subscribed(8).with("expressionType", "TAG")));
+        ok(ask(leader(), subscribed(8).with("expressionType", "TAG")));
+        assertEquals(1, questions.get());
+
+        ok(ask(leader(), subscribed(9).with("expressionType", "TAG")));
+        assertEquals(2, questions.get());
+    }
+
+    @Test
     void consumerThatWantedEverything_isNotAskedAgain() throws Exception {
         heartbeat(leader(), tags("*", 7));
 

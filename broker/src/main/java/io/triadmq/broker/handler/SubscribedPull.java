@@ -61,6 +61,10 @@ final class SubscribedPull implements RequestHandler {
         String group = request.fields().required("consumerGroup");
         String topic = request.fields().required("topic");
         long version = request.fields().longOr("subVersion", 0);
+        if (!needed && questions.wasAskedInVain(connection, group, topic, version)) {
+            pulls.handle(connection, request, responder); // or each pull would wait for a client that never answers
+            return;
+        }
         questions.ask(connection, group, topic, version).whenComplete((told, failure) -> {
             if (told == null && needed) {
                 responder.respond(

@@ -27,20 +27,21 @@ final class SubscriptionQuestions {
 
     private record Subject(String group, String topic) {}
 
+    /** @param version of the pull that it was asked for */
+    private record Question(long version, CompletableFuture<SubscriptionData> answer) {}
+
     /** Guarded by itself; what it holds goes with the connection. */
-    private final Map<Connection, Map<Subject, CompletableFuture<SubscriptionData>>> told = new WeakHashMap<>();
+    private final Map<Connection, Map<Subject, Question>> told = new WeakHashMap<>();
 
     /**
      * The client's subscription to a topic, at least as new as {@code version}. Completes on an event loop or at once;
      * fails when the client does not answer, or has none.
      */
     CompletableFuture<SubscriptionData> ask(Connection connection, String group, String topic, long version) {
-        Map<Subject, CompletableFuture<SubscriptionData>> known;
-        synchronized (told) {
-            known = told.computeIfAbsent(connection, c -> new ConcurrentHashMap<>());
-        }
+        Map<Subject, Question> known = questionsOn(connection);
         Subject subject = new Subject(group, topic);
-        CompletableFuture<SubscriptionData> answer = known.get(subject);
+        Question last = known.get(subject);
+        CompletableFuture<SubscriptionData> answer = last == null ? null : last.answer();
         if (answer != null && !answer.isDone()) {
             // It may have been asked just before the client changed its mind.
             return answer.thenCompose(
@@ -51,7 +52,7 @@ final class SubscriptionQuestions {
         }
         CompletableFuture<SubscriptionData> asked = new CompletableFuture<>();
         if (known.size() < MAX_TOPICS || answer != null) {
-            known.put(subject, asked);
+            known.put(subject, new Question(version, asked));
         }
         Command question = Command.request(RequestCode.GET_CONSUMER_RUNNING_INFO)
                 .with("consumerGroup", group)
@@ -65,6 +66,18 @@ final class SubscriptionQuestions {
             }
         });
         return asked;
+    }
+
+    /** Whether the client was asked for this version, and did not answer or had no subscription. */
+    boolean wasAskedInVain(Connection connection, String group, String topic, long version) {
+        Question last = questionsOn(connection).get(new Subject(group, topic));
+        return last != null && last.version() >= version && last.answer().isCompletedExceptionally();
+    }
+
+    private Map<Subject, Question> questionsOn(Connection connection) {
+        synchronized (told) {
+            return told.computeIfAbsent(connection, c -> new ConcurrentHashMap<>());
+        }
     }
 
     private static boolean isCurrent(CompletableFuture<SubscriptionData> answer, long version) {
