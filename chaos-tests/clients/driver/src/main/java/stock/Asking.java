@@ -24,6 +24,7 @@ final class Asking {
     static void run(String nameServers, List<String> words, PrintStream answers) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("driver-asking");
         producer.setNamesrvAddr(nameServers);
+        Instances.waitLongerForRoutes(producer);
         producer.setInstanceName(Instances.next());
         producer.start();
         try {

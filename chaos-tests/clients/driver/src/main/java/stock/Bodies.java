@@ -62,6 +62,7 @@ final class Bodies {
 
     private static SendResult send(DefaultMQProducer producer, String nameServers, Message message) throws Exception {
         producer.setNamesrvAddr(nameServers);
+        Instances.waitLongerForRoutes(producer);
         producer.setInstanceName(Instances.next());
         producer.setSendMsgTimeout(TIMEOUT_MILLIS);
         producer.start();

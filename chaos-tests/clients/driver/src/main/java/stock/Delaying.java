@@ -23,6 +23,7 @@ final class Delaying {
     static void run(String nameServers, List<String> words, PrintStream answers) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("driver-delaying");
         producer.setNamesrvAddr(nameServers);
+        Instances.waitLongerForRoutes(producer);
         producer.setInstanceName(Instances.next());
         producer.setSendMsgTimeout(TIMEOUT_MILLIS);
         producer.start();

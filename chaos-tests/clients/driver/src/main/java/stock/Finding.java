@@ -26,6 +26,7 @@ final class Finding {
         String topic = words.get(1);
         DefaultMQProducer producer = way.equals("trace") ? tracing() : new DefaultMQProducer("driver-finding");
         producer.setNamesrvAddr(nameServers);
+        Instances.waitLongerForRoutes(producer);
         producer.setInstanceName(Instances.next());
         producer.setSendMsgTimeout(TIMEOUT_MILLIS);
         producer.start();

@@ -23,6 +23,7 @@ final class Refused {
     static void run(String nameServers, List<String> words, PrintStream answers) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("driver-refused");
         producer.setNamesrvAddr(nameServers);
+        Instances.waitLongerForRoutes(producer);
         producer.setInstanceName(Instances.next());
         producer.setSendMsgTimeout(TIMEOUT_MILLIS);
         boolean byBroker = words.get(0).equals("broker");

@@ -71,6 +71,7 @@ final class Requesting {
     private static DefaultMQProducer producer(String nameServers, String group) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer(group);
         producer.setNamesrvAddr(nameServers);
+        Instances.waitLongerForRoutes(producer);
         producer.setInstanceName(Instances.next());
         producer.setSendMsgTimeout(15_000);
         producer.start();

@@ -77,6 +77,7 @@ final class Sending {
     static DefaultMQProducer producer(String nameServers) {
         DefaultMQProducer producer = new DefaultMQProducer("driver-producer");
         producer.setNamesrvAddr(nameServers);
+        Instances.waitLongerForRoutes(producer);
         producer.setInstanceName(Instances.next());
         producer.setSendMsgTimeout(TIMEOUT_MILLIS);
         producer.setPollNameServerInterval(Instances.ROUTE_MILLIS);

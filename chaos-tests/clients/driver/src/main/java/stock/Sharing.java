@@ -57,6 +57,7 @@ final class Sharing {
         Sharing sharing = new Sharing(words.get(1), words.get(2), Long.parseLong(words.get(3)));
         DefaultMQProducer producer = new DefaultMQProducer("driver-sharing");
         producer.setNamesrvAddr(nameServers);
+        Instances.waitLongerForRoutes(producer);
         producer.setInstanceName(Instances.next());
         producer.start();
         try {

@@ -28,6 +28,7 @@ final class TracingClients {
                 .getConstructor(String.class, boolean.class, String.class)
                 .newInstance(words.get(0), true, null);
         producer.setNamesrvAddr(nameServers);
+        Instances.waitLongerForRoutes(producer);
         producer.setInstanceName(Instances.next());
         producer.setSendMsgTimeout(15_000);
         producer.start();

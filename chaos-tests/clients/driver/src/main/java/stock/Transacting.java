@@ -2,7 +2,6 @@ package stock;
 
 import java.io.BufferedReader;
 import java.io.PrintStream;
-import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +61,7 @@ final class Transacting implements TransactionListener {
         producer.setNamesrvAddr(nameServers);
         producer.setInstanceName(Instances.next());
         producer.setSendMsgTimeout(TIMEOUT_MILLIS);
-        waitLongerForRoutes(producer);
+        Instances.waitLongerForRoutes(producer);
         // A new leader can ask only those who have found it.
         producer.setPollNameServerInterval(Instances.ROUTE_MILLIS);
         producer.setHeartbeatBrokerInterval(Instances.ROUTE_MILLIS);
@@ -105,15 +104,6 @@ final class Transacting implements TransactionListener {
                     .newInstance(group, Collections.singletonList(topic));
         } catch (NoSuchMethodException e) {
             return new TransactionMQProducer(group);
-        }
-    }
-
-    /** A process that has just started on a busy machine may need most of the usual three seconds to connect. */
-    private static void waitLongerForRoutes(TransactionMQProducer producer) throws ReflectiveOperationException {
-        for (Method method : TransactionMQProducer.class.getMethods()) {
-            if (method.getName().equals("setMqClientApiTimeout")) { // client 4.3.2 has none
-                method.invoke(producer, TIMEOUT_MILLIS);
-            }
         }
     }
 
