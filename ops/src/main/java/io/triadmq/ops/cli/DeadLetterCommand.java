@@ -87,21 +87,20 @@ final class DeadLetterCommand {
                     .orElseThrow(() -> new CommandFailure(group + " has no dead letter " + id));
             String first = letter.property(PropertyName.DLQ_ORIGIN_MESSAGE_ID);
             Optional<ReceivedMessage> original = first == null ? Optional.empty() : original(admin, first, letter);
-            Listing listing = new Listing("name", "value")
-                    .row("given up by", group)
-                    .row("given up", Moments.text(admin.deadLetters().givenUpAt(letter)))
-                    .row("original topic", letter.topic())
-                    .row(
+            Details details = new Details()
+                    .with("given up by", group)
+                    .with("given up", Moments.text(admin.deadLetters().givenUpAt(letter)))
+                    .with("original topic", letter.topic())
+                    .with(
                             "original broker",
                             original.map(m -> m.queue().brokerName()).orElse(null))
-                    .row(
+                    .with(
                             "original queue",
                             original.map(m -> m.queue().queueId()).orElse(null))
-                    .row(
+                    .with(
                             "original offset",
                             original.map(ReceivedMessage::queueOffset).orElse(null));
-            MessageCommand.addAll(letter, listing);
-            output.show(listing);
+            output.show(MessageCommand.addAll(letter, details, output));
         }
         return ExitCode.OK;
     }
@@ -127,6 +126,7 @@ final class DeadLetterCommand {
             mixinStandardHelpOptions = true)
     int resend(
             @Mixin NameServerOption nameServers,
+            @Mixin OutputOption output,
             @Mixin DryRunOption dryRun,
             @Parameters(index = "0", paramLabel = "GROUP", description = "Name of the consumer group.") String group,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "ID", description = "These.") @Nullable
@@ -162,7 +162,9 @@ final class DeadLetterCommand {
         if (!missing.isEmpty()) {
             throw new CommandFailure(dryRun.words(resent(sent[0], group)) + ", which has no dead letter " + missing);
         }
-        dryRun.say(resent(sent[0], group));
+        output.show(
+                dryRun.words(resent(sent[0], group)),
+                new Details().with("group", group).with("letters", sent[0]).with("dryRun", dryRun.isGiven()));
         return ExitCode.OK;
     }
 

@@ -128,10 +128,18 @@ final class GroupCommand {
                 "Nodes count from their start on."
             },
             mixinStandardHelpOptions = true)
-    int filtered(@Mixin NameServerOption nameServers, @Mixin OutputOption output) {
+    int filtered(
+            @Mixin NameServerOption nameServers,
+            @Mixin OutputOption output,
+            @Parameters(arity = "0..1", paramLabel = "GROUP", description = "Only this one.") @Nullable String group) {
         try (Admin admin = nameServers.admin()) {
             Listing listing = new Listing("group", "filteredOut");
-            admin.consumerGroups().filteredOut().forEach(listing::row);
+            if (group == null) {
+                admin.consumerGroups().filteredOut().forEach(listing::row);
+            } else {
+                KnownGroup.require(admin, group);
+                listing.row(group, admin.consumerGroups().filteredOut().getOrDefault(group, 0L));
+            }
             output.show(listing);
             output.note(
                     "Each node counts what it serves, from its start on; what nodes had counted that are down is missing.");

@@ -52,7 +52,7 @@ final class Listing {
         };
     }
 
-    private static String json(@Nullable Object value) {
+    static String json(@Nullable Object value) {
         try {
             return JsonMapper.builder()
                     .enable(SerializationFeature.INDENT_OUTPUT)

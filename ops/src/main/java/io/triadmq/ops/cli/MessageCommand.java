@@ -61,14 +61,14 @@ final class MessageCommand {
         try (Admin admin = nameServers.admin()) {
             ReceivedMessage message =
                     admin.messages().byId(id, topic).orElseThrow(() -> new CommandFailure("there is no message " + id));
-            Listing listing = whole(message);
-            addCopies(admin, message, listing);
-            output.show(listing);
+            Details details = addAll(message, new Details(), output);
+            addCopies(admin, message, details);
+            output.show(details);
         }
         return ExitCode.OK;
     }
 
-    private static void addCopies(Admin admin, ReceivedMessage message, Listing listing) {
+    private static void addCopies(Admin admin, ReceivedMessage message, Details details) {
         Map<String, Integer> copies = new TreeMap<>();
         try {
             for (ReceivedMessage copy : admin.messages().copies(message)) {
@@ -76,9 +76,9 @@ final class MessageCommand {
             }
         } catch (RequestFailedException e) {
             // A broker group is away, or the user may not read all topics: no reason not to show the message.
-            listing.row("also in", "not known: " + e.getMessage());
+            details.with("also in", "not known: " + e.getMessage());
         }
-        copies.forEach((where, count) -> listing.row("also in " + where, count));
+        copies.forEach((where, count) -> details.with("also in " + where, count));
     }
 
     @Command(name = "find", description = "Finds messages by a key, the newest first.", mixinStandardHelpOptions = true)
@@ -152,6 +152,7 @@ final class MessageCommand {
     @Command(name = "send", description = "Sends one message.", mixinStandardHelpOptions = true)
     int send(
             @Mixin NameServerOption nameServers,
+            @Mixin OutputOption output,
             @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.") String topic,
             @Parameters(index = "1", paramLabel = "TEXT", description = "Its body.") String text,
             @Option(names = "--tag", paramLabel = "TAG", description = "Its tag.") @Nullable String tag,
@@ -173,9 +174,14 @@ final class MessageCommand {
             SendResult sent = queue == null
                     ? producer.send(message)
                     : producer.send(message, named(queue, producer.queues(topic)));
-            PrintWriter out = command.commandLine().getOut();
-            out.println("stored as " + sent.messageQueue() + " offset " + sent.queueOffset() + " id " + sent.msgId());
-            out.flush();
+            output.show(
+                    "stored as " + sent.messageQueue() + " offset " + sent.queueOffset() + " id " + sent.msgId(),
+                    new Details()
+                            .with("topic", topic)
+                            .with("broker", sent.messageQueue().brokerName())
+                            .with("queue", sent.messageQueue().queueId())
+                            .with("offset", sent.queueOffset())
+                            .with("id", sent.msgId()));
         }
         return ExitCode.OK;
     }
@@ -205,7 +211,7 @@ final class MessageCommand {
             ReceivedMessage message = admin.messages()
                     .at(where, offset)
                     .orElseThrow(() -> new CommandFailure("there is no message at offset " + offset + " of " + where));
-            output.show(whole(message));
+            output.show(addAll(message, new Details(), output));
         }
         return ExitCode.OK;
     }
@@ -289,27 +295,22 @@ final class MessageCommand {
         listing.row(queue.brokerName(), queue.queueId(), count, Listing.rounded(mean), Listing.rounded(longest / 1e6));
     }
 
-    private static Listing whole(ReceivedMessage message) {
-        Listing listing = new Listing("name", "value");
-        addAll(message, listing);
-        return listing;
-    }
-
-    /** Everything that there is to know of a message, as rows of name and value. */
-    static void addAll(ReceivedMessage message, Listing listing) {
-        listing.row("topic", message.queue().topic())
-                .row("broker", message.queue().brokerName())
-                .row("queue", message.queue().queueId())
-                .row("offset", Waiting.offset(message))
-                .row("waiting", Waiting.reason(message))
-                .row("id", message.msgId())
-                .row("position id", message.offsetMsgId())
-                .row("sent", Moments.text(message.bornTimestamp()))
-                .row("stored", Moments.text(message.storeTimestamp()))
-                .row("sender", message.bornHost().toString())
-                .row("failed to consume", message.reconsumeTimes());
-        message.properties().forEach((name, value) -> listing.row("property " + name, value));
-        listing.row("body", BodyText.line(message, Integer.MAX_VALUE));
+    /** Adds everything that there is to know of a message; returns {@code details}. */
+    static Details addAll(ReceivedMessage message, Details details, OutputOption output) {
+        details.with("topic", message.queue().topic())
+                .with("broker", message.queue().brokerName())
+                .with("queue", message.queue().queueId())
+                .with("offset", Waiting.offset(message))
+                .with("waiting", Waiting.reason(message))
+                .with("id", message.msgId())
+                .with("position id", message.offsetMsgId())
+                .with("sent", Moments.text(message.bornTimestamp()))
+                .with("stored", Moments.text(message.storeTimestamp()))
+                .with("sender", message.bornHost().toString())
+                .with("failed to consume", message.reconsumeTimes());
+        message.properties().forEach((name, value) -> details.with("property " + name, value));
+        return details.with(
+                "body", output.isTable() ? BodyText.line(message, Integer.MAX_VALUE) : BodyText.of(message));
     }
 
     static Listing messages() {

@@ -32,7 +32,20 @@ final class OutputOption {
     }
 
     void show(Listing listing) {
-        String text = listing.render(format) + System.lineSeparator();
+        show(listing.render(format));
+    }
+
+    void show(Details details) {
+        show(details.render(format));
+    }
+
+    /** For what people get as one sentence. */
+    void show(String sentence, Details details) {
+        show(isTable() ? sentence : details.render(format));
+    }
+
+    private void show(String lines) {
+        String text = lines + System.lineSeparator();
         if (file != null) {
             write(file, text);
             return;

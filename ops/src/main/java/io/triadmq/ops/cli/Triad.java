@@ -6,7 +6,6 @@ import java.io.PrintWriter;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
-import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -37,7 +36,7 @@ import picocli.CommandLine.ParameterException;
             ConsoleCommand.class,
             DoctorCommand.class,
             HelpCommand.class,
-            GenerateCompletion.class
+            CompletionCommand.class
         },
         footer = {
             "",

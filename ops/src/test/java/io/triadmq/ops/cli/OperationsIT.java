@@ -133,6 +133,24 @@ final class OperationsIT {
     }
 
     @Test
+    void script_sendsAMessage_andReadsItAsOneObject() throws Exception {
+        done("topic", "create", "Scripted", "--queues", "1");
+        done("message", "send", "Scripted", "two\nlines", "--tag", "sh", "-o", "json");
+        String id = new JsonMapper().readTree(cluster.out()).get("id").asText();
+
+        done("message", "show", id, "-o", "json");
+        JsonNode shown = new JsonMapper().readTree(cluster.out());
+        assertEquals("two\nlines", shown.get("body").asText());
+        assertEquals("sh", shown.get("property TAGS").asText());
+        done("message", "at", "Scripted", "broker-a", "0", "0", "-o", "yaml");
+        assertSaid("\n\"id\": \"" + id + "\"\n");
+
+        giveUp("scripts", "Scripted", id);
+        done("dlq", "resend", "scripts", "--all", "--dry-run", "-o", "json");
+        assertEquals(1, new JsonMapper().readTree(cluster.out()).get("letters").asInt());
+    }
+
+    @Test
     void messageThatWaits_hasNoOffset_andTellsUntilWhen() {
         done("topic", "create", "Later", "--queues", "1");
         Instant due = Instant.now().plus(Duration.ofHours(5));
@@ -600,6 +618,11 @@ final class OperationsIT {
         }
         done("group", "filtered");
         assertLine("picky 2");
+        done("group", "create", "modest");
+        done("group", "filtered", "modest");
+        assertLine("modest 0");
+        assertFalse(cluster.out().contains("picky"), cluster.out());
+        assertEquals(ExitCode.FAILED, cluster.run("group", "filtered", "mistyped"));
     }
 
     private static PushConsumer wanting(String tags) {

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +28,30 @@ final class TriadTest {
     @Test
     void everyCommand_hasHelpWithADescription() {
         assertHelpBelow(Triad.commandLine());
+    }
+
+    @Test
+    void completion_offersOurCommandsAndThoseOfMqadmin() throws Exception {
+        assertEquals(ExitCode.OK, run("generate-completion"));
+        Path script = Files.writeString(directory.resolve("completion"), out.toString());
+
+        assertEquals(List.of("resend"), completed(script, "dlq", "res"));
+        assertEquals(List.of("topicRoute"), completed(script, "topicR"));
+        assertEquals(List.of("--dry-run"), completed(script, "topic", "delete", "--dry"));
+    }
+
+    /** What bash offers for the last word. */
+    private static List<String> completed(Path script, String... words) throws Exception {
+        String line = "triad " + String.join(" ", words);
+        String ask =
+                "source \"$0\"; COMP_LINE='%s'; COMP_WORDS=(%s); COMP_CWORD=%d; _complete_triad; echo ${COMPREPLY[*]}"
+                        .formatted(line, line, words.length);
+        Process bash = new ProcessBuilder("bash", "-c", ask, script.toString())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try (BufferedReader offered = bash.inputReader(StandardCharsets.UTF_8)) {
+            return offered.lines().toList();
+        }
     }
 
     @Test
