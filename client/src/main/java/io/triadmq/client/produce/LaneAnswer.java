@@ -2,6 +2,7 @@ package io.triadmq.client.produce;
 
 import io.triadmq.client.SendStatus;
 import io.triadmq.protocol.command.ResponseCode;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** How one attempt to store a request ended. Every attempt ends exactly once. */
@@ -10,19 +11,20 @@ sealed interface LaneAnswer {
      * All messages of the request are stored, by this attempt or an earlier one.
      *
      * @param firstQueueOffset of the first message, the others follow without a gap; -1: not known
-     * @param offsetMsgIds one id per message, separated by commas; empty: not known
+     * @param offsetMsgIds one id per message; an empty or missing one is not known
      * @param statusCode response code that says how well it is stored; 0 is SEND_OK
      * @param recallHandle of a message that waits for its time; else null
      */
     record Stored(
             long firstQueueOffset,
-            String offsetMsgIds,
+            List<String> offsetMsgIds,
             boolean duplicate,
             int statusCode,
             @Nullable String recallHandle)
             implements LaneAnswer {
-        Stored(long firstQueueOffset, String offsetMsgIds, boolean duplicate, int statusCode) {
-            this(firstQueueOffset, offsetMsgIds, duplicate, statusCode, null);
+        /** Of one message. */
+        Stored(long firstQueueOffset, String offsetMsgId, boolean duplicate, int statusCode) {
+            this(firstQueueOffset, List.of(offsetMsgId), duplicate, statusCode, null);
         }
 
         SendStatus status() {
@@ -40,15 +42,7 @@ sealed interface LaneAnswer {
 
         /** The id of the n-th message; empty when not known. */
         String offsetMsgId(int index) {
-            int from = 0;
-            for (int i = 0; i < index; i++) {
-                from = offsetMsgIds.indexOf(',', from) + 1;
-                if (from == 0) {
-                    return "";
-                }
-            }
-            int to = offsetMsgIds.indexOf(',', from);
-            return to < 0 ? offsetMsgIds.substring(from) : offsetMsgIds.substring(from, to);
+            return index < offsetMsgIds.size() ? offsetMsgIds.get(index) : "";
         }
     }
 

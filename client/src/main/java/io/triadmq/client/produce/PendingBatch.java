@@ -50,9 +50,8 @@ final class PendingBatch extends PendingSend {
     @Override
     void succeed(LaneAnswer.Stored answer, int index) {
         super.succeed(answer, index);
-        String[] ids = answer.offsetMsgIds().split(",", -1);
         for (int i = 0; i < parts.size(); i++) {
-            String id = i < ids.length ? ids[i] : "";
+            String id = answer.offsetMsgId(i);
             LaneAnswer.Stored ofPart =
                     new LaneAnswer.Stored(answer.queueOffset(i), id, answer.duplicate(), answer.statusCode());
             parts.get(i).succeed(ofPart, 0);

@@ -13,6 +13,7 @@ import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.RpcException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +82,7 @@ final class SendCommands {
                     ResponseCode.SLAVE_NOT_AVAILABLE ->
                 new LaneAnswer.Stored(
                         answer.fields().longOr("queueOffset", -1),
-                        orEmpty(answer.fields().get("msgId")),
+                        Arrays.asList(orEmpty(answer.fields().get("msgId")).split(",", -1)),
                         answer.fields().booleanOr(SendField.DUPLICATE, false),
                         answer.code(),
                         answer.fields().get("recallHandle"));
