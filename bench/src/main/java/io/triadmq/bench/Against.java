@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,6 +34,11 @@ import picocli.CommandLine.Parameters;
 public final class Against implements Callable<Integer> {
     private static final Duration READY_PATIENCE = Duration.ofMinutes(2);
 
+    enum Client {
+        STOCK,
+        OWN
+    }
+
     @Parameters(paramLabel = "COMMIT", description = "The baseline, as git names it; the first argument.")
     private String commit = "";
 
@@ -44,6 +50,9 @@ public final class Against implements Callable<Integer> {
             description = "Those of bench/run, but for idle, failover, query-flood and many-topics"
                     + " (default: ${DEFAULT-VALUE}).")
     private List<String> rows = new ArrayList<>();
+
+    @Option(names = "--client", paramLabel = "NAME", description = "Only this one: stock or own.")
+    private @Nullable Client onlyClient;
 
     @Option(names = "--rounds", paramLabel = "N", description = "Turns of each build (default: ${DEFAULT-VALUE}).")
     private int rounds = 9;
@@ -74,6 +83,7 @@ public final class Against implements Callable<Integer> {
     public static void main(String[] args) {
         System.exit(new Against()
                 .commandLine
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler(Against::explain)
                 .execute(args));
     }
@@ -135,7 +145,13 @@ public final class Against implements Callable<Integer> {
 
     private Session open(Cluster cluster, Build build, String name) throws Exception {
         cluster.awaitReady(READY_PATIENCE);
-        List<LoadClient> clients = List.of(SystemUnderTest.stockClient(peerLibraries), build.client());
+        List<LoadClient> clients = new ArrayList<>();
+        if (onlyClient != Client.OWN) {
+            clients.add(SystemUnderTest.stockClient(peerLibraries));
+        }
+        if (onlyClient != Client.STOCK) {
+            clients.add(build.client());
+        }
         return new Session(cluster, name, syncFlush, Duration.ZERO, clients, Effort.TURNS);
     }
 }

@@ -47,10 +47,20 @@ public final class Turns {
         List<Rounds.Round> all = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
             boolean oursFirst = i % 2 == 0;
-            Result first = (oursFirst ? ours : baseline).turn();
-            Result second = (oursFirst ? baseline : ours).turn();
+            Result first = take(oursFirst ? ours : baseline);
+            Result second = take(oursFirst ? baseline : ours);
             all.add(oursFirst ? new Rounds.Round(first, second) : new Rounds.Round(second, first));
         }
         return new Rounds(all);
+    }
+
+    /** A cluster that does nothing has no speed to compare: its round would pass for one that chance spoilt. */
+    private static Result take(Trial trial) throws Exception {
+        Result result = trial.turn();
+        if (result.figure("messagesPerSecond").orElse(0) <= 0) {
+            throw new IllegalStateException("no message got through in a turn of " + result.row() + " on the cluster '"
+                    + result.system() + "'. Brokers refuse sends when the disk is 90 % full: use --dir, or fewer rows");
+        }
+        return result;
     }
 }

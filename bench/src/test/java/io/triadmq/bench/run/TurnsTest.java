@@ -3,6 +3,7 @@ package io.triadmq.bench.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.triadmq.bench.load.Fields;
 import io.triadmq.bench.report.Result;
 import io.triadmq.bench.report.Rounds;
 import java.util.List;
@@ -12,9 +13,21 @@ class TurnsTest {
     private final StringBuilder order = new StringBuilder();
 
     private Trial named(String name) {
+        return named(name, 1_000);
+    }
+
+    private Trial named(String name, int messages) {
         return () -> {
             order.append(name);
-            return new Result(name, "", "stock", "async-1k", "", false);
+            Result result = new Result(name, "", "stock", "consume-1k", "", false);
+            result.consumed(
+                    Fields.of("report")
+                            .with("messages", messages)
+                            .with("consumeNanos", 1)
+                            .with("errors", 0)
+                            .with("firstError", ""),
+                    1);
+            return result;
         };
     }
 
@@ -26,6 +39,12 @@ class TurnsTest {
             assertEquals("A", round.ours().system());
             assertEquals("B", round.baseline().system());
         }
+    }
+
+    @Test
+    void turnWithoutMessages_endsTheRun_insteadOfCountingAsALostRound() {
+        assertThrows(IllegalStateException.class, () -> Turns.alternate(named("A"), named("B", 0), 6));
+        assertEquals("AB", order.toString());
     }
 
     @Test
