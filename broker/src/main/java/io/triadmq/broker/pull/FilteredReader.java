@@ -19,8 +19,10 @@ final class FilteredReader {
     /** Records looked at together. */
     private static final int PIECE_BYTES = 256 * 1024;
 
-    /** Rows asked of the index once the first ones were not enough. */
-    private static final int ROWS_PER_SCAN = 512;
+    /** Rows taken in one step once the first ones were not enough: between these. */
+    private static final int LEAST_ROWS = 16;
+
+    private static final int MOST_ROWS = 512;
 
     /** As in {@link QueueReader}: after so much the consumer is told how far it got. */
     private static final int MAX_ROWS_SCANNED = 16 * 1024;
@@ -37,6 +39,7 @@ final class FilteredReader {
     private final RecordProperties properties = new RecordProperties();
     private final ByteArrayOutputStream taken = new ByteArrayOutputStream();
     private int count;
+    private int rowsScanned;
     private int passedOver;
     private boolean full;
     private boolean complete = true;
@@ -61,11 +64,9 @@ final class FilteredReader {
     QueueReader.Batch read(long fromOffset) throws IOException {
         next = fromOffset;
         long firstPosition = -1;
-        int rowsScanned = 0;
         long bytesScanned = 0;
-        // Many filters let most messages through: then the first piece is the answer, and nothing was read in vain.
-        int wanted = maxMessages;
         while (!full && rowsScanned < MAX_ROWS_SCANNED && bytesScanned < MAX_BYTES_SCANNED) {
+            int wanted = rowsLikelyNeeded();
             List<IndexRow> rows = index.scan(queue, next, wanted);
             if (rows.isEmpty()) {
                 break;
@@ -82,17 +83,34 @@ final class FilteredReader {
             if (rows.size() < wanted) {
                 break;
             }
-            wanted = ROWS_PER_SCAN;
         }
         return new QueueReader.Batch(
                 taken.toByteArray(), count, next, firstPosition, passedOver, filterNanos, complete);
     }
 
-    /** How many rows to look at together: as many as fit into a piece, and at least one. */
-    private static int pieceOf(List<IndexRow> rows, int from) {
+    /**
+     * As many as fill the answer if messages go on matching as often as they did. What is read beyond its last message is
+     * read again for the next answer, and reading is most of what a filter costs.
+     */
+    private int rowsLikelyNeeded() {
+        if (rowsScanned == 0) {
+            return maxMessages; // many filters let most messages through
+        }
+        long rows = (long) (maxMessages - count) * rowsScanned / Math.max(1, count);
+        if (count > 0) {
+            long bytesLeft = (long) maxBytes - taken.size();
+            rows = Math.min(rows, bytesLeft * rowsScanned / taken.size());
+        }
+        return (int) Math.max(LEAST_ROWS, Math.min(MOST_ROWS, rows));
+    }
+
+    /** How many rows to look at together: those likely needed that fit into a piece, and at least one. */
+    private int pieceOf(List<IndexRow> rows, int from) {
+        int limit = Math.min(rows.size(), from + rowsLikelyNeeded());
+        int room = rowsScanned == 0 ? Math.min(PIECE_BYTES, maxBytes) : PIECE_BYTES;
         long bytes = rows.get(from).size();
         int end = from + 1;
-        while (end < rows.size() && bytes + rows.get(end).size() <= PIECE_BYTES) {
+        while (end < limit && bytes + rows.get(end).size() <= room) {
             bytes += rows.get(end).size();
             end++;
         }

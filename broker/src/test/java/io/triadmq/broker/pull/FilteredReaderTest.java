@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages with the property {@code n}, their number in the queue. */
 final class FilteredReaderTest {
@@ -116,6 +118,19 @@ final class FilteredReaderTest {
         QueueReader.Batch batch = read(0, "n < 0", 32, PLENTY);
 
         assertEquals(16, batch.nextOffset());
+    }
+
+    /** Answers that are full by their number, and by their bytes. */
+    @ParameterizedTest
+    @CsvSource({"32, 10000000", "8, 10000000", "1024, 20000"})
+    void backlog_isReadLittleMoreThanOnce(int maxMessages, int maxBytes) throws Exception {
+        add(50_000, 1000);
+
+        for (long offset = 0; offset < 50_000; ) {
+            offset = read(offset, "n ENDSWITH '7'", maxMessages, maxBytes).nextOffset();
+        }
+
+        assertTrue(index.recordsRead() < 60_000, index.recordsRead() + " records were read");
     }
 
     /** Read piece by piece, every message is found once, whatever the limits. */

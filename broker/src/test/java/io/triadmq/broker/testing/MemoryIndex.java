@@ -26,6 +26,7 @@ public final class MemoryIndex implements ConsumeQueueIndex, MessageReader {
     private final Map<Long, byte[]> records = new HashMap<>();
 
     private long minPosition;
+    private long recordsRead;
 
     /** Adds a row at the queue's end and returns its offset. */
     public synchronized long add(QueueId queue, int size, int tagHash, long storeTime) {
@@ -96,8 +97,14 @@ public final class MemoryIndex implements ConsumeQueueIndex, MessageReader {
         return minPosition;
     }
 
+    /** How many records were asked for so far; each time counts. */
+    public synchronized long recordsRead() {
+        return recordsRead;
+    }
+
     @Override
     public synchronized byte[] read(QueueId queue, List<IndexRow> all) {
+        recordsRead += all.size();
         List<IndexRow> wanted =
                 all.stream().filter(row -> row.position() >= minPosition).toList();
         int size = wanted.stream().mapToInt(IndexRow::size).sum();
