@@ -2,12 +2,16 @@ package io.triadmq.ops.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Spec.Target;
 
@@ -23,8 +27,32 @@ final class OutputOption {
             description = "How to show it: table, json or yaml. Default: table.")
     private OutputFormat format = OutputFormat.TABLE;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "Write it there instead of showing it.")
     private @Nullable Path file;
+
+    /** Tried before the command runs: a script that sees it fail after it has sent something would send that again. */
+    @Option(names = "--file", paramLabel = "FILE", description = "Write it there instead of showing it.")
+    void setFile(@Nullable Path given) {
+        try {
+            if (given != null) {
+                requireWritable(given);
+            }
+        } catch (IOException e) {
+            throw new ParameterException(command.commandLine(), "--file " + given + " cannot be written: " + e, e);
+        }
+        file = given;
+    }
+
+    private static void requireWritable(Path file) throws IOException {
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+            Files.delete(Files.createFile(file));
+        } else if (Files.isDirectory(file)) {
+            throw new FileSystemException("it is a directory");
+        } else if (Files.exists(file)
+                && !Files.isWritable(file)) { // not opened: the reader of a pipe would see its end
+            throw new AccessDeniedException(file.toString());
+        }
+    }
 
     /** Whether people are to read it, rather than programs. */
     boolean isTable() {
@@ -57,8 +85,6 @@ final class OutputOption {
 
     private static void write(Path file, String text) {
         try {
-            Files.createDirectories(
-                    Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file));
             Files.writeString(file, text);
         } catch (IOException e) {
             throw new CommandFailure("cannot write " + file + ": " + e);

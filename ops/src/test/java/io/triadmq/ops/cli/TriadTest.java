@@ -130,6 +130,27 @@ final class TriadTest {
     }
 
     @Test
+    void fileThatCannotBeWritten_isRefusedBeforeAnythingIsSent() throws IOException {
+        Path belowAFile = Files.createFile(directory.resolve("plain")).resolve("sent.json");
+        for (Path file : List.of(directory, belowAFile)) {
+            err.getBuffer().setLength(0);
+            assertEquals(ExitCode.USAGE, run("message", "send", "T", "hi", "--file", "" + file, "-n", "127.0.0.1:1"));
+            assertTrue(err.toString().contains("--file " + file + " cannot be written"), err.toString());
+        }
+    }
+
+    @Test
+    void commandThatFails_leavesItsFileAsItWas() throws IOException {
+        Path old = Files.writeString(directory.resolve("old"), "kept");
+        Path unborn = directory.resolve("new");
+        for (Path file : List.of(old, unborn)) {
+            assertEquals(ExitCode.USAGE, run("message", "send", "My Topic", "hi", "--file", file.toString()));
+        }
+        assertEquals("kept", Files.readString(old));
+        assertFalse(Files.exists(unborn));
+    }
+
+    @Test
     void misspeltSetting_isRefusedBeforeAnythingIsStarted() {
         assertEquals(
                 ExitCode.USAGE, run("cluster", "start", "--set", "maxMesageSize=1", "--dir", directory.toString()));
