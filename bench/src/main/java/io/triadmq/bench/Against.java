@@ -129,7 +129,7 @@ public final class Against implements Callable<Integer> {
     private List<Row> checkedRows() {
         try {
             List<Row> wanted = rows.stream().map(Row::of).toList();
-            Turns.check(wanted, rounds);
+            Turns.check(wanted, rounds, onlyClient != Client.OWN);
             return wanted;
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(commandLine, e.getMessage(), e);

@@ -22,12 +22,18 @@ public final class Turns {
         this.rounds = rounds;
     }
 
-    /** @throws IllegalArgumentException if that cannot be measured in turns, saying why */
-    public static void check(List<Row> rows, int rounds) {
+    /**
+     * @param withStockClient false: our own client alone is to load the clusters
+     * @throws IllegalArgumentException if that cannot be measured in turns, saying why
+     */
+    public static void check(List<Row> rows, int rounds, boolean withStockClient) {
         for (Row row : rows) {
             if (!row.takesTurns()) {
                 throw new IllegalArgumentException(
                         "row " + row.key() + " cannot take turns; use bench/run in both checkouts");
+            }
+            if (row.needsStockClient() && !withStockClient) {
+                throw new IllegalArgumentException("row " + row.key() + " needs the stock client; leave --client out");
             }
         }
         if (rounds < Rounds.LEAST) {

@@ -49,7 +49,9 @@ class TurnsTest {
 
     @Test
     void whatCannotTakeTurns_orCouldDecideNothing_isRefusedBeforeAnythingStarts() {
-        assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.ASYNC_1K, Row.FAILOVER), 9));
-        assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.ASYNC_1K), Rounds.LEAST - 1));
+        assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.ASYNC_1K, Row.FAILOVER), 9, true));
+        assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.ASYNC_1K), Rounds.LEAST - 1, true));
+        assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.RETRY_1K), 9, false));
+        Turns.check(List.of(Row.RETRY_1K), 9, true);
     }
 }
