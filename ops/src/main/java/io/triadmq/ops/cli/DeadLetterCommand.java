@@ -57,7 +57,7 @@ final class DeadLetterCommand {
                 return ExitCode.OK;
             }
             KnownGroup.require(admin, group);
-            Listing listing = MessageCommand.messages();
+            Listing listing = MessageCommand.messages(output);
             admin.deadLetters().browse(group, letter -> {
                 MessageCommand.add(letter, listing, output);
                 return true;
@@ -121,7 +121,7 @@ final class DeadLetterCommand {
             description = {
                 "Gives dead letters to their group once more, with all retries before them. They stay in the list, so say"
                         + " which are meant.",
-                "Exit code 1 when one of them is not found, or not sent."
+                "Exit code 1 when one of them is not found, or not sent; -o json and yaml say then, too, how many were."
             },
             mixinStandardHelpOptions = true)
     int resend(
@@ -145,31 +145,38 @@ final class DeadLetterCommand {
         }
         long fromMillis = from == null ? 0 : Moments.parse(from);
         int[] sent = {0};
+        String trouble;
         try (Admin admin = nameServers.admin()) {
             KnownGroup.require(admin, group);
             admin.deadLetters().browse(group, fromMillis, letter -> {
-                if (!byId || missing.remove(letter.msgId())) {
+                if (!byId || missing.contains(letter.msgId())) {
                     if (!dryRun.isGiven()) {
                         admin.deadLetters().resend(group, letter);
                     }
+                    missing.remove(letter.msgId());
                     sent[0]++;
                 }
                 return !byId || !missing.isEmpty();
             });
+            trouble = missing.isEmpty() ? null : "which has no dead letter " + missing;
         } catch (TriadClientException e) {
-            throw new CommandFailure(dryRun.words(resent(sent[0], group)) + ", then: " + e.getMessage());
+            trouble = "then: " + e.getMessage();
         }
-        if (!missing.isEmpty()) {
-            throw new CommandFailure(dryRun.words(resent(sent[0], group)) + ", which has no dead letter " + missing);
+        String done = dryRun.words("resent " + sent[0] + " message(s) to " + group);
+        // After a failure too: a script has to know what it must not send again.
+        if (trouble == null || !output.isTable()) {
+            output.show(
+                    done,
+                    new Details()
+                            .with("group", group)
+                            .with("letters", sent[0])
+                            .with("idsLeft", missing)
+                            .with("dryRun", dryRun.isGiven()));
         }
-        output.show(
-                dryRun.words(resent(sent[0], group)),
-                new Details().with("group", group).with("letters", sent[0]).with("dryRun", dryRun.isGiven()));
+        if (trouble != null) {
+            throw new CommandFailure(done + ", " + trouble);
+        }
         return ExitCode.OK;
-    }
-
-    private static String resent(int letters, String group) {
-        return "resent " + letters + " message(s) to " + group;
     }
 
     @Command(
@@ -186,7 +193,7 @@ final class DeadLetterCommand {
             KnownGroup.require(admin, group); // before a file is replaced
             letters = write(admin, group, file);
         } catch (IOException e) {
-            throw new CommandFailure("cannot write " + file + ": " + e);
+            throw new CommandFailure("cannot write " + file + ": " + FileTrouble.of(e));
         }
         PrintWriter out = command.commandLine().getOut();
         out.println("wrote " + letters + " dead letter(s) of " + group + " to " + file);

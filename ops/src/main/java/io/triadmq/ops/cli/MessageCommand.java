@@ -15,6 +15,8 @@ import io.triadmq.ops.console.BodyText;
 import io.triadmq.protocol.message.TagExpression;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -89,7 +91,7 @@ final class MessageCommand {
             @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.") String topic,
             @Parameters(index = "1", paramLabel = "KEY", description = "A key as the sender set it.") String key) {
         try (Admin admin = nameServers.admin()) {
-            Listing listing = messages();
+            Listing listing = messages(output);
             admin.messages()
                     .byKey(topic, key, window.from(), window.to(), window.max)
                     .forEach(message -> add(message, listing, output));
@@ -121,7 +123,7 @@ final class MessageCommand {
                     String tags) {
         TagExpression wantedTags = TagExpression.parse(tags);
         try (Admin admin = nameServers.admin()) {
-            Listing listing = messages();
+            Listing listing = messages(output);
             int[] left = {window.max}; // below 0: there are more
             Map<MessageQueue, Long> ends = admin.consumerGroups().offsetsAt(topic, window.behind());
             admin.consumerGroups().offsetsAt(topic, window.from()).forEach((queue, begin) -> {
@@ -309,17 +311,24 @@ final class MessageCommand {
                 .with("sender", message.bornHost().toString())
                 .with("failed to consume", message.reconsumeTimes());
         message.properties().forEach((name, value) -> details.with("property " + name, value));
-        return details.with(
-                "body", output.isTable() ? BodyText.line(message, Integer.MAX_VALUE) : BodyText.of(message));
+        return output.isTable()
+                ? details.with("body", BodyText.line(message, Integer.MAX_VALUE))
+                : details.with("body", BodyText.text(message).orElse(null))
+                        .with("bodyBase64", BodyText.base64(message).orElse(null));
     }
 
-    static Listing messages() {
-        return new Listing("broker", "queue", "offset", "waiting", "stored", "id", "tag", "keys", "body");
+    static Listing messages(OutputOption output) {
+        return output.isTable()
+                ? new Listing("broker", "queue", "offset", "waiting", "stored", "id", "tag", "keys", "body")
+                : new Listing(
+                        "broker", "queue", "offset", "waiting", "stored", "id", "tag", "keys", "body", "bodyBase64");
     }
 
     /** Only a table, which people read, has the beginning of a long body instead of the body. */
     static void add(ReceivedMessage message, Listing listing, OutputOption output) {
-        listing.row(
+        List<@Nullable Object> row = new ArrayList<>();
+        Collections.<@Nullable Object>addAll(
+                row,
                 message.queue().brokerName(),
                 message.queue().queueId(),
                 Waiting.offset(message),
@@ -327,8 +336,14 @@ final class MessageCommand {
                 Moments.text(message.storeTimestamp()),
                 message.msgId(),
                 message.tag(),
-                message.keys(),
-                output.isTable() ? BodyText.line(message, MAX_TEXT) : BodyText.of(message));
+                message.keys());
+        if (output.isTable()) {
+            row.add(BodyText.line(message, MAX_TEXT));
+        } else {
+            row.add(BodyText.text(message).orElse(null));
+            row.add(BodyText.base64(message).orElse(null));
+        }
+        listing.row(row.toArray());
     }
 
     /** Which messages, and how many. */

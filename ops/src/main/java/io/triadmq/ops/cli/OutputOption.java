@@ -37,7 +37,8 @@ final class OutputOption {
                 requireWritable(given);
             }
         } catch (IOException e) {
-            throw new ParameterException(command.commandLine(), "--file " + given + " cannot be written: " + e, e);
+            throw new ParameterException(
+                    command.commandLine(), "--file " + given + " cannot be written: " + FileTrouble.of(e), e);
         }
         file = given;
     }
@@ -87,7 +88,7 @@ final class OutputOption {
         try {
             Files.writeString(file, text);
         } catch (IOException e) {
-            throw new CommandFailure("cannot write " + file + ": " + e);
+            throw new CommandFailure("cannot write " + file + ": " + FileTrouble.of(e));
         }
     }
 

@@ -3,6 +3,7 @@ package io.triadmq.ops.console;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.TriadClientException;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Optional;
 
 /** Bodies of messages as people read them. */
@@ -22,7 +23,19 @@ public final class BodyText {
                 .orElseGet(() -> size(message));
     }
 
-    private static Optional<String> text(ReceivedMessage message) {
+    /** The body in Base64, for programs; empty if it is {@linkplain #text text}, or cannot be expanded. */
+    public static Optional<String> base64(ReceivedMessage message) {
+        try {
+            return text(message).isPresent()
+                    ? Optional.empty()
+                    : Optional.of(Base64.getEncoder().encodeToString(message.body()));
+        } catch (TriadClientException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The body; empty unless it is UTF-8 without control characters other than white space. */
+    public static Optional<String> text(ReceivedMessage message) {
         try {
             String text = new String(message.body(), StandardCharsets.UTF_8);
             return Optional.of(text)

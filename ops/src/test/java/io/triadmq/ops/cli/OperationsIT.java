@@ -148,6 +148,28 @@ final class OperationsIT {
         giveUp("scripts", "Scripted", id);
         done("dlq", "resend", "scripts", "--all", "--dry-run", "-o", "json");
         assertEquals(1, new JsonMapper().readTree(cluster.out()).get("letters").asInt());
+
+        assertEquals(ExitCode.FAILED, cluster.run("dlq", "resend", "scripts", id, "nobody", "-o", "json"));
+        JsonNode partly = new JsonMapper().readTree(cluster.out());
+        assertEquals(1, partly.get("letters").asInt());
+        assertEquals("[\"nobody\"]", partly.get("idsLeft").toString());
+    }
+
+    @Test
+    void script_getsABodyThatIsNoText_inBase64() throws Exception {
+        done("topic", "create", "Binary", "--queues", "1");
+        byte[] body = {0, -1, 'x'};
+        String id = producer.send(new Message("Binary", "", "B-1", body)).msgId();
+
+        done("message", "show", id, "-o", "json");
+        JsonNode shown = new JsonMapper().readTree(cluster.out());
+        done("message", "find", "Binary", "B-1", "-o", "json");
+        JsonNode listed = new JsonMapper().readTree(cluster.out()).get(0);
+
+        for (JsonNode message : List.of(shown, listed)) {
+            assertTrue(message.get("body").isNull(), message.toString());
+            assertArrayEquals(body, message.get("bodyBase64").binaryValue());
+        }
     }
 
     @Test
