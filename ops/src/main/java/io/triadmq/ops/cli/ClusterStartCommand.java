@@ -102,11 +102,11 @@ final class ClusterStartCommand implements Callable<Integer> {
 
     private void sayWhatMayBeMissed(LocalCluster cluster) {
         if (cluster.groups().stream().anyMatch(group -> cluster.brokersOf(group).size() == 1)) {
-            output.note(NOT_REPLICATED);
+            output.warn(NOT_REPLICATED);
         }
         long brokers = cluster.nodes().stream().filter(NodePlan::isBroker).count();
         if (heapMiB != null && starting.stream().filter(NodePlan::isBroker).count() < brokers) {
-            output.note("nodes that ran before keep their heap until: triad cluster restart NODE");
+            output.warn("nodes that ran before keep their heap until: triad cluster restart NODE");
         }
     }
 

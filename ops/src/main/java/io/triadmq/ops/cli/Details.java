@@ -7,33 +7,40 @@ import org.jspecify.annotations.Nullable;
 
 /** What there is to say of one thing: a table of names and values, or one object in JSON or YAML. Not thread-safe. */
 final class Details {
-    private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
+    private final Listing forPeople = new Listing("name", "value");
+    private final Map<String, @Nullable Object> forPrograms = new LinkedHashMap<>();
 
-    /** @param value null is shown as "-" and as JSON null */
+    /**
+     * @param name in words; see {@link Listing#key}
+     * @param value null is shown as "-" and as JSON null
+     */
     Details with(String name, @Nullable Object value) {
-        values.put(name, value);
+        forPeople.row(name, value);
+        forPrograms.put(Listing.key(name), value);
+        return this;
+    }
+
+    /**
+     * Adds values whose names others have chosen: to a table a row for each, for programs one object.
+     *
+     * @param prefix stands before each name in a table
+     * @param key of the object
+     */
+    Details withEach(String prefix, String key, Map<String, ?> values) {
+        values.forEach((name, value) -> forPeople.row(prefix + " " + name, value));
+        forPrograms.put(key, values);
         return this;
     }
 
     /** Without a line end after the last row. */
     String render(OutputFormat format) {
         return switch (format) {
-            case JSON -> Listing.json(values);
-            case YAML -> yaml();
-            case TABLE -> table();
+            case JSON -> Listing.json(forPrograms);
+            case YAML ->
+                forPrograms.entrySet().stream()
+                        .map(value -> Listing.yaml(value.getKey(), value.getValue()))
+                        .collect(Collectors.joining("\n"));
+            case TABLE -> forPeople.render(format);
         };
-    }
-
-    /** Names are quoted too: those of properties are the sender's. */
-    private String yaml() {
-        return values.entrySet().stream()
-                .map(value -> Listing.json(value.getKey()) + ": " + Listing.json(value.getValue()))
-                .collect(Collectors.joining("\n"));
-    }
-
-    private String table() {
-        Listing listing = new Listing("name", "value");
-        values.forEach(listing::row);
-        return listing.render(OutputFormat.TABLE);
     }
 }

@@ -22,7 +22,12 @@ import picocli.CommandLine.Parameters;
         description = "Shows and changes consumer groups, and where they go on.",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
-        subcommands = {GroupModeCommand.class, GroupSettingsCommand.class, GroupClientCommand.class})
+        subcommands = {
+            GroupShowCommand.class,
+            GroupModeCommand.class,
+            GroupSettingsCommand.class,
+            GroupClientCommand.class
+        })
 final class GroupCommand {
     @Command(
             name = "list",
@@ -45,45 +50,6 @@ final class GroupCommand {
                         paused.contains(group));
             }
             output.show(listing);
-        }
-        return ExitCode.OK;
-    }
-
-    @Command(
-            name = "show",
-            description = {"Shows how far a group is in each queue.", "Exit code 1 when there is no such group."},
-            mixinStandardHelpOptions = true)
-    int show(
-            @Mixin NameServerOption nameServers,
-            @Mixin OutputOption output,
-            @Parameters(paramLabel = "GROUP", description = "Name of the group.") String group,
-            @Option(
-                            names = {"-t", "--topic"},
-                            paramLabel = "TOPIC",
-                            description = "Only this topic.")
-                    @Nullable
-                    String topic) {
-        try (Admin admin = nameServers.admin()) {
-            Listing listing = new Listing("topic", "broker", "queue", "end", "saved", "left", "lastConsumed");
-            for (QueueProgress queue : admin.progress(group, topic)) {
-                listing.row(
-                        queue.queue().topic(),
-                        queue.queue().brokerName(),
-                        queue.queue().queueId(),
-                        queue.endOffset(),
-                        queue.savedOffset(),
-                        queue.lag(),
-                        Moments.text(queue.lastConsumedMillis()));
-            }
-            if (listing.isEmpty()) {
-                KnownGroup.require(admin, group);
-            }
-            output.show(listing);
-            if (!GroupMember.agree(admin.consumerGroups().members(group))) {
-                output.note(
-                        "Its members differ in what they want or in their message model, so it misses messages: triad group members "
-                                + group);
-            }
         }
         return ExitCode.OK;
     }
@@ -141,7 +107,7 @@ final class GroupCommand {
                 listing.row(group, admin.consumerGroups().filteredOut().getOrDefault(group, 0L));
             }
             output.show(listing);
-            output.note(
+            output.warn(
                     "Each node counts what it serves, from its start on; what nodes had counted that are down is missing.");
         }
         return ExitCode.OK;
@@ -219,11 +185,11 @@ final class GroupCommand {
                     (queue, offset) -> listing.row(queue.brokerName(), queue.queueId(), before.get(queue), offset));
             output.show(listing);
             if (!admin.consumerGroups().names().contains(group)) {
-                output.note("Nobody has consumed as " + group + " yet; it begins there if that is its name.");
+                output.warn("Nobody has consumed as " + group + " yet; it begins there if that is its name.");
             }
             if (admin.consumerGroups().members(group).stream()
                     .anyMatch(member -> member.model().equals("BROADCASTING"))) {
-                output.note(
+                output.warn(
                         "Members that broadcast keep their own offsets: not every one of them may follow, and what they consume stays listed as left.");
             }
         }

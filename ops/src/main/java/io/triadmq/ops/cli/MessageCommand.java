@@ -78,9 +78,10 @@ final class MessageCommand {
             }
         } catch (RequestFailedException e) {
             // A broker group is away, or the user may not read all topics: no reason not to show the message.
-            details.with("also in", "not known: " + e.getMessage());
+            details.with("also in", null).with("copies not known", e.getMessage());
+            return;
         }
-        copies.forEach((where, count) -> details.with("also in " + where, count));
+        details.withEach("also in", "alsoIn", copies);
     }
 
     @Command(name = "find", description = "Finds messages by a key, the newest first.", mixinStandardHelpOptions = true)
@@ -310,7 +311,7 @@ final class MessageCommand {
                 .with("stored", Moments.text(message.storeTimestamp()))
                 .with("sender", message.bornHost().toString())
                 .with("failed to consume", message.reconsumeTimes());
-        message.properties().forEach((name, value) -> details.with("property " + name, value));
+        details.withEach("property", "properties", message.properties());
         return output.isTable()
                 ? details.with("body", BodyText.line(message, Integer.MAX_VALUE))
                 : details.with("body", BodyText.text(message).orElse(null))

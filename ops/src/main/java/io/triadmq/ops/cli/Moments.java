@@ -77,11 +77,14 @@ final class Moments {
         };
     }
 
-    /** To the millisecond; null for 0, which stands for an unknown time. */
+    /**
+     * To the millisecond, in this machine's zone and with its offset: given to a command on another machine, or in the
+     * hour that comes twice in autumn, it is the same moment. Null for 0, which stands for an unknown time.
+     */
     static @Nullable String text(long millis) {
         return millis <= 0
                 ? null
-                : DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS")
+                : DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX")
                         .format(Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault()));
     }
 }

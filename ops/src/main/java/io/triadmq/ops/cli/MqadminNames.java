@@ -69,7 +69,7 @@ final class MqadminNames {
         commands.put("getConsumerConfig", "group settings {g}");
         commands.put("setConsumeMode", "group mode {g} {t} {m} [--others {q}] [--broker {b}] [--cluster {c}]");
         commands.put("consumerProgress", "group list");
-        commands.put("consumerProgress -g", "group show {g} [--topic {t}]");
+        commands.put("consumerProgress -g", "group show {g} [--topic {t}] [--clients={s}]");
         commands.put("startMonitoring", "group list");
         commands.put("consumerConnection", "group members {g}");
         commands.put("consumerStatus", "group members {g}");

@@ -92,6 +92,15 @@ final class OutputOption {
         }
     }
 
+    /** What must be known beside the result; on the error stream when that is for programs, whose input it would spoil. */
+    void warn(String line) {
+        PrintWriter stream = isTable()
+                ? command.commandLine().getOut()
+                : command.commandLine().getErr();
+        stream.println(line);
+        stream.flush();
+    }
+
     /** A line for humans; left out of output for programs. */
     void note(String line) {
         if (isTable()) {

@@ -34,7 +34,7 @@ final class StatusCommand implements Callable<Integer> {
             Overview overview = Overview.of(rpc, nameServers.addresses());
             output.show(listing(overview.groups()));
             for (String group : overview.closed()) {
-                output.note("Producers are kept away from " + group + "; what lets them back is: triad broker writes "
+                output.warn("Producers are kept away from " + group + "; what lets them back is: triad broker writes "
                         + group + " on");
             }
             List<String> problems = overview.problems();

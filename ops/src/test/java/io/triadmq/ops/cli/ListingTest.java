@@ -41,6 +41,13 @@ final class ListingTest {
     }
 
     @Test
+    void nameOfSeveralWords_isOneWordForPrograms() {
+        Listing reset = new Listing("would be").row(3);
+        assertEquals("WOULD BE\n3", reset.render(OutputFormat.TABLE));
+        assertEquals("- wouldBe: 3", reset.render(OutputFormat.YAML));
+    }
+
+    @Test
     void rowOfWrongWidth_isRefused() {
         assertThrows(IllegalArgumentException.class, () -> listing.row("only one"));
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,14 @@ final class MomentsTest {
         long anHourAgo = System.currentTimeMillis() - 3_600_000;
         assertTrue(Math.abs(Moments.parse("60m") - anHourAgo) < 60_000);
         assertNull(Moments.text(0));
+    }
+
+    @Test
+    void timeThatIsShown_isTheSameMomentInEveryZone() {
+        Instant moment = Instant.parse("2026-10-25T01:30:00.250Z");
+        assertEquals(
+                moment,
+                OffsetDateTime.parse(Moments.text(moment.toEpochMilli())).toInstant());
     }
 
     @Test

@@ -26,6 +26,7 @@ final class MqadminNamesTest {
         assertEquals("topic create Orders --queues 8 --read-queues 8", translated("updatetopic -t Orders -w 8 -r 8"));
         assertEquals("group list -n h:1", translated("consumerProgress -n h:1"));
         assertEquals("group show billing", translated("consumerProgress -g billing"));
+        assertEquals("group show billing --clients=true", translated("consumerProgress -g billing -s true"));
         assertEquals(
                 "message at Orders broker-a 3 17", translated("queryMsgByOffset -t Orders -b broker-a -i 3 -o 17"));
         assertEquals(

@@ -128,6 +128,8 @@ final class OperationsIT {
         done("message", "show", id);
         assertLine("topic Hated");
         assertLine("also in %DLQ%hater 1");
+        done("message", "show", id, "-o", "yaml");
+        assertSaid("\nalsoIn: {\"%DLQ%hater\":1}\n");
         done("message", "show", id, "--topic", "%DLQ%hater");
         assertLine("topic %DLQ%hater");
     }
@@ -141,9 +143,10 @@ final class OperationsIT {
         done("message", "show", id, "-o", "json");
         JsonNode shown = new JsonMapper().readTree(cluster.out());
         assertEquals("two\nlines", shown.get("body").asText());
-        assertEquals("sh", shown.get("property TAGS").asText());
+        assertEquals("sh", shown.at("/properties/TAGS").asText());
+        shown.fieldNames().forEachRemaining(name -> assertTrue(name.matches("[a-z]\\w*"), name));
         done("message", "at", "Scripted", "broker-a", "0", "0", "-o", "yaml");
-        assertSaid("\n\"id\": \"" + id + "\"\n");
+        assertSaid("\nid: \"" + id + "\"\n");
 
         giveUp("scripts", "Scripted", id);
         done("dlq", "resend", "scripts", "--all", "--dry-run", "-o", "json");
@@ -585,6 +588,9 @@ final class OperationsIT {
             assertTrue(cluster.out().matches("(?s).*\ntorn +2 +\\d+ +differ +false\n.*"), cluster.out());
             done("group", "show", "torn");
             assertSaid("triad group members torn");
+            done("group", "show", "torn", "-o", "json");
+            assertFalse(cluster.out().contains("misses"), cluster.out());
+            assertTrue(cluster.err().contains("triad group members torn"), cluster.err());
             assertEquals(ExitCode.FAILED, cluster.run("group", "members", "torn"));
             assertTrue(cluster.out().matches("(?s).*" + all.clientId() + " .* Orders +\\*\n.*"), cluster.out());
             assertTrue(cluster.out().matches("(?s).*" + some.clientId() + " .* Orders +paid\n.*"), cluster.out());
