@@ -66,6 +66,9 @@ public final class Against implements Callable<Integer> {
     @Option(names = "--dir", paramLabel = "DIR", description = "For the data; emptied at the end.")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
+    @Option(names = "--keep", description = "Keep logs and data, to learn why a run breaks.")
+    private boolean keep;
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -105,7 +108,7 @@ public final class Against implements Callable<Integer> {
         out.printf("baseline: %s%nflush: %s%n%n", commit, syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH");
         List<Rounds> results = new ArrayList<>();
         try (RpcClient rpc = RpcClients.create();
-                DataDirectory data = DataDirectory.create(directory, false);
+                DataDirectory data = DataDirectory.create(directory, keep);
                 Cluster ours = start(Build.own(), "this", data, rpc);
                 Cluster theirs = start(other, "base", data, rpc);
                 Session ourSession = open(ours, Build.own(), "this");
