@@ -24,6 +24,7 @@
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-broker</artifactId></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-nameserver</artifactId></dependency>
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+        <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
         <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
         <dependency><groupId>com.samskivert</groupId><artifactId>jmustache</artifactId></dependency>
         <dependency><groupId>org.webjars.npm</groupId><artifactId>picocss__pico</artifactId></dependency>

@@ -54,6 +54,25 @@ final class ScriptsIT {
     }
 
     @Test
+    void withoutALocale_textComesInAndGoesOutUnharmed() throws Exception {
+        Result result = triadWithBytes("\\303\\251\\344\\270\\255");
+        assertTrue(result.output().contains("'é中'"), result.output());
+    }
+
+    @Test
+    void argumentThatIsNoText_isRefused() throws Exception {
+        Result result = triadWithBytes("\\377");
+        assertEquals(2, result.exitCode());
+        assertTrue(result.output().contains("argument 1 is no text in UTF-8"), result.output());
+    }
+
+    /** The shell makes the bytes of the one argument, whatever the locale of this JVM. */
+    private Result triadWithBytes(String octal) throws Exception {
+        String triad = installation.script("triad").toString();
+        return Installation.run(Map.of("LC_ALL", "C"), "sh", "-c", "\"$0\" \"$(printf \"$1\")\"", triad, octal);
+    }
+
+    @Test
     void homeOfAnotherProduct_isNotUsed() throws Exception {
         Result result = Installation.run(
                 Map.of("ROCKETMQ_HOME", directory.toString()),

@@ -2,7 +2,6 @@ package io.triadmq.ops.cli;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What there is to say of one thing: a table of names and values, or one object in JSON or YAML. Not thread-safe. */
@@ -11,12 +10,12 @@ final class Details {
     private final Map<String, @Nullable Object> forPrograms = new LinkedHashMap<>();
 
     /**
-     * @param name in words; see {@link Listing#key}
+     * @param name in words; see {@link ForPrograms#key}
      * @param value null is shown as "-" and as JSON null
      */
     Details with(String name, @Nullable Object value) {
         forPeople.row(name, value);
-        forPrograms.put(Listing.key(name), value);
+        forPrograms.put(ForPrograms.key(name), value);
         return this;
     }
 
@@ -35,11 +34,8 @@ final class Details {
     /** Without a line end after the last row. */
     String render(OutputFormat format) {
         return switch (format) {
-            case JSON -> Listing.json(forPrograms);
-            case YAML ->
-                forPrograms.entrySet().stream()
-                        .map(value -> Listing.yaml(value.getKey(), value.getValue()))
-                        .collect(Collectors.joining("\n"));
+            case JSON -> ForPrograms.json(forPrograms);
+            case YAML -> ForPrograms.yaml(forPrograms);
             case TABLE -> forPeople.render(format);
         };
     }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** The progress of a consumer group. */
 @Command(
         name = "show",
-        description = {"Shows how far a group is in each queue.", "Exit code 1 when there is no such group."},
+        description = {"Shows how far a group is in each queue.", "Exit code 1 when there is no such group or topic."},
         mixinStandardHelpOptions = true)
 final class GroupShowCommand implements Callable<Integer> {
     @Mixin
@@ -34,7 +34,9 @@ final class GroupShowCommand implements Callable<Integer> {
             description = "Only this topic.")
     private @Nullable String topic;
 
-    @Option(names = "--clients", description = "Which member consumes each queue, too. Asks every one of them.")
+    @Option(
+            names = "--clients",
+            description = "Which member consumes each queue, too; ? (null) if that may be one that does not tell.")
     private boolean withClients;
 
     @Override
@@ -43,11 +45,18 @@ final class GroupShowCommand implements Callable<Integer> {
             List<QueueProgress> progress = admin.progress(group, topic);
             if (progress.isEmpty()) {
                 KnownGroup.require(admin, group);
+                if (topic != null && admin.topic(topic).isEmpty()) { // or a slip of the pen would pass for no backlog
+                    throw new CommandFailure("there is no topic " + topic);
+                }
             }
             List<GroupMember> members = admin.consumerGroups().members(group);
             QueueHolders holders = QueueHolders.ask(admin, group, withClients ? members : List.of());
             output.show(listing(progress, holders));
-            holders.unanswered().forEach(output::warn);
+            holders.doubts().forEach(output::warn);
+            if (members.stream().anyMatch(member -> member.model().equals("BROADCASTING"))) {
+                output.warn("Members that broadcast keep their own offsets; for theirs: triad group client " + group
+                        + " CLIENT");
+            }
             if (!GroupMember.agree(members)) {
                 output.warn("Its members differ in what they want or in their message model, so it misses messages:"
                         + " triad group members " + group);
@@ -75,14 +84,17 @@ final class GroupShowCommand implements Callable<Integer> {
                     queue.lag(),
                     Moments.text(queue.lastConsumedMillis()));
             if (withClients) {
-                row.add(cell(holders.of(queue.queue())));
+                row.add(cell(holders.of(queue.queue()), holders.doubts().isEmpty()));
             }
             listing.row(row.toArray());
         }
         return listing;
     }
 
-    private @Nullable Object cell(List<String> clients) {
+    private @Nullable Object cell(List<String> clients, boolean allHaveTold) {
+        if (clients.isEmpty() && !allHaveTold) {
+            return output.isTable() ? "?" : null;
+        }
         if (!output.isTable()) {
             return clients;
         }

@@ -1,8 +1,5 @@
 package io.triadmq.ops.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -15,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Rows with named columns, shown as an aligned table, or as an array of objects in JSON or YAML. Not thread-safe. */
 final class Listing {
-    private static final Pattern NEXT_WORD = Pattern.compile(" (\\w)");
-    private static final JsonMapper MAPPER = new JsonMapper();
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\t]]");
 
     private final List<String> columns;
     private final List<String> keys;
@@ -24,12 +20,7 @@ final class Listing {
 
     Listing(String... columns) {
         this.columns = List.of(columns);
-        this.keys = this.columns.stream().map(Listing::key).toList();
-    }
-
-    /** The name as programs get it: {@code would be} is {@code wouldBe}. */
-    static String key(String name) {
-        return NEXT_WORD.matcher(name).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT));
+        this.keys = this.columns.stream().map(ForPrograms::key).toList();
     }
 
     /** @param values one per column; null is shown as "-" and as JSON null */
@@ -57,39 +48,10 @@ final class Listing {
     /** Without a line end after the last row. */
     String render(OutputFormat format) {
         return switch (format) {
-            case JSON -> json(rows);
-            case YAML -> yaml();
+            case JSON -> ForPrograms.json(rows);
+            case YAML -> ForPrograms.yaml(rows);
             case TABLE -> table();
         };
-    }
-
-    static String json(@Nullable Object value) {
-        return write(MAPPER.writerWithDefaultPrettyPrinter(), value);
-    }
-
-    /** A value in YAML may be written as in JSON, which spares the question which texts need quotes. One line. */
-    static String yaml(String key, @Nullable Object value) {
-        return key + ": " + write(MAPPER.writer(), value);
-    }
-
-    private static String write(ObjectWriter writer, @Nullable Object value) {
-        try {
-            return writer.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("rows hold numbers, texts and booleans only", e);
-        }
-    }
-
-    private String yaml() {
-        StringBuilder text = new StringBuilder(rows.isEmpty() ? "[]" : "");
-        for (Map<String, @Nullable Object> row : rows) {
-            String begin = text.length() == 0 ? "- " : "\n- ";
-            for (Map.Entry<String, @Nullable Object> cell : row.entrySet()) {
-                text.append(begin).append(yaml(cell.getKey(), cell.getValue()));
-                begin = "\n  ";
-            }
-        }
-        return text.toString();
     }
 
     private String table() {
@@ -115,7 +77,11 @@ final class Listing {
         return text.toString().stripTrailing();
     }
 
+    /** Tags, keys and names come from any client, and must not give orders to the operator's terminal. */
     private static String cell(@Nullable Object value) {
-        return value == null ? "-" : value.toString();
+        return value == null
+                ? "-"
+                : CONTROL.matcher(value.toString()).replaceAll(found -> "\\\\x%02x"
+                        .formatted((int) found.group().charAt(0)));
     }
 }

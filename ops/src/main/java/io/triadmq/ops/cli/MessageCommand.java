@@ -309,7 +309,7 @@ final class MessageCommand {
                 .with("position id", message.offsetMsgId())
                 .with("sent", Moments.text(message.bornTimestamp()))
                 .with("stored", Moments.text(message.storeTimestamp()))
-                .with("sender", message.bornHost().toString())
+                .with("sender", message.bornHost().toString().substring(1))
                 .with("failed to consume", message.reconsumeTimes());
         details.withEach("property", "properties", message.properties());
         return output.isTable()

@@ -81,7 +81,9 @@ final class OutputOption {
         }
         PrintWriter out = command.commandLine().getOut();
         out.print(text);
-        out.flush();
+        if (out.checkError()) { // which flushes
+            throw new CommandFailure("cannot write to the standard output: its disk is full, or its reader has ended");
+        }
     }
 
     private static void write(Path file, String text) {

@@ -17,7 +17,7 @@ final class QueueHolders {
     private static final int ANY_QUEUE = -1;
 
     private final Map<String, ConsumerRunningInfo> answers = new TreeMap<>();
-    private final List<String> unanswered = new ArrayList<>();
+    private final List<String> doubts = new ArrayList<>();
 
     private QueueHolders() {}
 
@@ -26,12 +26,24 @@ final class QueueHolders {
         QueueHolders holders = new QueueHolders();
         for (GroupMember member : members) {
             try {
-                holders.answers.put(member.clientId(), admin.liveConsumers().info(group, member.clientId(), false));
+                holders.add(member.clientId(), admin.liveConsumers().info(group, member.clientId(), false));
             } catch (RequestFailedException e) {
-                holders.unanswered.add("The queues of " + member.clientId() + " are not known: " + e.getMessage());
+                holders.doubts.add("The queues of " + member.clientId()
+                        + " are not known: it, or the broker that asks it, gave no answer (" + e.getMessage() + ").");
             }
         }
         return holders;
+    }
+
+    private void add(String clientId, ConsumerRunningInfo member) {
+        answers.put(clientId, member);
+        if (is(member, ConsumeType.CONSUME_ACTIVELY) && member.mqTable().isEmpty()) {
+            doubts.add(clientId + " names no queue; pull consumers of RocketMQ 4 do not tell theirs.");
+        }
+    }
+
+    private static boolean is(ConsumerRunningInfo member, ConsumeType type) {
+        return type.name().equals(member.properties().get("PROP_CONSUME_TYPE"));
     }
 
     /** Client ids: several where members share a queue or broadcast, none when nobody has said that it has it. */
@@ -44,7 +56,7 @@ final class QueueHolders {
 
     private static boolean consumes(ConsumerRunningInfo member, MessageQueue queue) {
         // Our SharedConsumer takes from all queues, and names only those of which it holds a message just now.
-        if (ConsumeType.CONSUME_POP.name().equals(member.properties().get("PROP_CONSUME_TYPE"))) {
+        if (is(member, ConsumeType.CONSUME_POP)) {
             return member.subscriptionSet().stream()
                     .anyMatch(wanted -> wanted.topic().equals(queue.topic()));
         }
@@ -55,8 +67,8 @@ final class QueueHolders {
                 || member.mqPopTable().containsKey(any);
     }
 
-    /** A sentence for each member that did not answer. */
-    List<String> unanswered() {
-        return List.copyOf(unanswered);
+    /** A sentence for each member that may have queues which are not known; empty when there is none. */
+    List<String> doubts() {
+        return List.copyOf(doubts);
     }
 }

@@ -2,7 +2,10 @@ package io.triadmq.ops.cli;
 
 import io.triadmq.client.TriadClientException;
 import io.triadmq.ops.cluster.ClusterException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
@@ -46,10 +49,17 @@ import picocli.CommandLine.ParameterException;
             "Completion for bash and zsh: source <(triad generate-completion)"
         })
 public final class Triad {
+    private static final int REPLACEMENT_CHARACTER = 0xfffd;
+
     private Triad() {}
 
     public static void main(String[] args) {
-        System.exit(run(commandLine(), args));
+        System.exit(run(commandLine().setOut(inUtf8(FileDescriptor.out)).setErr(inUtf8(FileDescriptor.err)), args));
+    }
+
+    /** Not by way of System.out, which hides failures, and writes question marks for what the locale does not have. */
+    private static PrintWriter inUtf8(FileDescriptor stream) {
+        return new PrintWriter(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
     }
 
     /** Understands the names of mqadmin too. Returns the exit code. */
@@ -62,12 +72,25 @@ public final class Triad {
         }
         String[] ours;
         try {
+            requireReadable(args);
             ours = MqadminNames.translate(args);
         } catch (CommandFailure failure) {
             complain(line.getErr(), failure.getMessage());
             return failure.exitCode();
         }
         return line.execute(ours);
+    }
+
+    /** The JVM has replaced the bytes that it could not decode: a body or a key would be stored as another one. */
+    private static void requireReadable(String[] args) {
+        for (int i = 0; i < args.length; i++) {
+            if (args[i].indexOf(REPLACEMENT_CHARACTER) >= 0) {
+                throw new CommandFailure(
+                        ExitCode.USAGE,
+                        "argument " + (i + 1) + " is no text in " + System.getProperty("native.encoding")
+                                + ", so nothing was done; set LC_ALL to a locale with its encoding (see: locale -a)");
+            }
+        }
     }
 
     static CommandLine commandLine() {

@@ -62,6 +62,14 @@ final class GroupShowIT {
         }
     }
 
+    @Test
+    void topicThatDoesNotExist_isNotShownAsOneWithoutBacklog() throws Exception {
+        cluster.runUntilDone("group", "create", "watched");
+        assertEquals(ExitCode.OK, cluster.run("group", "show", "watched", "--topic", "Orders"));
+        assertEquals(ExitCode.FAILED, cluster.run("group", "show", "watched", "--topic", "Odrers"));
+        assertTrue(cluster.err().contains("there is no topic Odrers"), cluster.err());
+    }
+
     private static PushConsumer member() {
         return PushConsumer.builder("billing")
                 .nameServers(cluster.nameServers())

@@ -129,7 +129,7 @@ final class OperationsIT {
         assertLine("topic Hated");
         assertLine("also in %DLQ%hater 1");
         done("message", "show", id, "-o", "yaml");
-        assertSaid("\nalsoIn: {\"%DLQ%hater\":1}\n");
+        assertSaid("\nalsoIn:\n  \"%DLQ%hater\": 1\n");
         done("message", "show", id, "--topic", "%DLQ%hater");
         assertLine("topic %DLQ%hater");
     }
@@ -622,6 +622,8 @@ final class OperationsIT {
             assertNotEquals(ExitCode.OK, cluster.run("doctor"));
             assertSaid("different message models, in [mixed]");
             done("group", "reset", "mixed", "--topic", "Orders", "--to", "now", "--dry-run");
+            assertSaid("Members that broadcast keep their own offsets");
+            done("group", "show", "mixed");
             assertSaid("Members that broadcast keep their own offsets");
         }
     }
