@@ -1,5 +1,9 @@
 package io.triadmq.chaos.mqadmin;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.QueueProgress;
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodePlan;
 import java.io.IOException;
@@ -9,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What the commands find: a topic with messages, a group that consumes it, a group that does not, a producer.
@@ -59,6 +64,7 @@ record Scene(
                 .get(0)
                 .split(" ");
         String consumer = tool.applications("+consume", READERS, TOPIC, "*").get(0);
+        awaitSaved(cluster.nameServerAddresses());
         Files.createDirectories(files);
         return new Scene(
                 cluster.nameServerAddresses(),
@@ -69,6 +75,20 @@ record Scene(
                 Integer.parseInt(first[3]),
                 consumer,
                 files);
+    }
+
+    /** The consumer saves its offsets by a timer, and the first commands that look at them may be faster. */
+    private static void awaitSaved(String nameServers) throws InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        try (Admin admin = new Admin(nameServers, PATIENCE)) {
+            while (admin.progress(READERS, TOPIC).stream()
+                            .mapToLong(QueueProgress::savedOffset)
+                            .sum()
+                    < MESSAGES) {
+                assertTrue(System.nanoTime() - deadline < 0, READERS + " has not saved that it consumed all messages");
+                TimeUnit.MILLISECONDS.sleep(50);
+            }
+        }
     }
 
     private static SortedMap<Integer, String> followers(List<NodePlan> members, String leader) {
