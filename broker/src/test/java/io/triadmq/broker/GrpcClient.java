@@ -219,6 +219,12 @@ final class GrpcClient implements AutoCloseable {
             return command;
         }
 
+        /** Ends the client's side, and waits for the server's. */
+        void complete() throws Exception {
+            requests.onCompleted();
+            var unused = end();
+        }
+
         /** Null if no command waits. */
         @Nullable
         TelemetryCommand poll() {

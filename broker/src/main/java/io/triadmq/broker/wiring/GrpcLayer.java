@@ -133,6 +133,7 @@ final class GrpcLayer {
                 System::nanoTime);
         CheckRelays relays = new CheckRelays(routes, locator, channels, timer);
         sessions.onClose(relays::refresh);
+        sessions.onRefresh(relays::refresh);
         SessionCalls sessionCalls = new SessionCalls(
                 sessions,
                 new ServerSettings(maxMessageBytes, node.state().groups(), node::delayLevels, services.conditions),
@@ -155,7 +156,13 @@ final class GrpcLayer {
 
         CallTable table = new CallTable();
         sessionCalls.addTo(table);
-        new QueryRouteHandler(routes, forwarder, services.topics, node.live()::topics, groups.catalog.catchUp.gate())
+        new QueryRouteHandler(
+                        routes,
+                        forwarder,
+                        services.topics,
+                        node.live()::topics,
+                        groups.catalog.catchUp.gate(),
+                        sessions::endpointAlias)
                 .addTo(table);
         UnsupportedCalls.addTo(table);
         parts = new Parts(

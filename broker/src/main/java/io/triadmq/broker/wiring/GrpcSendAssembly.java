@@ -3,6 +3,7 @@ package io.triadmq.broker.wiring;
 import io.triadmq.broker.grpc.base.Forwarder;
 import io.triadmq.broker.grpc.send.CheckCommands;
 import io.triadmq.broker.grpc.send.EndTransactionCall;
+import io.triadmq.broker.grpc.send.HalfMessageGate;
 import io.triadmq.broker.grpc.send.RecallCall;
 import io.triadmq.broker.grpc.send.SendCall;
 import io.triadmq.broker.grpc.send.SendExecution;
@@ -47,6 +48,9 @@ final class GrpcSendAssembly {
                         sessions,
                         forwarder,
                         execution,
+                        new HalfMessageGate(
+                                topic -> producing.producerChecks.canAsk(topic, topic),
+                                node.threads().timer()),
                         node.threads().timer())
                 .addTo(parts.table());
 

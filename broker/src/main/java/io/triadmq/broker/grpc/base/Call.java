@@ -67,8 +67,8 @@ public final class Call {
         return origin.clientId();
     }
 
-    public String language() {
-        return origin.language();
+    public SdkProfile sdk() {
+        return origin.sdk();
     }
 
     /** Null for an unsigned call. The name is verified only while authentication is on. */

@@ -18,6 +18,10 @@ public record Origin(
         @Nullable String authorization,
         @Nullable String signedTime) {
 
+    public SdkProfile sdk() {
+        return SdkProfile.of(language);
+    }
+
     /** The client's IP address, as access rules name it. */
     public String host() {
         return address.getAddress().getHostAddress();

@@ -1,12 +1,13 @@
 package io.triadmq.broker.grpc.consume;
 
 import apache.rocketmq.v2.Code;
-import apache.rocketmq.v2.Language;
 import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.Settings;
 import io.triadmq.broker.grpc.base.Call;
 import io.triadmq.broker.grpc.base.CallRefusal;
+import io.triadmq.broker.grpc.base.SdkProfile;
+import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.broker.grpc.session.GrpcSession;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +32,8 @@ final class ClientLeases {
 
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** These versions of the Java SDK wait for their listeners before they send NotifyClientTermination. */
-    private static final Pattern WAITS_FOR_LISTENERS = Pattern.compile("5\\.([2-9]|\\d\\d)\\..*");
+    /** A client whose leases have grown by this many is checked, long before it reaches its limit. */
+    private static final int CHECK_GROWTH = MAX_PER_CLIENT / 4;
 
     /** A PushConsumer has one receive at a time for each of these. */
     private record PolledQueue(String topic, String brokerGroup, int id) {
@@ -58,6 +58,9 @@ final class ClientLeases {
 
         /** Owned by the timer thread. */
         long checkedNanos = System.nanoTime() - CHECK_NANOS;
+
+        /** The fewest leases since the last check. Owned by the timer thread. */
+        int fewestLeases;
 
         Client(Call call) {
             this.call = call;
@@ -144,11 +147,7 @@ final class ClientLeases {
     }
 
     static boolean waitsForListeners(@Nullable Settings settings) {
-        return settings != null
-                && settings.getUserAgent().getLanguage() == Language.JAVA
-                && WAITS_FOR_LISTENERS
-                        .matcher(settings.getUserAgent().getVersion())
-                        .matches();
+        return settings != null && SdkProfile.of(settings.getUserAgent()).has(SdkTrait.WAITS_FOR_LISTENERS);
     }
 
     /** Starts the renewals that are due. Timer thread only. */
@@ -179,11 +178,15 @@ final class ClientLeases {
                         (handle, result) -> client.leases.renewed(consumed, handle, result, System.nanoTime())));
     }
 
-    /** A client at its limit may have acknowledged messages through another node. The leader knows. */
+    /** A client may have acknowledged messages through another node. The leader knows. */
     private void check(Client client, long now) {
-        if (!client.refused || now - client.checkedNanos < CHECK_NANOS) {
+        int held = client.leases.size();
+        client.fewestLeases = Math.min(client.fewestLeases, held);
+        if (held - client.fewestLeases <= CHECK_GROWTH
+                && (!client.refused || now - client.checkedNanos < CHECK_NANOS)) {
             return;
         }
+        client.fewestLeases = held;
         client.refused = false;
         client.checkedNanos = now;
         client.leases

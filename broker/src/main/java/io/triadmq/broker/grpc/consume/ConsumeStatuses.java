@@ -23,8 +23,13 @@ final class ConsumeStatuses {
     static final ReceiveMessageResponse RECEIVE_OK =
             ReceiveMessageResponse.newBuilder().setStatus(Statuses.OK).build();
 
-    /** Not 40401: the Go SDK's PushConsumer takes that for an error and pauses. */
     static final Outcome<List<ReceiveMessageResponse>> NO_MESSAGE = Outcome.done(List.of(RECEIVE_OK));
+
+    /** Replaces {@link #NO_MESSAGE} for the SDKs that need it. Nodes never send it to each other. */
+    static final Outcome<List<ReceiveMessageResponse>> NOT_FOUND =
+            Outcome.done(List.of(ReceiveMessageResponse.newBuilder()
+                    .setStatus(Statuses.of(Code.MESSAGE_NOT_FOUND, "no new message"))
+                    .build()));
 
     private ConsumeStatuses() {}
 

@@ -39,8 +39,7 @@ final class LeaderReceives implements CallHandler<ReceiveMessageRequest, List<Re
         CompletableFuture<Outcome<List<ReceiveMessageResponse>>> answer = new CompletableFuture<>();
         pops.pop(session, pop, outcome -> {
             if (outcome instanceof Outcome.Done<PopResult> done) {
-                ReceiveResponses built =
-                        new ReceiveResponses(pop, brokerGroup, request.getAutoRenew(), call.language());
+                ReceiveResponses built = new ReceiveResponses(pop, brokerGroup, request.getAutoRenew(), call.sdk());
                 complete(answer, done.value(), built);
             } else {
                 answer.complete(outcome.failure());

@@ -7,6 +7,7 @@ import apache.rocketmq.v2.ReceiveMessageResponse;
 import io.triadmq.broker.grpc.base.Call;
 import io.triadmq.broker.grpc.base.CallHandler;
 import io.triadmq.broker.grpc.base.CallRefusal;
+import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.broker.grpc.session.GrpcSession;
 import io.triadmq.broker.grpc.session.GrpcSessions;
 import io.triadmq.broker.service.condition.NodeConditions;
@@ -58,7 +59,11 @@ final class ReceiveMessageHandler implements CallHandler<ReceiveMessageRequest, 
                 ConsumedTopic.of(request.getGroup(), request.getMessageQueue().getTopic());
         validate(request);
         try {
-            return receive(call, request, consumed);
+            CompletableFuture<Outcome<List<ReceiveMessageResponse>>> answer = receive(call, request, consumed);
+            return call.forwarded() || !call.sdk().has(SdkTrait.NEEDS_NOT_FOUND_STATUS)
+                    ? answer
+                    : answer.thenApply(outcome ->
+                            outcome.equals(ConsumeStatuses.NO_MESSAGE) ? ConsumeStatuses.NOT_FOUND : outcome);
         } catch (CallRefusal refusal) {
             if (refusal.code() == Code.TOO_MANY_REQUESTS) {
                 RefusedReceives.ofClient(

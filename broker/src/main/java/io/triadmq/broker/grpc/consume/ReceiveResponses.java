@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import io.triadmq.broker.grpc.base.CallRefusal;
+import io.triadmq.broker.grpc.base.SdkProfile;
 import io.triadmq.broker.grpc.message.MessageConverter;
 import io.triadmq.broker.grpc.message.ReceiveLimit;
 import io.triadmq.broker.service.pop.PopBatch;
@@ -29,7 +30,7 @@ final class ReceiveResponses {
     private final boolean fifo;
     private final String brokerGroup;
     private final long renewMillis;
-    private final String language;
+    private final SdkProfile sdk;
 
     private final List<ReceiveMessageResponse> responses = new ArrayList<>();
     private final List<PopService.Receipt> delivered = new ArrayList<>();
@@ -37,12 +38,12 @@ final class ReceiveResponses {
     private @Nullable CallRefusal problem;
     private long bytes;
 
-    ReceiveResponses(PopRequest pop, String brokerGroup, boolean renewed, String language) {
+    ReceiveResponses(PopRequest pop, String brokerGroup, boolean renewed, SdkProfile sdk) {
         this.consumed = new ConsumedTopic(pop.group(), pop.topic());
         this.fifo = pop.ordered();
         this.brokerGroup = brokerGroup;
         this.renewMillis = renewed ? pop.invisibleMillis() : 0;
-        this.language = language;
+        this.sdk = sdk;
         responses.add(ConsumeStatuses.RECEIVE_OK);
     }
 
@@ -73,9 +74,9 @@ final class ReceiveResponses {
         }
         PopService.Receipt receipt = consumed.receipt(handle);
         converted.getSystemPropertiesBuilder().setQueueId(receipt.queueId()).setReceiptHandle(handle.text());
-        Message message = ReceiveLimit.fit(converted.build(), language);
+        Message message = ReceiveLimit.fit(converted.build(), sdk);
         if (message == null) {
-            return leaveOut(handle, Code.MESSAGE_BODY_TOO_LARGE, "it exceeds the 4 MiB that the Node SDK can receive");
+            return leaveOut(handle, Code.MESSAGE_BODY_TOO_LARGE, "it exceeds the 4 MiB that the SDK can receive");
         }
         bytes += converted.getBody().size();
         responses.add(ReceiveMessageResponse.newBuilder().setMessage(message).build());

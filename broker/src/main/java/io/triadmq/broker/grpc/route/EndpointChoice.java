@@ -3,6 +3,8 @@ package io.triadmq.broker.grpc.route;
 import apache.rocketmq.v2.Address;
 import apache.rocketmq.v2.AddressScheme;
 import apache.rocketmq.v2.Endpoints;
+import io.triadmq.broker.grpc.base.SdkProfile;
+import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.protocol.command.GrpcMember;
 import java.util.List;
 import java.util.Locale;
@@ -20,9 +22,6 @@ import java.util.stream.Stream;
 final class EndpointChoice {
     private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}([.][0-9]{1,3}){3}");
 
-    /** The Node SDK, which says HTTP, cannot use a list of addresses. The C# SDK uses only the first. */
-    private static final Set<String> SINGLE_ADDRESS_LANGUAGES = Set.of("HTTP", "NODE_JS", "DOTNET");
-
     private enum Network {
         INTERNAL,
         EXTERNAL,
@@ -32,15 +31,19 @@ final class EndpointChoice {
 
     private final Endpoints accessPoint;
     private final GroupView own;
-    private final boolean singleAddress;
+    private final SdkProfile sdk;
     private final Network network;
 
     /** @param own its contact is this node */
-    EndpointChoice(Endpoints accessPoint, String language, GroupView own) {
+    EndpointChoice(Endpoints accessPoint, SdkProfile sdk, GroupView own) {
         this.accessPoint = accessPoint;
         this.own = own;
-        this.singleAddress = SINGLE_ADDRESS_LANGUAGES.contains(language);
-        if (accessPoint.getAddressesCount() == 0 || namesMember(GrpcMember::host) || namesMember(GrpcMember::ip)) {
+        this.sdk = sdk;
+        if (accessPoint.getAddressesCount() > 0 && sdk.has(SdkTrait.BOUND_TO_ACCESS_POINT)) {
+            network = Network.UNKNOWN;
+        } else if (accessPoint.getAddressesCount() == 0
+                || namesMember(GrpcMember::host)
+                || namesMember(GrpcMember::ip)) {
             network = Network.INTERNAL;
         } else {
             network = namesMember(GrpcMember::externalHost) ? Network.EXTERNAL : Network.UNKNOWN;
@@ -56,12 +59,24 @@ final class EndpointChoice {
 
     /** Whether the client gets the addresses of other broker groups. If not, this node need not look them up. */
     boolean reachesMembers() {
-        return network != Network.UNKNOWN;
+        return network != Network.UNKNOWN && !sdk.usesOneEndpoint();
     }
 
-    Endpoints ofOwnGroup() {
+    /**
+     * @param down the node ids to leave out
+     * @param alias the number of an {@link EndpointAlias}
+     */
+    Endpoints ofOwnGroup(Set<String> down, int alias) {
         boolean alone = own.members().size() < 2 && accessPoint.getAddressesCount() == 1;
-        return alone ? accessPoint : direct(own).orElse(accessPoint);
+        Endpoints endpoints = alone ? accessPoint : direct(own.without(down)).orElse(accessPoint);
+        return EndpointAlias.of(endpoints, sdk, alias, this::isThisNode);
+    }
+
+    private boolean isThisNode(Address address) {
+        GrpcMember self = own.contact();
+        return self != null
+                && address.getPort() == self.port()
+                && List.of(self.ip(), self.externalHost()).contains(address.getHost());
     }
 
     /** Empty when the client cannot be sent to this broker group's members, and needs a node that forwards. */
@@ -70,7 +85,8 @@ final class EndpointChoice {
         if (network == Network.UNKNOWN || contact == null) {
             return Optional.empty();
         }
-        List<GrpcMember> members = singleAddress || group.members().isEmpty() ? List.of(contact) : group.members();
+        List<GrpcMember> members =
+                sdk.has(SdkTrait.SINGLE_ADDRESS) || group.members().isEmpty() ? List.of(contact) : group.members();
         // The protocol has no list of host names, so a list holds IP addresses.
         Function<GrpcMember, String> host = network == Network.EXTERNAL
                 ? member -> canonical(member.externalHost())

@@ -2,7 +2,9 @@ package io.triadmq.broker.grpc.route;
 
 import io.triadmq.protocol.command.GrpcMember;
 import io.triadmq.protocol.command.NodeStatus;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,12 +12,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the voters that serve gRPC, in the order of the roster; a member that is down stays in the list
  * @param contact the leader if it serves gRPC, or else the reporting member; null when neither does
+ * @param down the node ids of the members that are not registered at the NameServers
  */
-public record GroupView(List<GrpcMember> members, @Nullable GrpcMember contact) {
+public record GroupView(List<GrpcMember> members, @Nullable GrpcMember contact, Set<String> down) {
     /** Of a broker group that does not answer. */
     static final GroupView UNREACHABLE = new GroupView(List.of(), null);
 
-    static GroupView of(NodeStatus status) {
+    GroupView(List<GrpcMember> members, @Nullable GrpcMember contact) {
+        this(members, contact, Set.of());
+    }
+
+    /** @param registered the broker ids in the NameServers' route */
+    static GroupView of(NodeStatus status, Set<Long> registered) {
+        Set<String> down = new HashSet<>(status.voters());
+        registered.forEach(id -> down.remove(status.nodeIdOf(id)));
         List<GrpcMember> serving =
                 status.grpcMembers().stream().filter(GrpcMember::serves).toList();
         GrpcMember leader = named(serving, status.leaderId());
@@ -24,7 +34,17 @@ public record GroupView(List<GrpcMember> members, @Nullable GrpcMember contact) 
                 serving.stream()
                         .filter(member -> voters.contains(member.nodeId()))
                         .toList(),
-                leader == null ? named(serving, status.nodeId()) : leader);
+                leader == null ? named(serving, status.nodeId()) : leader,
+                down);
+    }
+
+    /** The contact always stays. */
+    GroupView without(Set<String> nodeIds) {
+        return new GroupView(
+                members.stream()
+                        .filter(member -> member.equals(contact) || !nodeIds.contains(member.nodeId()))
+                        .toList(),
+                contact);
     }
 
     static @Nullable GrpcMember named(List<GrpcMember> members, @Nullable String nodeId) {

@@ -3,6 +3,7 @@ package io.triadmq.broker.grpc.route;
 import io.triadmq.protocol.command.NodeStatus;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -34,14 +35,21 @@ public final class OtherGroups {
         return cache.get(brokerGroup, MAX_AGE);
     }
 
+    /** The node ids of the members that are down now, also for this node's broker group. Empty if that is unknown. */
+    CompletableFuture<Set<String>> down(String brokerGroup) {
+        return cache.get(brokerGroup, RefreshingCache.FRESH)
+                .handle((view, failure) ->
+                        failure == null ? view.map(GroupView::down).orElse(Set.of()) : Set.of());
+    }
+
     /** Each broker group has a topic of its own name. */
     private CompletableFuture<Optional<GroupView>> load(String brokerGroup, Optional<GroupView> previous) {
         return routes.get(brokerGroup, RefreshingCache.FRESH).thenCompose(route -> {
-            Set<String> addresses = route.stream()
+            Map<Long, String> addresses = route.stream()
                     .flatMap(found -> found.brokerDatas().stream())
                     .filter(nodes -> nodes.brokerName().equals(brokerGroup))
-                    .flatMap(nodes -> nodes.brokerAddrs().values().stream())
-                    .collect(Collectors.toSet());
+                    .flatMap(nodes -> nodes.brokerAddrs().entrySet().stream())
+                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first));
             return addresses.isEmpty()
                     ? CompletableFuture.completedFuture(previous.map(known -> GroupView.UNREACHABLE))
                     : ask(brokerGroup, addresses).thenApply(Optional::of);
@@ -49,15 +57,16 @@ public final class OtherGroups {
     }
 
     /** Takes the leader's answer as soon as it comes. Without one, it takes the answer with the newest term. */
-    private CompletableFuture<GroupView> ask(String brokerGroup, Set<String> addresses) {
+    private CompletableFuture<GroupView> ask(String brokerGroup, Map<Long, String> addresses) {
         CompletableFuture<GroupView> view = new CompletableFuture<>();
         Queue<NodeStatus> answers = new ConcurrentLinkedQueue<>();
-        CompletableFuture<?>[] asked = addresses.stream()
+        CompletableFuture<?>[] asked = addresses.values().stream()
+                .distinct()
                 .map(address -> statusAt.apply(address).thenAccept(status -> {
                     if (brokerGroup.equals(status.group()) && status.grpcAddress() != null) {
                         answers.add(status);
                         if (status.serving()) {
-                            view.complete(GroupView.of(status));
+                            view.complete(GroupView.of(status, addresses.keySet()));
                         }
                     }
                 }))
@@ -65,7 +74,7 @@ public final class OtherGroups {
         var unused = CompletableFuture.allOf(asked)
                 .whenComplete((all, failure) -> view.complete(answers.stream()
                         .max(Comparator.comparingLong(NodeStatus::term))
-                        .map(GroupView::of)
+                        .map(status -> GroupView.of(status, addresses.keySet()))
                         .orElse(GroupView.UNREACHABLE)));
         return view;
     }

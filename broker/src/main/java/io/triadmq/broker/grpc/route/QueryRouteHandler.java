@@ -20,6 +20,7 @@ import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.topic.TopicService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Answers QueryRoute on any node. An SDK sends nothing without a route, so this call creates a missing topic where a remoting
@@ -37,13 +38,17 @@ public final class QueryRouteHandler implements CallHandler<QueryRouteRequest, Q
     private final TopicService topics;
     private final Supplier<TopicPolicy> policy;
     private final CatchUpGate catchUp;
+    private final ToIntFunction<Call> aliases;
 
+    /** @param aliases gives the number of a client's {@link EndpointAlias} */
     public QueryRouteHandler(
             Routes routes,
             Forwarder forwarder,
             TopicService topics,
             Supplier<TopicPolicy> policy,
-            CatchUpGate catchUp) {
+            CatchUpGate catchUp,
+            ToIntFunction<Call> aliases) {
+        this.aliases = aliases;
         this.catchUp = catchUp;
         this.routes = routes;
         this.forwarder = forwarder;
@@ -97,7 +102,7 @@ public final class QueryRouteHandler implements CallHandler<QueryRouteRequest, Q
     }
 
     private CompletableFuture<Outcome<QueryRouteResponse>> route(Call call, QueryRouteRequest request) {
-        return routes.queues(call, request.getTopic(), request.getEndpoints())
+        return routes.route(call, request.getTopic(), request.getEndpoints(), aliases.applyAsInt(call))
                 .thenApply(outcome -> outcome.map(queues -> QueryRouteResponse.newBuilder()
                         .setStatus(Statuses.OK)
                         .addAllMessageQueues(queues)

@@ -9,6 +9,8 @@ import apache.rocketmq.v2.Permission;
 import apache.rocketmq.v2.Resource;
 import io.triadmq.broker.grpc.base.Call;
 import io.triadmq.broker.grpc.base.CallRefusal;
+import io.triadmq.broker.grpc.base.SdkProfile;
+import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -67,7 +70,7 @@ public final class Routes {
 
     /** Whether a client with this access point gets it back as the endpoint of every broker group. */
     public boolean echoes(Endpoints accessPoint) {
-        return !new EndpointChoice(accessPoint, "", own.view()).reachesMembers();
+        return !new EndpointChoice(accessPoint, SdkProfile.OTHER, own.view()).reachesMembers();
     }
 
     private CompletableFuture<List<QueueData>> queueData(String topic, Duration maxAge) {
@@ -78,11 +81,22 @@ public final class Routes {
     }
 
     /**
-     * All queues of the topic, sorted by broker group and id.
+     * All queues of the topic, sorted by broker group and id. An SDK drops the messages of an assigned queue whose endpoint
+     * changes, so the endpoints have no alias and include the members that are down.
      *
      * @param accessPoint the endpoints in the client's request
      */
     public CompletableFuture<Outcome<List<MessageQueue>>> queues(Call call, Resource topic, Endpoints accessPoint) {
+        return queues(call.sdk(), topic, accessPoint, 0, /* liveOnly= */ false);
+    }
+
+    /** The queues for QueryRoute, with the {@link EndpointAlias} of this number. */
+    CompletableFuture<Outcome<List<MessageQueue>>> route(Call call, Resource topic, Endpoints accessPoint, int alias) {
+        return queues(call.sdk(), topic, accessPoint, alias, call.sdk().has(SdkTrait.NEEDS_LIVE_ADDRESSES));
+    }
+
+    private CompletableFuture<Outcome<List<MessageQueue>>> queues(
+            SdkProfile sdk, Resource topic, Endpoints accessPoint, int alias, boolean liveOnly) {
         String problem = NameRules.topicProblem(topic.getName());
         if (problem != null) {
             return CompletableFuture.failedFuture(new CallRefusal(Code.ILLEGAL_TOPIC, problem));
@@ -91,24 +105,27 @@ public final class Routes {
             return CompletableFuture.failedFuture(new CallRefusal(
                     Code.ILLEGAL_ACCESS_POINT, "the endpoints have more than " + MAX_ACCESS_POINT_BYTES + " bytes"));
         }
-        EndpointChoice choice = new EndpointChoice(accessPoint, call.language(), own.view());
+        EndpointChoice choice = new EndpointChoice(accessPoint, sdk, own.view());
+        CompletableFuture<Endpoints> ofOwnGroup =
+                down(ownGroup, liveOnly && choice.reachesMembers()).thenApply(down -> choice.ofOwnGroup(down, alias));
         return queueData(topic.getName(), RefreshingCache.FRESH).thenCompose(groups -> {
             List<CompletableFuture<List<MessageQueue>>> parts = groups.stream()
-                    .map(group -> direct(choice, group.brokerName())
-                            .thenApply(endpoints -> queuesOf(topic, group, endpoints.orElseGet(choice::ofOwnGroup))))
+                    .map(group -> direct(choice, group.brokerName(), liveOnly)
+                            .thenCombine(ofOwnGroup, Optional::orElse)
+                            .thenApply(endpoints -> queuesOf(topic, group, endpoints, sdk)))
                     .toList();
             return joined(parts).thenApply(queues -> queues.isEmpty() ? noSuchTopic(topic) : Outcome.done(queues));
         });
     }
 
     /** The other broker groups with queues of the topic that this client reaches only through this node's group. */
-    public CompletableFuture<List<String>> forwardedGroups(String topic, Endpoints accessPoint, String language) {
-        EndpointChoice choice = new EndpointChoice(accessPoint, language, own.view());
+    public CompletableFuture<List<String>> forwardedGroups(String topic, Endpoints accessPoint, SdkProfile sdk) {
+        EndpointChoice choice = new EndpointChoice(accessPoint, sdk, own.view());
         return queueData(topic)
                 .thenCompose(groups -> joined(groups.stream()
                         .map(QueueData::brokerName)
                         .filter(name -> !name.equals(ownGroup))
-                        .map(name -> direct(choice, name)
+                        .map(name -> direct(choice, name, /* liveOnly= */ false)
                                 .thenApply(endpoints -> endpoints.isPresent() ? List.<String>of() : List.of(name)))
                         .toList()));
     }
@@ -117,12 +134,19 @@ public final class Routes {
      * An SDK rejects a route with one endpoint that does not answer. So a broker group that is down, or serves no gRPC, gets
      * this group's addresses, and only the calls for its queues fail.
      */
-    private CompletableFuture<Optional<Endpoints>> direct(EndpointChoice choice, String brokerGroup) {
+    private CompletableFuture<Optional<Endpoints>> direct(EndpointChoice choice, String brokerGroup, boolean liveOnly) {
         if (brokerGroup.equals(ownGroup) || !choice.reachesMembers()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return others.view(brokerGroup)
-                .handle((view, failure) -> failure == null ? view.flatMap(choice::direct) : Optional.empty());
+                .thenCombine(
+                        down(brokerGroup, liveOnly),
+                        (view, down) -> view.flatMap(all -> choice.direct(all.without(down))))
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    private CompletableFuture<Set<String>> down(String brokerGroup, boolean wanted) {
+        return wanted ? others.down(brokerGroup) : CompletableFuture.completedFuture(Set.of());
     }
 
     private static <T> CompletableFuture<List<T>> joined(List<CompletableFuture<List<T>>> parts) {
@@ -131,11 +155,13 @@ public final class Routes {
                         parts.stream().flatMap(part -> part.join().stream()).toList());
     }
 
-    private static List<MessageQueue> queuesOf(Resource topic, QueueData group, Endpoints endpoints) {
+    private static List<MessageQueue> queuesOf(Resource topic, QueueData group, Endpoints endpoints, SdkProfile sdk) {
         MessageQueue template = MessageQueue.newBuilder()
                 .setTopic(topic)
                 .setBroker(Broker.newBuilder().setName(group.brokerName()).setEndpoints(endpoints))
                 .addAllAcceptMessageTypes(TYPES)
+                .addAllAcceptMessageTypes(
+                        sdk.has(SdkTrait.NEEDS_PRIORITY_IN_ROUTE) ? List.of(MessageType.PRIORITY) : List.of())
                 .build();
         return IntStream.range(0, Math.max(group.readQueueNums(), group.writeQueueNums()))
                 .mapToObj(id -> template.toBuilder()

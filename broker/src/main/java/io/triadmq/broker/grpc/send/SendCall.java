@@ -13,6 +13,7 @@ import io.triadmq.broker.grpc.base.CallTable;
 import io.triadmq.broker.grpc.base.Forwarder;
 import io.triadmq.broker.grpc.base.Retry;
 import io.triadmq.broker.grpc.base.Rpc;
+import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.broker.grpc.session.GrpcSession;
 import io.triadmq.broker.grpc.session.GrpcSessions;
 import io.triadmq.broker.service.access.Need;
@@ -55,6 +56,7 @@ public final class SendCall {
     private final GrpcSessions sessions;
     private final Forwarder forwarder;
     private final SendExecution execution;
+    private final HalfMessageGate halves;
     private final ScheduledExecutorService timer;
 
     public SendCall(
@@ -64,6 +66,7 @@ public final class SendCall {
             GrpcSessions sessions,
             Forwarder forwarder,
             SendExecution execution,
+            HalfMessageGate halves,
             ScheduledExecutorService timer) {
         this.timer = timer;
         this.limits = new MessageLimits(execution.maxBodyBytes(), InstantSource.system());
@@ -73,6 +76,7 @@ public final class SendCall {
         this.sessions = sessions;
         this.forwarder = forwarder;
         this.execution = execution;
+        this.halves = halves;
     }
 
     public void addTo(CallTable table) {
@@ -96,7 +100,7 @@ public final class SendCall {
     }
 
     private CompletableFuture<Outcome<SendMessageResponse>> handle(Call call, SendMessageRequest request) {
-        MessageType type = limits.check(request.getMessagesList());
+        MessageType type = check(call, request);
         String topic = request.getMessages(0).getTopic().getName();
         SystemProperties fields = request.getMessages(0).getSystemProperties();
         TopicSettings local = topics.get(topic);
@@ -108,6 +112,16 @@ public final class SendCall {
                 .thenCompose(target -> type == MessageType.FIFO
                         ? sendFifo(call, request, target, 1)
                         : send(call, request, type, local, target));
+    }
+
+    private MessageType check(Call call, SendMessageRequest request) {
+        try {
+            return limits.check(request.getMessagesList());
+        } catch (CallRefusal refusal) {
+            throw refusal.code() == Code.MESSAGE_BODY_EMPTY && call.sdk().has(SdkTrait.LACKS_BODY_EMPTY_STATUS)
+                    ? new CallRefusal(Code.BAD_REQUEST, refusal.status().getMessage())
+                    : refusal;
+        }
     }
 
     /** Waits while the topic's layout changes, and follows the message group to its new queue. Each refusal has stored nothing. */
@@ -168,7 +182,10 @@ public final class SendCall {
                 RPC,
                 type == MessageType.FIFO ? withQueue(request, target.queueId()) : request,
                 deduplicates ? Retry.SAFE : Retry.NEVER,
-                (same, unused) -> execution.execute(call, messages, type, target.queueId()));
+                (same, unused) -> type == MessageType.TRANSACTION
+                        ? halves.admit(call, messages.get(0))
+                                .thenCompose(admitted -> execution.execute(call, messages, type, target.queueId()))
+                        : execution.execute(call, messages, type, target.queueId()));
     }
 
     /** The first message of a forwarded FIFO send names its queue. The new request shares the bodies with the old one. */

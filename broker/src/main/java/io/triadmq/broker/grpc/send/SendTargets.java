@@ -82,6 +82,9 @@ public final class SendTargets {
     }
 
     private boolean hasOneEndpoint(Call call) {
+        if (call.sdk().usesOneEndpoint()) {
+            return true;
+        }
         GrpcSession session = sessions.of(call);
         Settings client = session == null ? null : session.settings();
         return client != null && routes.echoes(client.getAccessPoint());

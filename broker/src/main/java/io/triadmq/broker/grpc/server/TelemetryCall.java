@@ -42,6 +42,7 @@ final class TelemetryCall extends ServerCall.Listener<Optional<TelemetryCommand>
     // Guarded by this.
     private boolean ended;
     private boolean reading;
+    private boolean headersSent;
     private long unreadBytes;
 
     TelemetryCall(
@@ -61,7 +62,6 @@ final class TelemetryCall extends ServerCall.Listener<Optional<TelemetryCommand>
     }
 
     void start(SessionCalls sessions) {
-        server.sendHeaders(new Metadata());
         try {
             var unused = gate.admit(server, headers, share);
         } catch (CallRefusal refusal) {
@@ -106,7 +106,7 @@ final class TelemetryCall extends ServerCall.Listener<Optional<TelemetryCommand>
         count(answer.getStatus().getCode());
         synchronized (this) {
             if (!ended) {
-                server.sendMessage(names.toClient(answer));
+                send(names.toClient(answer));
             }
             reading = false;
         }
@@ -131,15 +131,14 @@ final class TelemetryCall extends ServerCall.Listener<Optional<TelemetryCommand>
         }
         if (!ended && unreadBytes < MAX_UNREAD_BYTES) {
             unreadBytes += command.getSerializedSize();
-            server.sendMessage(names.toClient(command));
+            send(names.toClient(command));
         }
     }
 
     private synchronized void refuse(CallRefusal refusal) {
         if (!ended) {
             count(refusal.code());
-            server.sendMessage(
-                    TelemetryCommand.newBuilder().setStatus(refusal.status()).build());
+            send(TelemetryCommand.newBuilder().setStatus(refusal.status()).build());
             io.grpc.Status status =
                     switch (refusal.code()) {
                         case UNAUTHORIZED -> io.grpc.Status.UNAUTHENTICATED;
@@ -149,6 +148,15 @@ final class TelemetryCall extends ServerCall.Listener<Optional<TelemetryCommand>
                     };
             close(status.withDescription(refusal.status().getMessage()));
         }
+    }
+
+    /** The headers wait for the first command. The Rust SDK starts when it has them, and needs its Settings by then. */
+    private synchronized void send(TelemetryCommand command) {
+        if (!headersSent) {
+            headersSent = true;
+            server.sendHeaders(new Metadata());
+        }
+        server.sendMessage(command);
     }
 
     private void count(Code code) {

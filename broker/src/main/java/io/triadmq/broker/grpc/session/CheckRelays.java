@@ -58,10 +58,7 @@ public final class CheckRelays {
         Map<String, NextHop> wanted = new ConcurrentHashMap<>();
         Set<String> topics = isAskable(session) ? session.producedTopics() : Set.of();
         CompletableFuture<?>[] lookups = topics.stream()
-                .map(topic -> routes.forwardedGroups(
-                                topic,
-                                settings.getAccessPoint(),
-                                session.origin().language())
+                .map(topic -> routes.forwardedGroups(topic, settings.getAccessPoint(), session.sdk())
                         .thenCompose(groups -> locate(groups, wanted)))
                 .toArray(CompletableFuture<?>[]::new);
         Settings relayed = Settings.newBuilder()

@@ -8,6 +8,6 @@ public interface CommandStream {
     /** Drops the command if the stream has ended, or if the client has not read the earlier ones. */
     void push(TelemetryCommand command);
 
-    /** Ends the stream. An SDK opens a new one after a second. */
+    /** Ends the stream. The SDKs differ in when they open a new one. */
     void end();
 }

@@ -1,10 +1,17 @@
 package io.triadmq.broker.grpc.session;
 
+import apache.rocketmq.v2.ClientType;
+import apache.rocketmq.v2.HeartbeatRequest;
+import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Settings;
+import apache.rocketmq.v2.Subscription;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.triadmq.broker.grpc.base.Call;
 import io.triadmq.broker.grpc.base.Hop;
 import io.triadmq.broker.grpc.base.Origin;
+import io.triadmq.broker.grpc.base.SdkProfile;
+import io.triadmq.broker.grpc.base.SdkTrait;
+import io.triadmq.broker.grpc.message.ReceiveLimit;
 import io.triadmq.broker.service.group.ClientSession;
 import io.triadmq.broker.service.group.Heartbeat;
 import io.triadmq.broker.service.group.ReplyMessage;
@@ -26,13 +33,17 @@ public final class GrpcSession implements ClientSession {
     /** The SDKs send a heartbeat every 10 s. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** An SDK that runs without a stream may call this node only every 30 s, for a route or with a heartbeat. */
+    private static final long LONG_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(45);
+
     /** A client with an open stream is probably only paused. RocketMQ waits as long. */
     private static final long SILENCE_WITH_STREAM_NANOS = TimeUnit.SECONDS.toNanos(120);
 
-    /** The SDKs reopen a stream after 1 s. */
+    /** The Java SDK reopens a stream after 1 s. */
     private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final GrpcSessions owner;
+    private final StreamRecovery recovery;
     private final Set<String> halfTopics = ConcurrentHashMap.newKeySet();
 
     private volatile Origin origin;
@@ -47,7 +58,14 @@ public final class GrpcSession implements ClientSession {
     /** Guarded by this. */
     private int brokenStreams;
 
-    GrpcSession(GrpcSessions owner, Call first) {
+    /** An older stream that is still open. It takes over again for an SDK that would not replace the newer one. Guarded by this. */
+    private @Nullable CommandStream spare;
+
+    /** The consumer group of the last heartbeat, which stands in for missing Settings. */
+    private volatile @Nullable Subscription announced;
+
+    GrpcSession(GrpcSessions owner, Call first, long nowNanos) {
+        this.recovery = new StreamRecovery(nowNanos);
         this.owner = owner;
         this.origin = first.origin();
         this.hop = first.hop();
@@ -71,7 +89,7 @@ public final class GrpcSession implements ClientSession {
                 && NameRules.topicProblem(topic) == null
                 && producedTopics().size() < Heartbeat.MAX_GROUPS
                 && halfTopics.add(topic)) {
-            var unused = owner.register(this);
+            owner.refresh(this);
         }
     }
 
@@ -98,6 +116,42 @@ public final class GrpcSession implements ClientSession {
         return topics;
     }
 
+    SdkProfile sdk() {
+        return origin.sdk();
+    }
+
+    /** Null unless the client is known to be a consumer. */
+    @Nullable
+    Subscription subscription() {
+        Settings known = settings;
+        if (known == null) {
+            return announced;
+        }
+        return known.hasSubscription() ? known.getSubscription() : null;
+    }
+
+    void heartbeat(HeartbeatRequest request) {
+        recovery.clientHasStarted();
+        String group = request.getGroup().getName();
+        if (sdk().runsWithoutStream()
+                && request.getClientType() != ClientType.PRODUCER
+                && NameRules.oldGroupProblem(group) == null) {
+            announced = Subscription.newBuilder()
+                    .setGroup(Resource.newBuilder().setName(group))
+                    .build();
+        }
+    }
+
+    /** A consumer needs no stream, because the broker sends it no commands. */
+    int endpointAlias(long nowNanos) {
+        return recovery.alias(!hasStream() && subscription() == null, nowNanos);
+    }
+
+    /** Whether this is a producer's only stream for life. Its calls may go to other nodes, so silence does not end the session. */
+    boolean hasIrreplaceableStream() {
+        return hasStream() && !isRelayed() && subscription() == null && sdk().has(SdkTrait.NEVER_REOPENS_STREAM);
+    }
+
     Origin origin() {
         return origin;
     }
@@ -119,7 +173,8 @@ public final class GrpcSession implements ClientSession {
     void heard(Call call, long nowNanos) {
         origin = call.origin();
         hop = call.hop();
-        expiresNanos = nowNanos + (hasStream() ? SILENCE_WITH_STREAM_NANOS : SILENCE_NANOS);
+        long silence = sdk().runsWithoutStream() ? LONG_SILENCE_NANOS : SILENCE_NANOS;
+        expiresNanos = nowNanos + (hasStream() ? SILENCE_WITH_STREAM_NANOS : silence);
     }
 
     /** Commands go to the stream that has last carried Settings. */
@@ -131,6 +186,9 @@ public final class GrpcSession implements ClientSession {
         settings = open ? newSettings : null;
         if (stream != null && !newStream.equals(stream)) {
             brokenStreams++;
+            if (sdk().runsWithoutStream() && (spare == null || spare.equals(newStream))) {
+                spare = stream;
+            }
         }
         stream = newStream;
         expiresNanos = nowNanos + SILENCE_WITH_STREAM_NANOS;
@@ -138,17 +196,23 @@ public final class GrpcSession implements ClientSession {
 
     /** Returns false if another stream has replaced this one. */
     synchronized boolean detach(CommandStream ended, long nowNanos) {
+        if (ended.equals(spare)) {
+            spare = null;
+        }
         if (!ended.equals(stream)) {
             return false;
         }
-        stream = null;
+        stream = spare;
+        spare = null;
         brokenStreams++;
-        expiresNanos = nowNanos + RECONNECT_NANOS;
+        if (stream == null) {
+            expiresNanos = nowNanos + RECONNECT_NANOS;
+        }
         return true;
     }
 
     boolean isExpired(long nowNanos) {
-        return nowNanos - expiresNanos > 0;
+        return nowNanos - expiresNanos > 0 && !hasIrreplaceableStream();
     }
 
     void close() {
@@ -167,9 +231,10 @@ public final class GrpcSession implements ClientSession {
         }
     }
 
+    /** Drops a check that would break the stream. The next one goes to another producer. */
     void push(TelemetryCommand command) {
         CommandStream current = stream;
-        if (current != null) {
+        if (current != null && ReceiveLimit.allows(command.getSerializedSize(), sdk())) {
             current.push(command);
         }
     }

@@ -33,12 +33,13 @@ public final class GrpcSessions {
     private final LongSupplier nanoClock;
     private final Map<Key, GrpcSession> sessions = new ConcurrentHashMap<>();
     private final List<Consumer<GrpcSession>> onClose = new CopyOnWriteArrayList<>();
+    private final List<Consumer<GrpcSession>> onRefresh = new CopyOnWriteArrayList<>();
     private volatile @Nullable Function<TransactionCheck, @Nullable TelemetryCommand> checkEncoder;
 
     /** A client id is no secret, so it does not let one user or host act on the session of another. */
-    private record Key(String clientId, @Nullable String user, InetAddress host) {
+    private record Key(String clientId, @Nullable String user, InetAddress host, boolean relayed) {
         static Key of(Call call) {
-            return new Key(call.clientId(), call.user(), call.remoteAddress().getAddress());
+            return new Key(call.clientId(), call.user(), call.remoteAddress().getAddress(), call.forwarded());
         }
     }
 
@@ -74,7 +75,7 @@ public final class GrpcSessions {
         Key key = Key.of(call);
         // Inside the map's lock, so that expire() does not close a session that is being returned.
         return sessions.compute(key, (same, known) -> {
-            GrpcSession session = known == null ? new GrpcSession(this, call) : known;
+            GrpcSession session = known == null ? new GrpcSession(this, call, nanoClock.getAsLong()) : known;
             if (known == null) {
                 budget.add(session, call);
             }
@@ -89,6 +90,22 @@ public final class GrpcSessions {
     /** The listener learns of each session that ends: by the client's notice, a broken stream, or silence. */
     public void onClose(Consumer<GrpcSession> listener) {
         onClose.add(listener);
+    }
+
+    /** The listener learns of each session that is registered again between its heartbeats. */
+    public void onRefresh(Consumer<GrpcSession> listener) {
+        onRefresh.add(listener);
+    }
+
+    void refresh(GrpcSession session) {
+        var unused = register(session);
+        onRefresh.forEach(listener -> listener.accept(session));
+    }
+
+    /** The number of the alias that makes the call's client replace a broken Telemetry stream; 0 for none. */
+    public int endpointAlias(Call call) {
+        GrpcSession session = call.sdk().opensStreamForAlias() ? of(call) : null;
+        return session == null ? 0 : session.endpointAlias(nanoClock.getAsLong());
     }
 
     /** @param encoder returns null for a check that cannot be sent */
@@ -143,7 +160,9 @@ public final class GrpcSessions {
     public void expire() {
         long now = nanoClock.getAsLong();
         sessions.forEach((key, session) -> {
-            if (session.isExpired(now)) {
+            if (session.hasIrreplaceableStream()) {
+                refresh(session);
+            } else if (session.isExpired(now)) {
                 sessions.computeIfPresent(key, (same, current) -> {
                     if (!current.isExpired(now)) {
                         return current;

@@ -6,6 +6,8 @@ import apache.rocketmq.v2.Language;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.Subscription;
 import apache.rocketmq.v2.SubscriptionEntry;
+import apache.rocketmq.v2.UA;
+import io.triadmq.broker.grpc.base.SdkProfile;
 import io.triadmq.broker.service.group.ClientRegistry;
 import io.triadmq.protocol.body.ConsumeFromWhere;
 import io.triadmq.protocol.body.ConsumeType;
@@ -36,10 +38,9 @@ final class Registrations {
         List<ProducerData> producers = session.producedTopics().stream()
                 .map(topic -> new ProducerData(topic, !session.hasStream()))
                 .toList();
-        Settings settings = session.settings();
-        List<ConsumerData> consumers = settings != null && settings.hasSubscription()
-                ? List.of(consumerOf(settings.getSubscription(), session.subscribedMillis()))
-                : List.of();
+        Subscription subscription = session.subscription();
+        List<ConsumerData> consumers =
+                subscription != null ? List.of(consumerOf(subscription, session.subscribedMillis())) : List.of();
         return new HeartbeatData(session.clientId(), producers, consumers);
     }
 
@@ -75,16 +76,10 @@ final class Registrations {
     /** A name of remoting's language enum, because RocketMQ's tools fail on any other. */
     static String languageOf(GrpcSession session) {
         Settings settings = session.settings();
-        Language agent = settings == null
-                ? Language.LANGUAGE_UNSPECIFIED
-                : settings.getUserAgent().getLanguage();
-        String name =
-                switch (agent) {
-                    case GOLANG -> "GO";
-                    case DOT_NET -> "DOTNET";
-                    case LANGUAGE_UNSPECIFIED -> session.origin().language();
-                    default -> agent.name();
-                };
+        UA agent = settings == null ? UA.getDefaultInstance() : settings.getUserAgent();
+        String name = agent.getLanguage() == Language.LANGUAGE_UNSPECIFIED
+                ? session.origin().language()
+                : SdkProfile.remotingName(agent);
         return Arrays.stream(io.triadmq.protocol.command.Language.values())
                 .map(Enum::name)
                 .filter(name::equals)

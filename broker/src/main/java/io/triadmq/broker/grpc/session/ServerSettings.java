@@ -3,10 +3,11 @@ package io.triadmq.broker.grpc.session;
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.CustomizedBackoff;
 import apache.rocketmq.v2.ExponentialBackoff;
-import apache.rocketmq.v2.Language;
 import apache.rocketmq.v2.Metric;
 import apache.rocketmq.v2.RetryPolicy;
 import apache.rocketmq.v2.Settings;
+import io.triadmq.broker.grpc.base.SdkProfile;
+import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.broker.service.condition.NodeConditions;
 import io.triadmq.broker.service.setting.IgnoredRetryPolicies;
 import io.triadmq.broker.service.setting.IgnoredSettings;
@@ -20,7 +21,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** Completes a client's Settings with the values that the server decides. An SDK does not start without them. */
 public final class ServerSettings {
@@ -29,9 +29,6 @@ public final class ServerSettings {
 
     /** An SDK repeats its Settings every 5 minutes. */
     private static final Duration WARNING_LIFETIME = Duration.ofMinutes(6);
-
-    /** These versions of the Node SDK take the seconds of a pause for milliseconds. */
-    private static final Pattern NODE_READS_MILLIS = Pattern.compile("1\\.0\\.[0-8]");
 
     /** A producer pauses only after TOO_MANY_REQUESTS. It accepts no other kind of policy. */
     private static final RetryPolicy PRODUCER_BACKOFF = RetryPolicy.newBuilder()
@@ -63,8 +60,9 @@ public final class ServerSettings {
             int batch = client.getSubscription().getReceiveBatchSize();
             var poll = client.getSubscription().getLongPollingTimeout();
             boolean shorter = poll.getSeconds() > 0 && poll.getSeconds() < LONG_POLL.toSeconds();
+            // A PushConsumer decides once whether it is FIFO, and a refused one may get its right later.
             answer.getSubscriptionBuilder()
-                    .setFifo(group.consumeMessageOrderly())
+                    .setFifo(!accepted || group.consumeMessageOrderly())
                     .setReceiveBatchSize(batch > 0 ? Math.min(batch, RECEIVE_BATCH_SIZE) : RECEIVE_BATCH_SIZE)
                     .setLongPollingTimeout(shorter ? poll : duration(LONG_POLL))
                     .clearLiteSubscriptionQuota()
@@ -110,16 +108,17 @@ public final class ServerSettings {
         return policy.build();
     }
 
-    /** The pauses are the consumer group's, or else the delay levels. The Node SDK ignores a list and would retry at once. */
+    /** The pauses are the consumer group's, or else the delay levels. */
     private RetryPolicy consumerBackoff(GroupSettings group, Settings client) {
         if (client.getClientType() == ClientType.SIMPLE_CONSUMER) {
             warn(client, IgnoredRetryPolicies.warnings(group), "simple gRPC");
         }
+        SdkProfile sdk = SdkProfile.of(client.getUserAgent());
         RetryBackoff own = RetryBackoff.of(group);
         List<Duration> pauses = (own == null ? new RetryBackoff(levels.get().delays()) : own).pauses();
         RetryPolicy.Builder policy = RetryPolicy.newBuilder()
                 .setMaxAttempts((int) Math.min(Integer.MAX_VALUE, Math.max(0, group.retryMaxTimes()) + 1L));
-        if (client.getUserAgent().getLanguage() != Language.NODE_JS) {
+        if (!sdk.has(SdkTrait.EXPONENTIAL_BACKOFF_ONLY)) {
             return policy.setCustomizedBackoff(CustomizedBackoff.newBuilder()
                             .addAllNext(pauses.stream()
                                     .map(ServerSettings::duration)
@@ -136,8 +135,7 @@ public final class ServerSettings {
                     List.of("the SDK takes only an exponential groupRetryPolicy, so it doubles the shortest pause"),
                     "Node");
         }
-        int scale =
-                NODE_READS_MILLIS.matcher(client.getUserAgent().getVersion()).matches() ? 1000 : 1;
+        int scale = sdk.has(SdkTrait.READS_SECONDS_AS_MILLIS) ? 1000 : 1;
         Duration shortest = pauses.stream()
                 .filter(pause -> !pause.isZero())
                 .min(Duration::compareTo)

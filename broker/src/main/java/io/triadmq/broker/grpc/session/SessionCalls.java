@@ -14,6 +14,8 @@ import io.triadmq.broker.grpc.base.Call;
 import io.triadmq.broker.grpc.base.CallRefusal;
 import io.triadmq.broker.grpc.base.CallTable;
 import io.triadmq.broker.grpc.base.Rpc;
+import io.triadmq.broker.grpc.base.SdkProfile;
+import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.broker.grpc.base.Statuses;
 import io.triadmq.broker.service.access.Need;
 import io.triadmq.broker.service.access.Requirement;
@@ -69,6 +71,7 @@ public final class SessionCalls {
     /** It succeeds without Settings: after a reconnect a heartbeat can come first, and a failure isolates this endpoint. */
     private CompletableFuture<Outcome<HeartbeatResponse>> heartbeat(Call call, HeartbeatRequest request) {
         GrpcSession session = sessions.open(call);
+        session.heartbeat(request);
         Outcome<List<String>> registered = sessions.register(session);
         relays.refresh(session);
         return CompletableFuture.completedFuture(registered.then(conflicts -> conflicts.isEmpty()
@@ -116,7 +119,9 @@ public final class SessionCalls {
                 status = refusal.status();
             }
             boolean accepted = status.getCode() == Code.OK;
-            TelemetryCommand.Builder answer = TelemetryCommand.newBuilder().setStatus(status);
+            boolean hangs = SdkProfile.of(client.getUserAgent()).has(SdkTrait.HANGS_ON_REFUSED_SETTINGS);
+            TelemetryCommand.Builder answer = TelemetryCommand.newBuilder()
+                    .setStatus(hangs ? status.toBuilder().setCode(Code.OK).build() : status);
             // A PushConsumer decides once whether it is FIFO, so a follower must not miss a consumer group that is new.
             CompletableFuture<Void> upToDate =
                     accepted && client.hasSubscription() ? barrier.get() : CompletableFuture.completedFuture(null);

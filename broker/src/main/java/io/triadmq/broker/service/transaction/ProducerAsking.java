@@ -71,7 +71,7 @@ public final class ProducerAsking {
     }
 
     /** Whether a check for this topic has anybody to go to. A follower checks the rights of its own clients later. */
-    boolean canAsk(String group, String topic) {
+    public boolean canAsk(String group, String topic) {
         return !ways(group, topic).isEmpty();
     }
 

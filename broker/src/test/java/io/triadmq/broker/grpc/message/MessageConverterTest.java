@@ -10,6 +10,7 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SystemProperties;
 import com.google.protobuf.Timestamp;
+import io.triadmq.broker.grpc.base.SdkProfile;
 import io.triadmq.protocol.command.BadRequestException;
 import io.triadmq.protocol.message.BodyCompression;
 import io.triadmq.protocol.message.HostAddress;
@@ -86,7 +87,7 @@ final class MessageConverterTest {
         new Random(1).nextBytes(body);
         Message message = convert(record(body, Map.of()));
 
-        assertSame(message, ReceiveLimit.fit(message, "JAVA"));
-        assertNull(ReceiveLimit.fit(message, "HTTP"));
+        assertSame(message, ReceiveLimit.fit(message, SdkProfile.JAVA));
+        assertNull(ReceiveLimit.fit(message, SdkProfile.NODE));
     }
 }

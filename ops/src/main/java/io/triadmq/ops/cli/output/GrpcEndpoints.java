@@ -8,7 +8,11 @@ public final class GrpcEndpoints {
 
     /** @param endpoints {@code host:port;host:port} */
     public static String line(String endpoints) {
-        return LABEL + "export GRPC_ENDPOINTS=\"" + endpoints + "\"";
+        String line = LABEL + "export GRPC_ENDPOINTS=\"" + endpoints + "\"";
+        return endpoints.contains(";")
+                ? line + System.lineSeparator() + " ".repeat(LABEL.length())
+                        + "Give the Node, C# and Rust SDKs one of these addresses, or a load balancer."
+                : line;
     }
 
     public static String none(String reason) {
