@@ -72,7 +72,7 @@ public final class JdbcProducer implements AutoCloseable {
         this.reader = new OutcomeReader(table, Objects.requireNonNullElse(config.checkDataSource, database), reserved);
         this.halves = new HalfProducer(group, config.producerSettings, config.firstCheckAfter, this::check);
         this.cleaner = new TableCleaner(database, table, group, new OldestMessages(halves.runtime()), config.retention);
-        this.shared = new JdbcTransaction.Shared(schema.dialect(), table, reader, active, this::marksOf);
+        this.shared = new JdbcTransaction.Shared(schema.dialect(), table, reader, active, this::marksOf, this::run);
         config.cleanedStores.forEach(cleaner::add);
         reader.start();
         cleaner.start();

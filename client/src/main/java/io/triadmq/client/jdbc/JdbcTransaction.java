@@ -34,7 +34,13 @@ public final class JdbcTransaction implements AutoCloseable {
             OutcomeTable table,
             OutcomeReader reader,
             ActiveTransactions active,
-            Function<String, JdbcDedupStore> dedupStores) {}
+            Function<String, JdbcDedupStore> dedupStores,
+            Runner runner) {}
+
+    /** Runs work in a new transaction of the producer. */
+    interface Runner {
+        void run(JdbcProducer.Work<SQLException> work) throws SQLException;
+    }
 
     private enum Phase {
         OPEN,
@@ -213,7 +219,9 @@ public final class JdbcTransaction implements AutoCloseable {
         if (phase != Phase.ENDED && rollBackConnection(cause)) {
             end(CompletableFuture.completedFuture(Resolution.ROLLBACK));
         }
-        close();
+        if (phase != Phase.ENDED) {
+            end(lookUpOutcome());
+        }
     }
 
     private boolean rollBackConnection(Throwable cause) {
@@ -228,17 +236,46 @@ public final class JdbcTransaction implements AutoCloseable {
 
     /**
      * Call this after the connection's commit or rollback, whatever its result. The producer then reads the outcome from the
-     * database and resolves the messages. This method does not block or use the connection.
+     * database and resolves the messages. This method does not use the connection. It blocks only if there are
+     * messages and {@link #prepare} was not called.
+     *
+     * @throws IllegalStateException if the connection was committed without {@link #prepare}; this method first sends the messages,
+     *     outside the commit order
      */
     @Override
     public void close() {
-        if (phase != Phase.ENDED) {
-            // Also without prepare(): the lookup reports an application that committed without it.
-            IfMissing ifMissing = phase == Phase.PREPARED ? IfMissing.DECIDE_UNTIL_TIMEOUT : IfMissing.IGNORE;
-            end(
-                    buffer.hasRow() && !buffer.isEmpty()
-                            ? shared.reader.find(id, ifMissing, OUTCOME_TIMEOUT)
-                            : CompletableFuture.completedFuture(Resolution.UNKNOWN));
+        if (phase == Phase.ENDED) {
+            return;
+        }
+        boolean unprepared = phase == Phase.OPEN;
+        CompletableFuture<Resolution> outcome = lookUpOutcome();
+        end(outcome);
+        // No broker knows an unprepared transaction. It has a row, which the lookup sets to ROLLBACK, only if it
+        // committed.
+        if (unprepared && outcome.join() == Resolution.ROLLBACK) {
+            throw sendAfterCommit();
+        }
+    }
+
+    private CompletableFuture<Resolution> lookUpOutcome() {
+        IfMissing ifMissing = phase == Phase.PREPARED ? IfMissing.DECIDE_UNTIL_TIMEOUT : IfMissing.IGNORE;
+        return buffer.hasRow() && !buffer.isEmpty()
+                ? shared.reader.find(id, ifMissing, OUTCOME_TIMEOUT)
+                : CompletableFuture.completedFuture(Resolution.UNKNOWN);
+    }
+
+    /** Returns the error for the application, which would lose messages at a crash between its commit and this call. */
+    private IllegalStateException sendAfterCommit() {
+        String misuse = "transaction " + id + " was committed without prepare(); call prepare() before the commit. ";
+        try {
+            shared.runner.run(late -> {
+                for (Message message : buffer.committed(late.connection)) {
+                    late.send(message);
+                }
+            });
+            return new IllegalStateException(misuse + "Its messages were sent afterwards, possibly out of order");
+        } catch (SQLException | RuntimeException e) {
+            return new IllegalStateException(misuse + "Sending its messages afterwards failed: " + e.getMessage(), e);
         }
     }
 

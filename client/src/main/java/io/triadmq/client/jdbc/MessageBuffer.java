@@ -82,6 +82,12 @@ final class MessageBuffer {
         return messages;
     }
 
+    /** The messages that the committed row counts, as another connection reads it. */
+    List<Message> committed(Connection other) throws SQLException {
+        truncate(table.steps(other, id));
+        return messages;
+    }
+
     private int write(State state, int steps) throws SQLException {
         written = true;
         return table.write(connection, id, state, steps);

@@ -122,8 +122,17 @@ final class OutcomeTable {
                     == 0) {
                 Sql.update(connection, insert, row);
             }
-            counter = Sql.number(connection, "SELECT steps FROM " + table + BY_KEY, group, id);
+            return steps(connection, id);
         }
+        return existing(counter);
+    }
+
+    /** The counter of a transaction that has a row. */
+    int steps(Connection connection, String id) throws SQLException {
+        return existing(Sql.number(connection, "SELECT steps FROM " + table + BY_KEY, group, id));
+    }
+
+    private int existing(@Nullable Long counter) throws SQLException {
         if (counter == null) {
             throw schema.otherDatabase();
         }
@@ -209,7 +218,7 @@ final class OutcomeTable {
                         id)
                 > 0) {
             LOG.error(
-                    "the connection of transaction {} was committed before JdbcTransaction.prepare(), so its messages are not sent",
+                    "the connection of transaction {} was committed before JdbcTransaction.prepare(), so its messages are not part of that commit",
                     id);
         }
     }

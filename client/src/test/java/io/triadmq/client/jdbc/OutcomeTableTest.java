@@ -32,9 +32,13 @@ final class OutcomeTableTest {
         return OutcomeTable.open(database, Schema.open(database, "triad_", true), group);
     }
 
-    /** A copy with the same name, like a replica at this moment. */
+    /** A copy with the same name and URL, like a replica that takes over at this moment. */
     private Connection snapshot() throws SQLException {
-        Connection copy = DriverManager.getConnection("jdbc:h2:mem:");
+        return snapshotAt("jdbc:h2:mem:");
+    }
+
+    private Connection snapshotAt(String url) throws SQLException {
+        Connection copy = DriverManager.getConnection(url);
         try (ResultSet script = connection.createStatement().executeQuery("SCRIPT NOPASSWORDS")) {
             while (script.next()) {
                 Sql.update(copy, script.getString(1));
@@ -88,6 +92,17 @@ final class OutcomeTableTest {
             assertEquals(Resolution.UNKNOWN, staging.decide(copy, startedLater.newId()));
             assertEquals(Resolution.UNKNOWN, table.decide(connection, staging.newId()));
             assertThrows(SQLException.class, () -> startedLater.requireOwnHeartbeat(copy));
+        }
+    }
+
+    @Test
+    void snapshotAtAnotherUrl_leavesATransactionOfItsOwnTimeAlone() throws SQLException {
+        try (Connection copy = snapshotAt("jdbc:h2:mem:unnamed")) {
+            assertEquals(connection.getCatalog(), copy.getCatalog());
+            table.write(connection, id, State.COMMIT, 1);
+            connection.commit();
+
+            assertEquals(Resolution.UNKNOWN, open(copy, "shop").decide(copy, id));
         }
     }
 

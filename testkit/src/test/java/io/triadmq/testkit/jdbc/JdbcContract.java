@@ -112,6 +112,26 @@ abstract class JdbcContract extends JdbcFixture {
     }
 
     @Test
+    void commitWithoutPrepare_failsTheClose_andStillSendsWhatWasCommitted() throws Exception {
+        try (Connection connection = begin()) {
+            try (JdbcTransaction abandoned = producer.join(connection)) {
+                abandoned.send(message("rolled back"));
+            }
+            connection.rollback();
+            JdbcTransaction tx = producer.join(connection);
+            tx.send(message("committed"));
+            Savepoint savepoint = connection.setSavepoint();
+            tx.send(message("undone"));
+            connection.rollback(savepoint);
+            connection.commit();
+
+            expectError("without prepare()", tx::close);
+            tx.close();
+        }
+        expectDelivered("committed");
+    }
+
+    @Test
     void commitThatThrows_endsAsTheDatabaseDecided() throws Exception {
         commitAndFail("answer lost", true);
         SQLException failure = assertThrows(SQLException.class, () -> commitAndFail("request lost", false));

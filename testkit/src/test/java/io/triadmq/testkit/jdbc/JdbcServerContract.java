@@ -196,4 +196,17 @@ abstract class JdbcServerContract extends JdbcContract {
             expectDelivered("a");
         }
     }
+
+    @Test
+    void producerWithAnotherUrlOfTheSameServer_rollsBack() throws Exception {
+        try (Connection connection = begin()) {
+            prepareAndCrash(connection, "rolled back");
+            connection.rollback();
+        }
+        assertTrue(url.contains("127.0.0.1"), url);
+        try (HikariDataSource alias = pool(url.replace("127.0.0.1", "localhost"), 2);
+                JdbcProducer successor = builder(topic, alias).build()) {
+            expectDelivered();
+        }
+    }
 }
