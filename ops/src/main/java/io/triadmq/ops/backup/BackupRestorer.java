@@ -29,8 +29,10 @@ public final class BackupRestorer {
     /**
      * @param point null for the newest
      * @param rename whether the node may have another {@code brokerName} than the backup
+     * @param replace whether a backup without addresses supersedes its original
      */
-    public record Request(Path directory, @Nullable Integer point, BrokerConfig config, boolean rename) {}
+    public record Request(
+            Path directory, @Nullable Integer point, BrokerConfig config, boolean rename, boolean replace) {}
 
     /** @param groupId equal on all nodes that were restored to form one broker group */
     public record Result(int point, Manifest manifest, String groupId) {}
@@ -48,8 +50,8 @@ public final class BackupRestorer {
             if (problem != null) {
                 throw refusal(directory, point, problem);
             }
-            String groupId = groupId(
-                    manifest, hash(directory.manifestBytes(point), request.config()), request.config(), progress);
+            String groupId =
+                    groupId(manifest, hash(directory.manifestBytes(point), request.config()), request, progress);
             progress.begin("restoring", manifest.bytes());
             write(manifest, new CheckedReader(directory, progress::advance), request.config(), groupId);
             RestoreChecks.warnings(manifest, request.config(), System.currentTimeMillis())
@@ -75,10 +77,11 @@ public final class BackupRestorer {
                         : ""));
     }
 
-    private static String groupId(Manifest manifest, String hash, BrokerConfig config, Progress progress)
+    private static String groupId(Manifest manifest, String hash, Request request, Progress progress)
             throws IOException {
+        BrokerConfig config = request.config();
         try (RpcClient rpc = new StoppedNode(config).newClient()) {
-            return new OriginalSearch(rpc, manifest, config).groupId(hash, progress);
+            return new OriginalSearch(rpc, manifest, config).groupId(hash, request.replace(), progress);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while looking for the original broker group");

@@ -45,9 +45,10 @@ final class OriginalSearch {
      * The id of the restored broker group.
      *
      * @param hash of the restore point, the name and the members
+     * @param replace whether the operator says that the original has stopped for good
      * @throws BackupException a running broker group has the name
      */
-    String groupId(String hash, Progress progress) throws InterruptedException {
+    String groupId(String hash, boolean replace, Progress progress) throws InterruptedException {
         String name = config.identity().group();
         String successor = GroupIdentity.successorId(hash, manifest.origin());
         String copy = GroupIdentity.copyId(hash, manifest.origin());
@@ -78,7 +79,7 @@ final class OriginalSearch {
                 originals.add(node.getKey());
             }
         }
-        Original silent = manifest.addresses().isEmpty() ? Original.UNKNOWN : Original.SILENT;
+        Original silent = manifest.addresses().isEmpty() && !replace ? Original.UNKNOWN : Original.SILENT;
         Name free = nameServerAnswered ? Name.FREE : Name.UNKNOWN;
         return switch (IdentityRule.restore(
                 originals.isEmpty() ? silent : Original.RUNS, registered.isEmpty() ? free : Name.TAKEN)) {
@@ -92,9 +93,9 @@ final class OriginalSearch {
                 if (!renamed) {
                     progress.warn(
                             (originals.isEmpty()
-                                            ? "no NameServer can tell whether " + name + " runs"
+                                            ? "the backup has no addresses at which to look for " + name
                                             : name + " runs at " + String.join(", ", originals))
-                                    + ", so this store is a copy, which yields the name to it; to replace it, stop it, start a NameServer and restore again");
+                                    + ", so this store is a copy, which yields the name to it; to replace it, stop it, empty this store and restore with --replace");
                 }
                 yield copy;
             }

@@ -222,7 +222,7 @@ final class BackupFaultsIT implements Progress {
     }
 
     private Path restore(Path file) throws IOException {
-        BackupRestorer.restore(new BackupRestorer.Request(backup, null, fixture.load(file), false), this);
+        BackupRestorer.restore(new BackupRestorer.Request(backup, null, fixture.load(file), false, false), this);
         return file;
     }
 

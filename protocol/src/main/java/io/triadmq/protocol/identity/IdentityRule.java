@@ -92,7 +92,7 @@ public final class IdentityRule {
         return switch (original) {
             case RUNS -> name == Name.FREE ? Restore.COPY : Restore.REFUSED;
             case SILENT -> Restore.SUCCESSOR;
-            case UNKNOWN -> name == Name.FREE ? Restore.SUCCESSOR : Restore.COPY;
+            case UNKNOWN -> Restore.COPY;
         };
     }
 }

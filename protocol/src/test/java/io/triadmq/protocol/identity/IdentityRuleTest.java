@@ -77,7 +77,7 @@ final class IdentityRuleTest {
         assertEquals(Restore.REFUSED, IdentityRule.restore(Original.RUNS, Name.UNKNOWN));
         assertEquals(Restore.COPY, IdentityRule.restore(Original.RUNS, Name.FREE));
         assertEquals(Restore.COPY, IdentityRule.restore(Original.UNKNOWN, Name.UNKNOWN));
-        assertEquals(Restore.SUCCESSOR, IdentityRule.restore(Original.UNKNOWN, Name.FREE));
+        assertEquals(Restore.COPY, IdentityRule.restore(Original.UNKNOWN, Name.FREE));
         assertEquals(Restore.SUCCESSOR, IdentityRule.restore(Original.SILENT, Name.UNKNOWN));
     }
 }

@@ -61,6 +61,7 @@ final class ReleasedStoresIT {
                         CURRENT,
                         "backup",
                         "restore",
+                        "--replace",
                         backup,
                         "-c",
                         group.config(node).toString()));

@@ -165,10 +165,18 @@ public final class BackupCommand {
             @Option(names = "--point", paramLabel = "N", description = "Restore point. Default: the newest.") @Nullable
                     Integer point,
             @Option(names = "--rename", description = "Allow a brokerName that differs from the backup's.")
-                    boolean rename)
+                    boolean rename,
+            @Option(
+                            names = "--replace",
+                            description = "Supersede the original for good. Only a backup of 0.2.0 needs this.")
+                    boolean replace)
             throws InterruptedException {
+        if (rename && replace) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "a renamed broker group replaces nothing; give --rename or --replace");
+        }
         BrokerConfig config = load(configFile);
-        var request = new BackupRestorer.Request(directory, point, config, rename);
+        var request = new BackupRestorer.Request(directory, point, config, rename, replace);
         BackupRestorer.Result result = run(directory, progress -> BackupRestorer.restore(request, progress));
         String node = config.identity().nodeId();
         int members = config.identity().peers().size();

@@ -25,6 +25,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -183,6 +185,21 @@ final class BackupCommandIT {
 
         files(backup.resolve("points")).forEach(DirectoryTree::delete);
         assertRefused(restore(file), "is incomplete");
+    }
+
+    @Test
+    void backupWithoutAddresses_supersedesItsOriginalOnlyOnRequest() throws Exception {
+        Path manifest = backup.resolve("points/000000002.manifest");
+        String old = Files.readString(manifest).split("\n", 2)[1].replaceAll("(\"addresses\"\\s*:\\s*\\[)[^]]*", "$1");
+        byte[] digest = MessageDigest.getInstance("SHA-256").digest(old.getBytes(UTF_8));
+        Files.writeString(manifest, "triadmq-backup 1 " + HexFormat.of().formatHex(digest) + "\n" + old);
+
+        assertEquals(0, restore(target.configure("rehearsal")), err::toString);
+        assertTrue(out.toString().contains("-copy-"), out::toString);
+        assertTrue(err.toString().contains("--replace"), err::toString);
+        assertEquals(2, restore(target.configure("new"), "--replace", "--rename"));
+        assertEquals(0, restore(target.configure("new"), "--replace"), err::toString);
+        assertFalse(out.toString().contains("-copy-"), out::toString);
     }
 
     @Test
