@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.BrokerConfig;
@@ -18,6 +19,7 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.ProposalOutcomes;
+import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.service.pull.SharedBarrier;
 import io.triadmq.broker.service.quota.QuotaLimiter;
 import io.triadmq.broker.service.stats.TrafficMeter;
@@ -25,8 +27,12 @@ import io.triadmq.broker.service.timer.OldRecords;
 import io.triadmq.broker.service.topic.RouteAnnouncer;
 import io.triadmq.broker.service.topic.TopicMaker;
 import io.triadmq.broker.service.topic.TopicService;
+import io.triadmq.broker.store.entry.GroupCommand;
+import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.ProducerStamp;
+import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.replica.Replica;
+import io.triadmq.broker.store.state.CommitOrder;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.broker.testing.MemoryCommitLog;
 import io.triadmq.broker.testing.TestReplica;
@@ -50,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +72,7 @@ final class ProduceServiceTest {
     private volatile CompletableFuture<@Nullable Void> announced = CompletableFuture.completedFuture(null);
     private volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
     private TestReplica replica;
+    private BrokerConfig config;
     private TopicService topics;
     private ProduceService produce;
     private RetryService retries;
@@ -75,7 +83,7 @@ final class ProduceServiceTest {
         replica = TestReplica.start(directory, new MemoryCommitLog.Stored());
         Replica node = replica.replica();
         ReplicaState state = replica.state();
-        BrokerConfig config = BrokerConfig.of(
+        config = BrokerConfig.of(
                 Map.of("brokerName", "broker-a", "brokerIP1", "127.0.0.1", "autoCreateTopicEnable", "true"), directory);
         ProposalOutcomes outcomes = new ProposalOutcomes(state.leadership(), () -> false);
         CommandProposer proposer = new CommandProposer(node.proposals(), outcomes);
@@ -266,5 +274,45 @@ final class ProduceServiceTest {
 
         assertEquals(Cause.INVALID_REQUEST, causeOf(outcome));
         assertNull(topics.find("Valid"));
+    }
+
+    @Test
+    void orderedHalfMessages_areLimitedPerKeyAndInAll() throws Exception {
+        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
+        HalfSends halves = new HalfSends(config.transactions(), replica.state(), () -> 0);
+        QueueId queue = new QueueId(1, 0);
+        SendHeader header = request("Orders", "", true, null).header();
+        ToLongFunction<String> admit = key -> halves.ofManaged(
+                        header,
+                        queue,
+                        List.of(new SendProperties(MessageProperties.format(Map.of(
+                                "TRAN_MSG",
+                                "true",
+                                PropertyName.CHECK_UNTIL_RESOLVED,
+                                "true",
+                                PropertyName.COMMIT_ORDER,
+                                "true",
+                                PropertyName.SHARDING_KEY,
+                                key)))))
+                .orderKeys()
+                .get(0);
+        CommitOrder order = replica.state().halves().order();
+
+        for (String key : List.of("a", "b", "c", "d")) {
+            long hash = admit.applyAsLong(key);
+            for (int i = 1; i < 100_000; i++) {
+                order.put(openHalf(order.size(), queue, hash));
+            }
+            order.put(openHalf(order.size(), queue, admit.applyAsLong(key)));
+            assertThrows(RefusedException.class, () -> admit.applyAsLong(key));
+        }
+
+        RefusedException full = assertThrows(RefusedException.class, () -> admit.applyAsLong("e"));
+        assertEquals(Cause.ILLEGAL_OPERATION, causeOf(full.outcome()));
+    }
+
+    private static HalfMessage openHalf(long position, QueueId queue, long orderKey) {
+        return new HalfMessage(
+                position, queue, 1, 0, 0, 0, 0, false, "p", HalfMessage.NONE, HalfMessage.State.OPEN, true, orderKey);
     }
 }
