@@ -4,6 +4,7 @@ import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.lifecycle.RosterWatch;
 import io.triadmq.broker.service.condition.ProgressConditions;
+import io.triadmq.broker.service.condition.UnrecordedLoss;
 import io.triadmq.broker.service.retention.DiskRoom;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.state.LiveIdentity;
@@ -98,7 +99,11 @@ final class NodeStatuses {
 
     /** Not polled, so that it does not depend on a timer of the stalled node. */
     private static List<NodeCondition> withProgress(List<NodeCondition> conditions, Replica replica, LogStatus log) {
-        return Stream.concat(ProgressConditions.of(log.nodeId(), replica.log().health()).stream(), conditions.stream())
+        return Stream.of(
+                        ProgressConditions.of(log.nodeId(), replica.log().health()),
+                        UnrecordedLoss.conditions(replica.state()),
+                        conditions)
+                .flatMap(List::stream)
                 .toList();
     }
 

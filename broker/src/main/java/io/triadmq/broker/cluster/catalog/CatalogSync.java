@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ public final class CatalogSync implements RemoteTopics.Contact {
     private final SharedBarrier lookups = new SharedBarrier(this::lookUp);
     private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
+    private final AtomicLong accessChanges = new AtomicLong();
     private volatile boolean listed;
     private volatile long lookedUpNanos;
 
@@ -88,6 +90,7 @@ public final class CatalogSync implements RemoteTopics.Contact {
     void reset() {
         listed = false;
         peers.clear();
+        accessChanges.set(0);
     }
 
     private CompletableFuture<Void> lookUp() {
@@ -180,11 +183,23 @@ public final class CatalogSync implements RemoteTopics.Contact {
                         peer -> members.contains(peer.name) && peer.result == Result.UNREACHABLE && peer.isConnected());
     }
 
+    /** This leader has stored a change that can take rights away. */
+    public void accessChanged() {
+        accessChanges.incrementAndGet();
+    }
+
     /** Reports the registered broker groups with which the catalog cannot be exchanged. */
     public List<NodeCondition> conditions() {
         List<NodeCondition> conditions = new ArrayList<>();
         for (Peer peer : peers.values()) {
             long age = nanoTime.getAsLong() - peer.healthyNanos;
+            if (peer.lacksAccessChange()) {
+                conditions.add(NodeCondition.error(
+                        "access-not-shared",
+                        peer.name,
+                        peer.name + " lacks a change of users or rights, so its running nodes may accept the old ones",
+                        "check that " + peer.name + " has a leader, and that " + group + " can reach it"));
+            }
             if (catalog.isStarted() && peer.result != null && listed && age > WARN_NANOS) {
                 conditions.add(new NodeCondition(
                         "catalog-not-shared",
@@ -219,8 +234,17 @@ public final class CatalogSync implements RemoteTopics.Contact {
 
         private volatile long healthyNanos = nanoTime.getAsLong();
 
+        /** The count of {@link #accessChanged} calls before the last exchange that merged. */
+        private volatile long mergedAccessChanges;
+
         Peer(String name) {
             this.name = name;
+        }
+
+        boolean lacksAccessChange() {
+            return mergedAccessChanges < accessChanges.get()
+                    && (result == Result.UNREACHABLE || result == Result.INCOMPLETE)
+                    && catalog.members().contains(name);
         }
 
         void registeredAt(@Nullable String found) {
@@ -247,12 +271,16 @@ public final class CatalogSync implements RemoteTopics.Contact {
         }
 
         private CompletableFuture<Void> run() {
+            long changes = accessChanges.get();
             String target = address;
             CompletableFuture<Result> ended = target == null
                     ? CompletableFuture.completedFuture(Result.UNREACHABLE)
                     : exchange.with(name, target, publish.getAndSet(false));
             return ended.thenCompose(now -> {
                 boolean merged = now == Result.MERGED;
+                if (merged) {
+                    mergedAccessChanges = changes;
+                }
                 proven = merged || now == Result.INCOMPLETE ? target : null;
 
                 if (merged || target == null || result == null || now == Result.UNSUPPORTED) {

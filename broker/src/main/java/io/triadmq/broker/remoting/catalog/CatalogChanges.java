@@ -51,6 +51,14 @@ public final class CatalogChanges {
             TriadCode.PUT_QUOTA,
             TriadCode.DELETE_QUOTA);
 
+    /** Those of the others that can take rights away. */
+    private static final Set<Integer> REVOKING = Set.of(
+            RequestCode.AUTH_UPDATE_USER,
+            RequestCode.AUTH_DELETE_USER,
+            RequestCode.AUTH_CREATE_ACL,
+            RequestCode.AUTH_UPDATE_ACL,
+            RequestCode.AUTH_DELETE_ACL);
+
     private final Catalog catalog;
     private final CatalogTasks tasks;
     private final CatalogSync sync;
@@ -78,7 +86,7 @@ public final class CatalogChanges {
                 if (needsCatalog && !catalog.isStarted()) {
                     responder.respond(CatalogHandlers.noCatalog(request));
                 } else {
-                    handler.handle(connection, request, answer -> passOn(answer, awaited, responder));
+                    handler.handle(connection, request, answer -> passOn(request.code(), answer, awaited, responder));
                 }
             };
             // Only the catalog remembers a deletion, and keeps idle clients from creating the topic again.
@@ -111,7 +119,10 @@ public final class CatalogChanges {
         return published.thenCompose(stored -> sync.spread(PLACING.contains(code)));
     }
 
-    private void passOn(Command answer, boolean awaited, Responder responder) {
+    private void passOn(int code, Command answer, boolean awaited, Responder responder) {
+        if (answer.code() == ResponseCode.SUCCESS && REVOKING.contains(code)) {
+            sync.accessChanged();
+        }
         if (answer.code() != ResponseCode.SUCCESS || !catalog.isStarted() || !(awaited || sync.hasPeers())) {
             responder.respond(answer);
         } else if (awaited) {

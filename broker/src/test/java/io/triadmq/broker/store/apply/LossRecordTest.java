@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.service.condition.UnrecordedLoss;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
@@ -67,6 +68,19 @@ final class LossRecordTest {
         assertTrue(loss > 0);
         startTerm(0);
         assertEquals(loss, losses().last(), "a term's first entry may repeat");
+    }
+
+    @Test
+    void gapBelowLevelFour_isAnError_untilTheUpgradeIsFinalized() {
+        startTerm(3);
+        assertEquals(List.of(), UnrecordedLoss.conditions(state()));
+
+        startTerm(1_000);
+        startTerm(1);
+        assertTrue(UnrecordedLoss.conditions(state()).get(0).fails());
+
+        lose();
+        assertEquals(List.of(), UnrecordedLoss.conditions(state()));
     }
 
     @Test
