@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The cluster's catalog of topics, consumer groups, users, rights and quotas. Every broker group stores it from feature level 4 on, so
@@ -45,9 +46,20 @@ public final class ClusterCatalog {
         catalog.listen(listener);
     }
 
-    /** The broker groups that hold topics and have no node at the NameServers. */
+    /** The broker groups that hold topics and have no node at the NameServers, and those that have stopped answering this client. */
     public SortedSet<String> offlineGroups() {
-        return catalog.gone(catalog.registered());
+        List<String> registered = catalog.registered();
+        SortedSet<String> offline = catalog.gone(registered);
+        registered.stream().filter(catalog::isSilent).forEach(offline::add);
+        return offline;
+    }
+
+    /**
+     * Reads from each registered broker group, by name. One that does not answer is left out if another has its catalog. It is then
+     * among the {@link #offlineGroups}.
+     */
+    public <T> SortedMap<String, T> readEach(Function<String, T> read) {
+        return catalog.readEach(read);
     }
 
     /** A topic's settings by broker group, including those that are down; empty if there is no such topic. */
@@ -100,6 +112,9 @@ public final class ClusterCatalog {
                 }
             }));
         }
+        catalog.members(source).stream()
+                .filter(wanted::contains)
+                .forEach(group -> found.putIfAbsent(group, new TreeMap<>()));
     }
 
     private SortedMap<String, CatalogTopics.Topic> topicsAt(String group, String field, String value) {

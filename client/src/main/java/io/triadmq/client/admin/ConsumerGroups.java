@@ -249,14 +249,30 @@ public final class ConsumerGroups {
      * @param topic null: all topics for which it has saved offsets or has members
      */
     public List<QueueProgress> progress(String group, @Nullable String topic) {
+        return progressIn(calls.groups().stream()
+                .map(brokers -> askProgress(brokers.brokerName(), group, topic))
+                .toList());
+    }
+
+    /** As {@link #progress}, but leaves out the {@linkplain ClusterCatalog#offlineGroups broker groups that do not answer}. */
+    public List<QueueProgress> availableProgress(String group, @Nullable String topic) {
+        return progressIn(calls.catalog()
+                .readEach(brokerName -> askProgress(brokerName, group, topic))
+                .values());
+    }
+
+    private Command askProgress(String brokerName, String group, @Nullable String topic) {
+        return calls.call(
+                brokerName,
+                () -> Command.request(RequestCode.GET_CONSUME_STATS)
+                        .with("consumerGroup", group)
+                        .with("topic", topic),
+                "progress of " + group);
+    }
+
+    private static List<QueueProgress> progressIn(Collection<Command> answers) {
         List<QueueProgress> progress = new ArrayList<>();
-        for (GroupMembers brokers : calls.groups()) {
-            Command answer = calls.call(
-                    brokers.brokerName(),
-                    () -> Command.request(RequestCode.GET_CONSUME_STATS)
-                            .with("consumerGroup", group)
-                            .with("topic", topic),
-                    "progress of " + group);
+        for (Command answer : answers) {
             BodyCodec.decode(answer.body(), ConsumeStats.class)
                     .offsetTable()
                     .forEach((queue, offsets) -> progress.add(new QueueProgress(

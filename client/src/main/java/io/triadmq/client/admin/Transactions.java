@@ -10,6 +10,7 @@ import io.triadmq.protocol.transaction.PendingMessage;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import io.triadmq.protocol.transaction.TransactionPage;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -65,6 +66,25 @@ public final class Transactions {
                         .toList(),
                 all.size() > limit,
                 failures);
+    }
+
+    /** Whether a topic has a pending message in these broker groups. Skips those that cannot list transactions for this user. */
+    public boolean anyPendingIn(String topic, Collection<String> brokerGroups) {
+        calls.requireKnown(brokerGroups);
+        for (String group : brokerGroups) {
+            try {
+                if (calls.answersUnknownRequests()
+                        && !read(group, new TransactionFilter(null, topic, null, null), 0)
+                                .isEmpty()) {
+                    return true;
+                }
+            } catch (RequestFailedException e) {
+                if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED && e.code() != ResponseCode.NO_PERMISSION) {
+                    throw e;
+                }
+            }
+        }
+        return false;
     }
 
     private List<PendingMessage> read(String group, TransactionFilter filter, int limit) {

@@ -1,13 +1,40 @@
 package io.triadmq.ops.cluster;
 
+import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.admin.Admin;
+import java.util.List;
+
 /**
  * A broker group that topics live on, and of which no node is registered at the NameServers.
  *
- * @param topics the names of some of its topics, in words
+ * @param topics the names of some of its topics, in words; empty if all are deleted
  */
 public record GoneGroup(String name, String topics) {
+    private static final int NAMED_TOPICS = 3;
+
+    /** Replaces the topics that each broker group last reported by those in the catalog, if that has them. */
+    public static List<GoneGroup> withCurrentTopics(List<GoneGroup> gone, Admin admin) {
+        try {
+            var current = admin.catalog().offlineTopics();
+            return gone.stream()
+                    .map(group -> {
+                        var topics = current.get(group.name);
+                        return topics == null ? group : group.hosting(List.copyOf(topics.keySet()));
+                    })
+                    .toList();
+        } catch (RequestFailedException e) { // The caller reports the broker group that does not answer.
+            return gone;
+        }
+    }
+
+    private GoneGroup hosting(List<String> names) {
+        String first = String.join(", ", names.subList(0, Math.min(NAMED_TOPICS, names.size())));
+        return new GoneGroup(name, first + (names.size() > NAMED_TOPICS ? " and more" : ""));
+    }
+
     public String problem() {
-        return "broker group " + name + " is gone, but still hosts topics (" + topics + ")";
+        return "broker group " + name + " is gone"
+                + (topics.isEmpty() ? "" : ", but still hosts topics (" + topics + ")");
     }
 
     public String advice() {

@@ -35,9 +35,9 @@ public final class AccessCheck {
             for (Map.Entry<String, Command> node : ask(group.addresses().values(), RequestCode.GET_BROKER_CONFIG)
                     .entrySet()) {
                 Map<String, String> settings = settingsOf(node.getValue());
-                boolean enabled = isTrue(settings, "authenticationEnabled") || isTrue(settings, "authorizationEnabled");
-                authenticates |= enabled || node.getValue().code() == ResponseCode.NO_PERMISSION;
-                if (enabled && settings.getOrDefault("clusterKeyFile", "").isEmpty()) {
+                authenticates |= requiresUsers(node.getValue());
+                if (hasAccessControl(settings)
+                        && settings.getOrDefault("clusterKeyFile", "").isEmpty()) {
                     withoutKey.add(node.getKey());
                 }
             }
@@ -53,6 +53,30 @@ public final class AccessCheck {
                     .forEach((address, answer) -> findings.add(nameServer(address, settingsOf(answer))));
         }
         return findings;
+    }
+
+    /** The NameServers that accept a forged registration, if one of these brokers requires users. */
+    public List<Finding> openNameServers(Collection<String> brokers, List<String> nameServers) {
+        List<Finding> open = new ArrayList<>();
+        ask(nameServers, RequestCode.GET_NAMESRV_CONFIG).forEach((address, answer) -> {
+            Map<String, String> settings = settingsOf(answer);
+            if (answer.code() == ResponseCode.SUCCESS && !isTrue(settings, "authenticationEnabled")) {
+                open.add(nameServer(address, settings));
+            }
+        });
+        return open.isEmpty()
+                        || ask(brokers, RequestCode.GET_BROKER_CONFIG).values().stream()
+                                .anyMatch(AccessCheck::requiresUsers)
+                ? open
+                : List.of();
+    }
+
+    private static boolean requiresUsers(Command configuration) {
+        return configuration.code() == ResponseCode.NO_PERMISSION || hasAccessControl(settingsOf(configuration));
+    }
+
+    private static boolean hasAccessControl(Map<String, String> settings) {
+        return isTrue(settings, "authenticationEnabled") || isTrue(settings, "authorizationEnabled");
     }
 
     private static Finding nameServer(String address, Map<String, String> settings) {

@@ -310,6 +310,9 @@ final class NewAdminIT {
         call("ClusterCatalog.offline", admin -> admin.catalog().offline(TOPIC));
         call("ClusterCatalog.offlineTopics", admin -> admin.catalog().offlineTopics());
         call("ClusterCatalog.adopt", admin -> admin.catalog().adopt("group/" + GROUP, BROKER));
+        call("ClusterCatalog.readEach", admin -> admin.catalog().readEach(admin::topicSettings));
+        call("ConsumerGroups.availableProgress", admin -> admin.consumerGroups().availableProgress(GROUP, TOPIC));
+        call("Transactions.anyPendingIn", admin -> admin.transactions().anyPendingIn(TOPIC, List.of(BROKER)));
         call("ClusterCatalog.whyNoRoute", admin -> admin.catalog().whyNoRoute("Absent"));
         call("ClusterCatalog.availableGroups", admin -> admin.catalog().availableGroups());
     }

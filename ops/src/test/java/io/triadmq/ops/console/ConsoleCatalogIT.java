@@ -1,18 +1,29 @@
 package io.triadmq.ops.console;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.Admin;
+import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.ops.cli.Triad;
 import io.triadmq.ops.cli.output.ExitCode;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console while broker group b is down. */
+/** The console, and the commands that read, while broker group b is down or has no majority. */
 @Tag("long")
 final class ConsoleCatalogIT {
     @Test
@@ -49,5 +60,77 @@ final class ConsoleCatalogIT {
                 assertEquals(Map.of(), admin.catalog().placement("Ledger"));
             }
         }
+    }
+
+    @Test
+    void brokerGroupWithoutAMajority_isReadWithAWarning(@TempDir Path root) throws Exception {
+        try (InProcessGroups cluster = new InProcessGroups(root);
+                Producer producer = Producer.builder("p")
+                        .nameServers(cluster.nameServers())
+                        .sendTimeout(InProcessGroups.PATIENCE)
+                        .build()) {
+            cluster.add("a", List.of(InProcessGroups.LOCAL), Map.of());
+            cluster.add("b", Collections.nCopies(3, InProcessGroups.LOCAL), Map.of());
+            cluster.awaitRegistered("a", "b");
+            cluster.await("doctor", ExitCode.OK, "no copies differ");
+            cluster.ok("topic create Ledger --group b");
+            cluster.ok("topic create Orders --queues 1");
+            cluster.ok("group create billing");
+            cluster.ok("group reset billing --topic Orders --to begin");
+            String dead = "%DLQ%billing";
+            cluster.ok("topic create " + dead + " --queues 1");
+            String id = producer.send(new Message(dead, new byte[] {1}), new MessageQueue(dead, "b", 0))
+                    .msgId();
+            String survivor = Stream.of("b/n0", "b/n1", "b/n2")
+                    .filter(node -> cluster.broker(node).status().serving())
+                    .findFirst()
+                    .orElseThrow();
+            Stream.of("b/n0", "b/n1", "b/n2")
+                    .filter(node -> !node.equals(survivor))
+                    .forEach(cluster::killNode);
+            cluster.until(
+                    "the step-down", () -> !cluster.broker(survivor).status().serving());
+
+            Map<String, String> expected = Map.of(
+                    "group show billing",
+                    "Orders",
+                    "config export",
+                    "Ledger",
+                    "dlq list",
+                    "billing",
+                    "dlq list billing",
+                    id,
+                    "dlq show billing " + id,
+                    "given up by",
+                    "dlq export billing " + root.resolve("letters"),
+                    "wrote 1 ");
+            // Together, because each waits for its timeout.
+            List<CompletableFuture<Void>> reads = expected.entrySet().stream()
+                    .map(read -> CompletableFuture.runAsync(
+                            () -> assertWarnsAndPrints(read.getKey() + " -n " + cluster.nameServers(), read.getValue()),
+                            task -> new Thread(task).start()))
+                    .toList();
+            try (Console console =
+                            Console.start(new ConsoleConfig(InProcessGroups.LOCAL, 0, null, cluster.nameServers()));
+                    Operator operator = new Operator(console.address())) {
+                operator.open(console.signInLink().orElseThrow().toString());
+                assertAll(
+                        () -> operator.open("/topics").shows("Ledger", "b (down)"),
+                        () -> assertAll(reads.stream().map(read -> read::join)));
+            }
+        }
+    }
+
+    private static void assertWarnsAndPrints(String line, String text) {
+        StringWriter said = new StringWriter();
+        String[] words = line.split(" ", -1);
+        int code = Triad.commandLineFor(words)
+                .setOut(new PrintWriter(said))
+                .setErr(new PrintWriter(said))
+                .execute(words);
+        assertEquals(line.startsWith("dlq export") ? ExitCode.FAILED : ExitCode.OK, code, line + ": " + said);
+        assertTrue(
+                said.toString().contains(text) && said.toString().matches("(?si).*warning: .* b .*"),
+                line + ": " + said);
     }
 }

@@ -140,6 +140,7 @@ public final class AclCommand {
                     command,
                     (decision == Decision.ALLOW ? "allowed " : "denied ") + actions + " on " + resources + " for "
                             + subject(user));
+            nameServers.requireInForce();
         }
         return ExitCode.OK;
     }
@@ -175,6 +176,7 @@ public final class AclCommand {
             }
             dryRun.run("deleted the rules for " + subject + " about " + String.join(", ", found), () -> admin.users()
                     .deleteRules(subject, resource));
+            nameServers.requireInForce();
         }
         return ExitCode.OK;
     }

@@ -147,6 +147,7 @@ public final class UserCommand {
                     .update(new UserInfo(
                             name, password, type == null ? null : type.text, status == null ? null : status.text));
             Terminal.say(command, "updated user " + name);
+            nameServers.requireInForce();
         }
         return ExitCode.OK;
     }
@@ -169,6 +170,7 @@ public final class UserCommand {
                 throw new CommandFailure("there is no user " + name);
             }
             dryRun.run("deleted user " + name, () -> admin.users().delete(name));
+            nameServers.requireInForce();
         }
         return ExitCode.OK;
     }

@@ -1,7 +1,6 @@
 package io.triadmq.ops.cli.config;
 
 import io.triadmq.client.admin.Admin;
-import io.triadmq.client.admin.GroupMembers;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Json;
@@ -10,6 +9,12 @@ import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.message.SystemTopic;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,24 +50,27 @@ final class ConfigExportCommand implements Callable<Integer> {
     public Integer call() {
         try (Admin admin = nameServers.admin()) {
             Listing listing = new Listing("broker", "name", "settings");
-            for (GroupMembers brokers : admin.groups()) {
-                String broker = brokers.brokerName();
-                if (!onlyGroups || onlyTopics) {
-                    admin.topicSettings(broker).values().stream()
-                            .filter(ConfigExportCommand::isMadeByUsers)
-                            .forEach(topic -> listing.row(broker, topic.topicName(), Json.of(topic)));
-                }
-                if (!onlyTopics || onlyGroups) {
-                    admin.consumerGroups().settings(broker).values().stream()
-                            .filter(ConfigExportCommand::isMadeByUsers)
-                            .forEach(group -> listing.row(broker, group.groupName(), Json.of(group)));
-                }
-            }
+            Map<String, SortedMap<String, TopicConfig>> topics = new TreeMap<>();
             if (!onlyGroups || onlyTopics) {
-                admin.catalog().offlineTopics().forEach((broker, topics) -> topics.values().stream()
-                        .filter(ConfigExportCommand::isMadeByUsers)
-                        .forEach(topic -> listing.row(broker, topic.topicName(), Json.of(topic))));
+                topics.putAll(admin.catalog().readEach(admin::topicSettings));
+                admin.catalog().offlineTopics().forEach(topics::putIfAbsent);
             }
+            Map<String, SortedMap<String, SubscriptionGroupConfig>> groups =
+                    !onlyTopics || onlyGroups ? admin.catalog().readEach(admin.consumerGroups()::settings) : Map.of();
+            Set<String> brokers = new TreeSet<>(topics.keySet());
+            brokers.addAll(groups.keySet());
+            for (String broker : brokers) {
+                topics.getOrDefault(broker, Collections.emptySortedMap()).values().stream()
+                        .filter(ConfigExportCommand::isMadeByUsers)
+                        .forEach(topic -> listing.row(broker, topic.topicName(), Json.of(topic)));
+                groups.getOrDefault(broker, Collections.emptySortedMap()).values().stream()
+                        .filter(ConfigExportCommand::isMadeByUsers)
+                        .forEach(group -> listing.row(broker, group.groupName(), Json.of(group)));
+            }
+            admin.catalog()
+                    .offlineGroups()
+                    .forEach(group -> output.warn("Warning: broker group " + group
+                            + " is down, so the export has only what the others know of it."));
             output.show(listing);
         }
         return ExitCode.OK;

@@ -57,7 +57,7 @@ final class GroupShowCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (Admin admin = nameServers.admin()) {
-            List<QueueProgress> progress = admin.progress(group, topic);
+            List<QueueProgress> progress = admin.consumerGroups().availableProgress(group, topic);
             if (progress.isEmpty()) {
                 KnownGroup.require(admin, group);
                 if (topic != null && admin.topic(topic).isEmpty()) { // or a slip of the pen would pass for no backlog

@@ -55,7 +55,7 @@ public final class KnownGroup {
     }
 
     private static boolean hasOffsets(Admin admin, String group) {
-        return !admin.progress(group, null).isEmpty();
+        return !admin.consumerGroups().availableProgress(group, null).isEmpty();
     }
 
     static CommandFailure missing(String group) {

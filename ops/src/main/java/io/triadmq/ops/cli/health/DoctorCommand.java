@@ -11,6 +11,7 @@ import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputOption;
+import io.triadmq.ops.cluster.GoneGroup;
 import io.triadmq.ops.cluster.NodeProbe;
 import io.triadmq.ops.cluster.RemoteCluster;
 import io.triadmq.ops.cluster.RpcClients;
@@ -98,8 +99,8 @@ public final class DoctorCommand implements Callable<Integer> {
             List<Finding> findings = new ArrayList<>(new ClusterCheck(probe).look(admin));
             RemoteCluster cluster = new RemoteCluster(rpc, addresses);
             findings.addAll(ClusterCheck.refusals(cluster.refusedNodes()));
-            findings.addAll(
-                    ClusterCheck.gone(cluster.goneGroups(cluster.groups().keySet())));
+            findings.addAll(ClusterCheck.gone(GoneGroup.withCurrentTopics(
+                    cluster.goneGroups(cluster.groups().keySet()), admin)));
             findings.addAll(new AccessCheck(rpc).look(admin.groups(), List.of(addresses.split(";"))));
             findings.addAll(
                     CertificateCheck.ofCluster(Tls.fromEnvironment(), NameServers.parse(addresses), Instant.now()));

@@ -1,13 +1,17 @@
 package io.triadmq.ops.cli.health;
 
+import io.triadmq.client.admin.Admin;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputOption;
+import io.triadmq.ops.cluster.GoneGroup;
 import io.triadmq.ops.cluster.Member;
 import io.triadmq.ops.cluster.Overview;
+import io.triadmq.ops.cluster.RemoteCluster;
 import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.ops.doctor.AccessCheck;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.identity.GroupIdentity;
 import io.triadmq.protocol.transport.RpcClient;
@@ -46,12 +50,37 @@ public final class StatusCommand implements Callable<Integer> {
                         "Writes are off for " + group + "; turn them on with: triad broker writes " + group + " on");
             }
             overview.warnings().forEach(warning -> output.warn("Warning: " + warning));
-            List<String> problems = overview.problems();
+            warnOfOpenNameServers(rpc, overview);
+            List<String> problems = withCurrentTopics(overview).problems();
             if (!problems.isEmpty()) {
                 throw new CommandFailure(String.join("; ", problems));
             }
         }
         return ExitCode.OK;
+    }
+
+    private void warnOfOpenNameServers(RpcClient rpc, Overview overview) {
+        List<String> brokers = overview.groups().values().stream()
+                .flatMap(List::stream)
+                .filter(member -> member.answer().value() != null)
+                .map(Member::address)
+                .toList();
+        new AccessCheck(rpc)
+                .openNameServers(brokers, List.of(nameServers.addresses().split(";")))
+                .forEach(open -> output.warn("Warning: NameServer " + open.found() + ": " + open.advice()));
+    }
+
+    private Overview withCurrentTopics(Overview overview) {
+        if (overview.gone().isEmpty()) {
+            return overview;
+        }
+        try (Admin admin = new Admin(nameServers.addresses(), RemoteCluster.PATIENCE)) {
+            return new Overview(
+                    overview.groups(),
+                    overview.closed(),
+                    overview.refused(),
+                    GoneGroup.withCurrentTopics(overview.gone(), admin));
+        }
     }
 
     private static Listing listing(SortedMap<String, List<Member>> groups) {

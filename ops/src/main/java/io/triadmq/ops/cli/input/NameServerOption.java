@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -36,6 +36,9 @@ public final class NameServerOption {
                     "NameServer addresses. Default: $NAMESRV_ADDR, or the local cluster from triad cluster start.")
     private @Nullable String given;
 
+    /** The broker groups that lack a change of the last {@link #admin}. */
+    private final Set<String> undelivered = new ConcurrentSkipListSet<>();
+
     /**
      * {@code host:port;host:port}.
      *
@@ -57,9 +60,9 @@ public final class NameServerOption {
      */
     public Admin admin() {
         Admin admin = new Admin(addresses(), PATIENCE);
-        Set<String> named = ConcurrentHashMap.newKeySet();
+        undelivered.clear();
         admin.catalog().listen((group, catchesUp) -> {
-            if (named.add(group)) {
+            if (undelivered.add(group)) {
                 Terminal.inform(
                         command,
                         catchesUp
@@ -69,6 +72,14 @@ public final class NameServerOption {
             }
         });
         return admin;
+    }
+
+    /** Fails a command that can take rights away, if a broker group lacks its change. One that seems down may only be cut off. */
+    public void requireInForce() {
+        if (!undelivered.isEmpty()) {
+            throw new CommandFailure("the change is stored, but not in force in " + String.join(", ", undelivered)
+                    + ", where a running node still accepts the old password and rights; see triad status");
+        }
     }
 
     /** For a command whose figures come only from the broker groups that run. */

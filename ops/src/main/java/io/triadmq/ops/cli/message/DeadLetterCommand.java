@@ -25,12 +25,14 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -72,25 +74,52 @@ public final class DeadLetterCommand {
                     String group) {
         try (Admin admin = nameServers.admin()) {
             if (group == null) {
-                Listing listing = new Listing("group", "letters");
-                admin.deadLetters().counts().forEach(listing::row);
-                output.show(listing);
+                showCounts(admin, output);
                 return ExitCode.OK;
             }
             KnownGroup.require(admin, group);
             Listing listing = MessageCommand.messages(output);
-            String topic = SystemTopic.deadLetterTopic(group);
-            TopicScan scan = new TopicScan(admin, topic, letter -> {
+            TopicScan scan = scan(admin, group, letter -> {
                 MessageCommand.add(letter, listing, output);
                 return true;
             });
-            if (admin.route(topic).isPresent()) {
-                scan.run(0, Long.MAX_VALUE, null);
-            }
             output.show(listing);
             scan.finish(command.commandLine().getErr());
         }
         return ExitCode.OK;
+    }
+
+    private void showCounts(Admin admin, OutputOption output) {
+        Listing listing = new Listing("group", "letters");
+        List<TopicScan> scans = new ArrayList<>();
+        List<String> topics =
+                admin.topics().stream().filter(SystemTopic::isDeadLetter).toList();
+        try {
+            admin.deadLetters().counts().forEach(listing::row);
+        } catch (RequestFailedException e) {
+            if (e.code() == ResponseCode.NO_PERMISSION) {
+                throw e;
+            }
+            // A scan needs no leader, but it needs the right to read the messages.
+            for (String topic : topics) {
+                String group = topic.substring(SystemTopic.DLQ_PREFIX.length());
+                TopicScan scan = scan(admin, group, letter -> false);
+                listing.row(group, scan.count());
+                scans.add(scan);
+            }
+        }
+        output.show(listing);
+        scans.forEach(scan -> scan.finish(command.commandLine().getErr()));
+    }
+
+    /** Reads a consumer group's dead letters, also from a broker group without a majority. */
+    private static TopicScan scan(Admin admin, String group, Predicate<ReceivedMessage> visitor) {
+        String topic = SystemTopic.deadLetterTopic(group);
+        TopicScan scan = new TopicScan(admin, topic, visitor);
+        if (admin.route(topic).isPresent()) {
+            scan.run(0, Long.MAX_VALUE, null);
+        }
+        return scan;
     }
 
     @Command(
@@ -110,14 +139,28 @@ public final class DeadLetterCommand {
             @Parameters(index = "1", paramLabel = "ID", description = "Message id, as shown by triad dlq list GROUP.")
                     String id) {
         try (Admin admin = nameServers.admin()) {
-            ReceivedMessage letter = admin.deadLetters()
-                    .find(group, id)
+            List<ReceivedMessage> found = new ArrayList<>();
+            TopicScan scan = scan(admin, group, each -> {
+                if (each.msgId().equals(id)) {
+                    found.add(each);
+                }
+                return found.isEmpty();
+            });
+            scan.finish(command.commandLine().getErr());
+            ReceivedMessage letter = found.stream()
+                    .findFirst()
                     .orElseThrow(() -> new CommandFailure(group + " has no dead letter " + id));
+            // The original and the time need a leader.
             String first = letter.property(PropertyName.DLQ_ORIGIN_MESSAGE_ID);
-            Optional<ReceivedMessage> original = first == null ? Optional.empty() : original(admin, first, letter);
+            Optional<ReceivedMessage> original =
+                    first == null || scan.isStale() ? Optional.empty() : original(admin, first, letter);
             Details details = new Details()
                     .with("given up by", group)
-                    .with("given up", Moments.text(admin.deadLetters().givenUpAt(letter)))
+                    .with(
+                            "given up",
+                            scan.isStale()
+                                    ? null
+                                    : Moments.text(admin.deadLetters().givenUpAt(letter)))
                     .with("original topic", letter.topic())
                     .with(
                             "original broker",
@@ -246,17 +289,21 @@ public final class DeadLetterCommand {
         return ExitCode.OK;
     }
 
-    private static int write(Admin admin, String group, Path file) throws IOException {
+    private int write(Admin admin, String group, Path file) throws IOException {
         int[] count = {0};
         JsonMapper mapper = JsonMapper.builder().build();
         try (PrintWriter lines = new PrintWriter(Files.newBufferedWriter(file))) {
-            admin.deadLetters().browse(group, letter -> {
+            TopicScan scan = scan(admin, group, letter -> {
                 lines.println(line(mapper, letter));
                 count[0]++;
                 return true;
             });
             if (lines.checkError()) {
                 throw new CommandFailure(file + " was not written completely; check the free disk space");
+            }
+            scan.finish(command.commandLine().getErr());
+            if (scan.isStale()) { // A script may purge after an export that passes.
+                throw new CommandFailure("wrote " + count[0] + " dead letter(s) to " + file + ", which may not be all");
             }
         }
         return count[0];

@@ -22,6 +22,7 @@ final class TopicScan {
     private final List<String> unread = new ArrayList<>();
     private @Nullable RequestFailedException failure;
     private boolean foundQueue;
+    private long count;
     private boolean wantsMore = true;
 
     /** @param visitor gets each message and says whether to go on */
@@ -71,6 +72,7 @@ final class TopicScan {
     }
 
     private void read(String name, QueueSpan span) {
+        count += span.endOffset() - span.beginOffset();
         if (!span.consumable() && span.beginOffset() < span.endOffset()) {
             notConsumable.add(name);
         }
@@ -93,6 +95,16 @@ final class TopicScan {
     private void failed(String part, RequestFailedException cause) {
         unread.add(part);
         failure = failure == null ? cause : failure;
+    }
+
+    /** The number of messages in the scanned range, also if the visitor has stopped early. */
+    long count() {
+        return count;
+    }
+
+    /** Whether a node without a leader answered. */
+    boolean isStale() {
+        return !staleGroups.isEmpty();
     }
 
     /** Call after the listing is printed. Prints the warnings, and throws the first failure. */

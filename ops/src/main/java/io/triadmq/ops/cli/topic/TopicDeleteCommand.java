@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a topic. */
@@ -20,7 +21,8 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         description = {
             "Delete a topic and its messages.",
-            "Pending delayed messages are deleted too. They are not delivered even if the topic is created again."
+            "Pending delayed messages are deleted too. They are not delivered even if the topic is created again.",
+            "Exit code 1 while the topic has pending transactional messages."
         },
         footer = "triad topic delete Orders --dry-run",
         mixinStandardHelpOptions = true)
@@ -37,6 +39,9 @@ final class TopicDeleteCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
     private String topic;
 
+    @Option(names = "--discard-pending", description = "Also discard pending transactional messages.")
+    private boolean discardPending;
+
     @Override
     public Integer call() {
         try (Admin admin = nameServers.admin()) {
@@ -48,6 +53,11 @@ final class TopicDeleteCommand implements Callable<Integer> {
             Set<String> offline = admin.catalog().offline(topic).keySet();
             running.removeAll(offline);
             nameServers.warnOfOffline(offline);
+            if (!discardPending && admin.transactions().anyPendingIn(topic, running)) {
+                throw new CommandFailure("topic " + topic
+                        + " has pending transactional messages, whose transactions may have committed;"
+                        + " resolve them (triad transaction list --topic " + topic + "), or add --discard-pending");
+            }
             long messages = admin.content(topic, running).stream()
                     .mapToLong(queue -> queue.endOffset() - queue.beginOffset())
                     .sum();

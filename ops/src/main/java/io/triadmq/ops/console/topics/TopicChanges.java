@@ -168,6 +168,14 @@ public final class TopicChanges {
                 .fact("messages", messages)
                 .fact("groups", String.join(", ", admin.consumersOf(name)))
                 .warnIf(true, "deletesMessages")
+                .warnIf(
+                        admin.transactions()
+                                .anyPendingIn(
+                                        name,
+                                        brokers.stream()
+                                                .filter(broker -> !offline.contains(broker))
+                                                .toList()),
+                        "deletesPending")
                 .mustType(name)
                 .doing(() -> {
                     admin.deleteTopic(name);

@@ -110,9 +110,10 @@ public final class TopicPages implements Page {
         Admin admin = visit.admin();
         List<GroupMembers> brokerGroups = admin.groups();
         Map<String, Topic> topics = new TreeMap<>();
+        Map<String, SortedMap<String, TopicConfig>> running = admin.catalog().readEach(admin::topicSettings);
         Map<String, SortedMap<String, TopicConfig>> byGroup = admin.catalog().offlineTopics();
         Set<String> offline = Set.copyOf(byGroup.keySet());
-        brokerGroups.forEach(group -> byGroup.put(group.brokerName(), admin.topicSettings(group.brokerName())));
+        byGroup.putAll(running);
         for (Map.Entry<String, SortedMap<String, TopicConfig>> group : byGroup.entrySet()) {
             for (TopicConfig topic : group.getValue().values()) {
                 topics.merge(

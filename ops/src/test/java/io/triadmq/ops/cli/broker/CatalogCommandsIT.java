@@ -3,6 +3,7 @@ package io.triadmq.ops.cli.broker;
 import static io.triadmq.ops.cli.InProcessGroups.LOCAL;
 import static io.triadmq.ops.cli.InProcessGroups.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,8 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.client.produce.Resolution;
+import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.ops.cli.InProcessGroups;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cluster.RpcClients;
@@ -24,6 +27,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.message.StoredMessage;
+import io.triadmq.protocol.transaction.TransactionFilter;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.InputStream;
 import java.net.URI;
@@ -158,8 +162,11 @@ final class CatalogCommandsIT {
         cluster.ok("group reset retired --topic Kept --to begin");
         stopB();
 
+        for (String change : List.of("user update former --status disable", "user delete former")) {
+            assertSays(change, ExitCode.FAILED, "not in force in b");
+        }
+        cluster.await("status", ExitCode.FAILED, "b lacks a change of users or rights");
         for (String change : List.of(
-                "user delete former",
                 "user create hired --password secret-2",
                 "topic delete Old",
                 "topic create Kept --permission 4",
@@ -178,6 +185,7 @@ final class CatalogCommandsIT {
         assertEquals(3, admin.consumerGroups().settings("b").get("fresh").retryMaxTimes());
         assertEquals(List.of(), admin.progress("retired", null));
         assertEquals(1, admin.quotas().all().get("b").size());
+        cluster.await("status", ExitCode.OK, "");
         cluster.await("doctor", ExitCode.OK, "no copies differ");
     }
 
@@ -185,6 +193,9 @@ final class CatalogCommandsIT {
     void topicOfABrokerGroupThatIsDown_isListed_andNotCreatedAgain(@TempDir Path directory) throws Exception {
         cluster.ok("topic create Ledger --queues 2 --group b");
         cluster.ok("topic create Scrap --queues 1 --group b");
+        cluster.ok("topic create Abandoned --queues 1 --group b");
+        awaitAtEachNameServer(
+                "the new topic", one -> one.brokerGroups().expected().toString().contains("Abandoned"));
         stopB();
 
         assertSays("topic list", ExitCode.OK, "Ledger");
@@ -199,6 +210,9 @@ final class CatalogCommandsIT {
         admin.putTopic(TopicSpec.of("Ledger", 2));
         assertSays("topic create Ledger --queues 4", ExitCode.FAILED, "could reorder messages");
         cluster.ok("topic delete Scrap");
+        cluster.ok("topic delete Abandoned");
+        assertSays("status", ExitCode.FAILED, "b is gone");
+        assertFalse(cluster.said().contains("Abandoned"), cluster::said);
         assertEquals(Set.of("b"), admin.catalog().placement("Ledger").keySet());
         assertEquals(Map.of(), admin.catalog().placement("Scrap"));
 
@@ -304,6 +318,30 @@ final class CatalogCommandsIT {
     }
 
     @Test
+    void status_warnsOfANameServerWithoutAuthentication() {
+        cluster.run("status");
+        assertTrue(cluster.said().contains("accepts unsigned registrations"), cluster::said);
+    }
+
+    @Test
+    void topicWithAPendingMessage_isDeletedOnlyOnRequest() throws Exception {
+        cluster.ok("topic create Payments --queues 1");
+        try (TransactionProducer producer = TransactionProducer.builder("payer")
+                .nameServers(cluster.nameServers())
+                .check((message, id) -> Resolution.UNKNOWN)
+                .build()) {
+            producer.send(new Message("Payments", new byte[] {1}), (message, id) -> Resolution.UNKNOWN);
+        }
+
+        assertSays("topic delete Payments", ExitCode.FAILED, "triad transaction list --topic Payments");
+        assertEquals(2, admin.catalog().placement("Payments").size());
+        cluster.ok("topic delete Payments --discard-pending");
+        assertEquals(Map.of(), admin.catalog().placement("Payments"));
+        admin.transactions()
+                .rollback(admin.transactions().list(TransactionFilter.ALL, 1).messages());
+    }
+
+    @Test
     void namespaceSwitch_isRefusedWhileAnotherBrokerGroupHasABacklog() throws Exception {
         cluster.ok("topic create prod%Jobs --queues 1 --group b");
         sendToB("prod%Jobs", 1);
@@ -351,7 +389,9 @@ final class CatalogCommandsIT {
             own.killNode("a/n0");
             own.killNode("a/n1");
 
-            for (String change : List.of("user delete former", "topic create New", "topic delete Old")) {
+            assertEquals(ExitCode.FAILED, own.run("user delete former"), own::said);
+            assertTrue(own.said().contains("not in force in a"), own::said);
+            for (String change : List.of("topic create New", "topic delete Old")) {
                 own.ok(change);
                 assertTrue(own.said().contains("Broker group a has yet"), own::said);
             }
