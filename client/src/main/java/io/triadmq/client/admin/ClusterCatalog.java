@@ -50,7 +50,7 @@ public final class ClusterCatalog {
     public SortedSet<String> offlineGroups() {
         List<String> registered = catalog.registered();
         SortedSet<String> offline = catalog.gone(registered);
-        registered.stream().filter(catalog::isSilent).forEach(offline::add);
+        offline.addAll(registered.stream().filter(catalog::isSilent).toList());
         return offline;
     }
 

@@ -2,7 +2,9 @@ package io.triadmq.ops.cluster;
 
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
+import io.triadmq.protocol.message.SystemTopic;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A broker group that topics live on, and of which no node is registered at the NameServers.
@@ -19,7 +21,7 @@ public record GoneGroup(String name, String topics) {
             return gone.stream()
                     .map(group -> {
                         var topics = current.get(group.name);
-                        return topics == null ? group : group.hosting(List.copyOf(topics.keySet()));
+                        return topics == null ? group : group.hosting(topics.keySet());
                     })
                     .toList();
         } catch (RequestFailedException e) { // The caller reports the broker group that does not answer.
@@ -27,7 +29,10 @@ public record GoneGroup(String name, String topics) {
         }
     }
 
-    private GoneGroup hosting(List<String> names) {
+    private GoneGroup hosting(Set<String> all) {
+        List<String> names = all.stream()
+                .filter(topic -> !SystemTopic.isRetry(topic) && !SystemTopic.isDeadLetter(topic))
+                .toList();
         String first = String.join(", ", names.subList(0, Math.min(NAMED_TOPICS, names.size())));
         return new GoneGroup(name, first + (names.size() > NAMED_TOPICS ? " and more" : ""));
     }
