@@ -55,6 +55,23 @@ final class GroupIT {
     }
 
     @Test
+    void loneWriter_reachesTheSpareFollower_andContinuesWithEitherFollower() throws Exception {
+        try (Group group = new Group(root, 3).startAll()) {
+            int leader = group.awaitLeader();
+            int first = group.other(leader);
+            for (int follower : new int[] {first, group.other(leader, first)}) {
+                group.mustAppend("with " + follower + ": ", 100);
+                group.awaitEqual();
+                group.stop(follower);
+                group.mustAppend("without " + follower + ": ", 10);
+                group.start(follower);
+            }
+            group.awaitEqual();
+            assertEquals(220, group.machineOf(first).count());
+        }
+    }
+
+    @Test
     void oneNode_isAGroup() throws Exception {
         try (Group group = new Group(root, 1).startAll()) {
             group.mustAppend("a", 20);

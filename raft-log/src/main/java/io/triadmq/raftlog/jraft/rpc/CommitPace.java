@@ -28,4 +28,9 @@ final class CommitPace {
         }
         return Math.min(told, committed);
     }
+
+    /** A follower cannot use a heartbeat's index for entries that it lacks. So their request repeats the index. */
+    void heartbeatTold(long committed) {
+        told = Math.max(told, committed);
+    }
 }

@@ -61,7 +61,7 @@ public final class PeerRpcClient implements RpcClient {
     @Override
     public void registerConnectEventListener(ReplicatorGroup group) {
         replicators = group;
-        windows = new ReplicationWindows(group);
+        windows = new ReplicationWindows(group, () -> client().dataLoop());
     }
 
     /** A leader starts the replicator of a member that was down when its term began. */

@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * Gives each replicator of a node the {@link ReplicationWindow} of its follower.
@@ -37,12 +39,14 @@ final class ReplicationWindows {
     private static final ThreadFactory THREADS = JRaftDefaults.daemonThreads("raft-replicator-");
 
     private final ReplicatorGroup replicators;
+    private final Supplier<ScheduledExecutorService> dataLoop;
     private final Map<PeerId, ReplicationWindow> windows = new ConcurrentHashMap<>();
     private final Map<PeerId, WindowedReplication> newest = new ConcurrentHashMap<>();
     private volatile LongPredicate inMemory = index -> false;
     private boolean installed;
 
-    ReplicationWindows(ReplicatorGroup replicators) {
+    ReplicationWindows(ReplicatorGroup replicators, Supplier<ScheduledExecutorService> dataLoop) {
+        this.dataLoop = dataLoop;
         this.replicators = replicators;
     }
 
@@ -122,7 +126,9 @@ final class ReplicationWindows {
                     getRaftRpcService(),
                     sender(getRaftRpcService()),
                     replicatorThread(),
-                    index -> inMemory.test(index));
+                    index -> inMemory.test(index),
+                    getBallotBox()::getLastCommittedIndex,
+                    dataLoop.get());
             newest.put(follower, replication);
             setLogManager(replication.log());
             setRaftRpcService(replication.rpc());

@@ -22,16 +22,21 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The log and the RPC client as one JRaft replicator sees them. While the follower's window is closed, the log seems to
- * have no further entry. The replicator then waits for new entries as usual, and is woken when the window opens.
+ * have no further entry. The replicator then waits for new entries as usual, and is woken when the window opens. The same
+ * holds during a {@link FollowerLinger}.
  *
  * <p>The replicator calls both under its own lock. While the follower keeps up, the event loop of its socket runs the
  * replicator: for new entries, and for successful answers. A thread of this class does so whenever the replicator may
@@ -39,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class WindowedReplication {
     /** Not negative, so the replicator counts as waiting, and no id that JRaft's log hands out. */
-    private static final long WINDOW_WAIT_ID = Long.MAX_VALUE;
+    private static final long OWN_WAIT_ID = Long.MAX_VALUE;
 
     private static final int DEFAULT_TIMEOUT = -1;
 
     /** Fewer than the storage keeps in memory. */
-    private static final int NEAR_ENTRIES = 6;
+    private static final int NEAR_ENTRIES = 48;
 
     /** Sends a request, and runs its callback on the event loop. */
     interface Sender {
@@ -55,11 +60,12 @@ final class WindowedReplication {
                 RpcResponseClosure<AppendEntriesResponse> done);
     }
 
-    /** The replicator waits in JRaft's log for the next entry. */
+    /** The replicator waits in JRaft's log for the next entry, or with {@link #OWN_WAIT_ID} for the end of a linger. */
     private record Waiting(long id, Runnable resume) {}
 
     private final EntryPayloads payloads = new EntryPayloads();
     private final CommitPace commits = new CommitPace();
+    private final FollowerLinger linger = new FollowerLinger();
     private final AtomicReference<@Nullable Waiting> waiting = new AtomicReference<>();
     private final AtomicLong lastSent = new AtomicLong();
     private final AtomicLong lastAnswered = new AtomicLong();
@@ -70,6 +76,8 @@ final class WindowedReplication {
     private final Sender sender;
     private final Executor mayBlock;
     private final LongPredicate inMemory;
+    private final LongSupplier commitIndex;
+    private final ScheduledExecutorService loop;
 
     /** Known from the replicator's first wait on. */
     private volatile @Nullable Lock replicatorLock;
@@ -84,7 +92,11 @@ final class WindowedReplication {
             RaftClientService rpc,
             Sender sender,
             Executor mayBlock,
-            LongPredicate inMemory) {
+            LongPredicate inMemory,
+            LongSupplier commitIndex,
+            ScheduledExecutorService loop) {
+        this.commitIndex = commitIndex;
+        this.loop = loop;
         this.inMemory = inMemory;
         this.sender = sender;
         this.mayBlock = mayBlock;
@@ -122,8 +134,15 @@ final class WindowedReplication {
      */
     @Nullable
     Runnable takeIfIdle() {
-        Waiting taken = waiting.getAndSet(null);
-        return taken != null && log.removeWaiter(taken.id()) ? () -> runReplicator(taken.resume()) : null;
+        Waiting taken = waiting.get();
+        if (taken == null || (taken.id() == OWN_WAIT_ID && lingers()) || !waiting.compareAndSet(taken, null)) {
+            return null;
+        }
+        return taken.id() == OWN_WAIT_ID || log.removeWaiter(taken.id()) ? () -> runReplicator(taken.resume()) : null;
+    }
+
+    private boolean lingers() {
+        return linger.remainingNanos(System.nanoTime()) > 0;
     }
 
     /** Runs the step on this thread if it cannot block. */
@@ -158,7 +177,7 @@ final class WindowedReplication {
     }
 
     private @Nullable LogEntry entry(long index) {
-        LogEntry entry = window.isOpen() && !payloads.isFull() ? log.getEntry(index) : null;
+        LogEntry entry = window.isOpen() && !payloads.isFull() && !lingers() ? log.getEntry(index) : null;
         if (entry == null) {
             return null;
         }
@@ -180,11 +199,35 @@ final class WindowedReplication {
         replicatorLock = ReplicatorInternals.lockOf((ThreadId) replicator);
         Runnable resume = () -> callback.onNewLog(replicator, 0);
         if (window.await(resume)) {
-            return WINDOW_WAIT_ID;
+            return OWN_WAIT_ID;
+        }
+        if (log.getLastLogIndex() > lastIndex && resumeAfterLinger(resume)) {
+            return OWN_WAIT_ID;
         }
         long id = log.wait(lastIndex, callback, replicator);
         waiting.set(new Waiting(id, resume));
         return id;
+    }
+
+    /** @return false if there is no linger to wait for */
+    private boolean resumeAfterLinger(Runnable resume) {
+        long nanos = linger.remainingNanos(System.nanoTime());
+        if (nanos == 0) {
+            return false;
+        }
+        Waiting lingering = new Waiting(OWN_WAIT_ID, resume);
+        waiting.set(lingering);
+        Runnable end = () -> {
+            if (waiting.compareAndSet(lingering, null)) {
+                runReplicator(resume);
+            }
+        };
+        try {
+            var unused = loop.schedule(end, nanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (RejectedExecutionException stopped) {
+            return false;
+        }
     }
 
     private Future<Message> send(
@@ -195,13 +238,16 @@ final class WindowedReplication {
         if (request.getEntriesCount() > 0) {
             AppendEntriesRequest.Builder whole = request.toBuilder();
             payloads.attach(whole);
+            long now = System.nanoTime();
             whole.setCommittedIndex(
-                    commits.tell(request.getCommittedIndex(), whole.getData().size(), System.nanoTime()));
+                    commits.tell(request.getCommittedIndex(), whole.getData().size(), now));
+            linger.sent(whole.getData().size(), lastIndexOf(request) == log.getLastLogIndex(), now);
             return sendCounted(follower, whole.build(), timeoutMillis, done);
         }
         if (Lane.of(request) == Lane.DATA) {
             return sendCounted(follower, request, timeoutMillis, done);
         }
+        commits.heartbeatTold(request.getCommittedIndex());
         if (window.isFailing() && probing.compareAndSet(false, true)) {
             probe(follower, request);
         }
@@ -231,6 +277,7 @@ final class WindowedReplication {
         ReplicationWindow.Ticket ticket = window.sent(request.getData().size());
         boolean hasEntries = request.getEntriesCount() > 0;
         long term = request.getTerm();
+        long lastIndex = lastIndexOf(request);
         long number = lastSent.incrementAndGet();
         try {
             return sender.send(follower, request, timeoutMillis, new RpcResponseClosureAdapter<>() {
@@ -244,6 +291,7 @@ final class WindowedReplication {
                             && status.isOk()
                             && getResponse().getSuccess()
                             && getResponse().getTerm() == term) {
+                        linger.acknowledged(commitIndex.getAsLong() >= lastIndex);
                         runReplicator(() -> answered(status));
                     } else {
                         mayBlock.execute(() -> answered(status));
@@ -269,6 +317,10 @@ final class WindowedReplication {
             window.ended(ticket, false);
             throw e;
         }
+    }
+
+    private static long lastIndexOf(AppendEntriesRequest request) {
+        return request.getPrevLogIndex() + request.getEntriesCount();
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {

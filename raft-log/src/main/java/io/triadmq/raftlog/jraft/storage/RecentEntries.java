@@ -12,10 +12,15 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread adds and clears; any may get.
  */
 final class RecentEntries {
-    /** More than are usually appended and not yet applied. */
-    static final int SLOTS = 8;
+    /** More than the leader batches for one follower. */
+    static final int SLOTS = 64;
 
-    /** Larger ones are not kept, so that this never holds more than 8 MiB. */
+    /** Large entries leave after this many others, which is more than are usually appended and not yet applied. */
+    static final int LARGE_SLOTS = 8;
+
+    private static final int SMALL_PAYLOAD_BYTES = 32 << 10;
+
+    /** Larger ones are not kept, so that this never holds more than 10 MiB. */
     static final int MAX_PAYLOAD_BYTES = 1 << 20;
 
     private final AtomicReferenceArray<@Nullable LogRecord> slots = new AtomicReferenceArray<>(SLOTS);
@@ -23,6 +28,10 @@ final class RecentEntries {
     /** @param record is in the log already; its payload is kept, not copied */
     void add(LogRecord record) {
         slots.set(slot(record.index()), record.payload().length <= MAX_PAYLOAD_BYTES ? record : null);
+        LogRecord older = get(record.index() - LARGE_SLOTS);
+        if (older != null && older.payload().length > SMALL_PAYLOAD_BYTES) {
+            slots.set(slot(older.index()), null);
+        }
     }
 
     /** Null when it has to be read from the log. */

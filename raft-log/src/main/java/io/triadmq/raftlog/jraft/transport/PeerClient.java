@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ public final class PeerClient implements AutoCloseable {
     }
 
     /** The event loop of the {@link Lane#DATA} connections. A call from there wakes no thread. */
-    public Executor dataLoop() {
+    public ScheduledExecutorService dataLoop() {
         return dataLoop;
     }
 

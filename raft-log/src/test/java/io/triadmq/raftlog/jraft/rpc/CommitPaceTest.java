@@ -22,4 +22,11 @@ final class CommitPaceTest {
         assertEquals(10, pace.tell(11, CommitPace.STEP_BYTES - 1, 1));
         assertEquals(12, pace.tell(12, 1, 2));
     }
+
+    @Test
+    void entriesAfterAHeartbeat_repeatItsIndex() {
+        assertEquals(10, pace.tell(10, 100, 0));
+        pace.heartbeatTold(12);
+        assertEquals(12, pace.tell(13, 100, 1));
+    }
 }

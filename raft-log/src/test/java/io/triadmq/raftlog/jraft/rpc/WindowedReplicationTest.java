@@ -37,8 +37,9 @@ final class WindowedReplicationTest {
                 (Lane.of(arguments[1]) == Lane.DATA ? data : control).add((Closure) arguments[3]);
                 return null;
             });
-    private final RaftClientService rpc =
-            new WindowedReplication(window, null, network, network::appendEntries, Runnable::run, index -> true).rpc();
+    private final RaftClientService rpc = new WindowedReplication(
+                    window, null, network, network::appendEntries, Runnable::run, index -> true, () -> 0, null)
+            .rpc();
 
     private void send(AppendEntriesRequest request) {
         var unused = rpc.appendEntries(new Endpoint("b", 1), request, -1, new RpcResponseClosureAdapter<>() {
