@@ -294,7 +294,7 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
         indexWriter.endRound(batch);
         producers.endRound(batch);
         uniqueKeys.endRound(batch);
-        halves.endRound();
+        halves.endRound(batch);
         applied = new AppliedState(point, logTime, endPosition);
         applied.put(batch, scratch);
         store.write(batch);

@@ -44,7 +44,7 @@ final class HalfApplier {
      *
      * @param previous position of the producer's half message before this one
      */
-    SendResult store(MessageBatchCursor request, long entryPosition, long logTime, long previous, StoreBatch batch) {
+    SendResult store(MessageBatchCursor request, long entryPosition, long logTime, long previous) {
         long position = entryPosition + request.recordAt();
         HalfMessage half = new HalfMessage(
                 position,
@@ -60,7 +60,7 @@ final class HalfApplier {
                 HalfMessage.State.OPEN,
                 request.untilResolved(),
                 request.orderKey());
-        halves.add(half, batch);
+        halves.addNew(half);
         return new SendResult(Status.STORED, position, new long[] {position}, logTime, 0);
     }
 
@@ -82,7 +82,7 @@ final class HalfApplier {
         }
         if (!half.begun()) { // else it is a repetition, which may come late
             long firstCheck = halves.led(logTime) + Math.max(0, command.firstCheckMillis());
-            halves.add(half.begunAndLeftInPeaceUntil(firstCheck), batch);
+            halves.update(half.begunAndLeftInPeaceUntil(firstCheck), batch);
         }
         return new CommandResult.Unresolved(List.of(half.position()));
     }
@@ -111,7 +111,7 @@ final class HalfApplier {
             return COMMITTED_BEFORE;
         }
         if (blocked && command.commit()) {
-            halves.add(half.waiting(), batch);
+            halves.update(half.waiting(), batch);
             return new CommandResult.Resolved(true, -1, true);
         }
         long offset = command.commit() ? show(half, queueOf(half), position, logTime, batch) : -1;
@@ -216,7 +216,7 @@ final class HalfApplier {
         for (long position : command.positions()) {
             HalfMessage half = halves.find(position);
             if (half != null && !isLeftInPeace(half, logTime)) {
-                halves.add(half.checked(halves.led(logTime) + Math.max(0, command.nextCheckMillis())), batch);
+                halves.update(half.checked(halves.led(logTime) + Math.max(0, command.nextCheckMillis())), batch);
                 unresolved.add(position);
             }
         }

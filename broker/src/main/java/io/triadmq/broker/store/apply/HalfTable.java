@@ -63,6 +63,9 @@ final class HalfTable implements HalfMessages {
     /** Unresolved ones, eldest first. */
     private final LinkedHashMap<Long, HalfMessage> cached = new LinkedHashMap<>();
 
+    /** New in this round and not in its batch yet. A message that the round also resolves never gets a row. */
+    private final Map<Long, HalfMessage> unwritten = new LinkedHashMap<>();
+
     /** What the round's batch deletes and RocksDB still shows. */
     private final Set<Long> removed = new HashSet<>();
 
@@ -94,6 +97,7 @@ final class HalfTable implements HalfMessages {
 
     void load() {
         cached.clear();
+        unwritten.clear();
         removed.clear();
         resolvedInRound.clear();
         forgottenBefore = 0;
@@ -120,13 +124,31 @@ final class HalfTable implements HalfMessages {
     /** Parks or reopens a message, which may change its row's key. */
     void move(HalfMessage before, HalfMessage after, StoreBatch batch) {
         batch.delete(Table.HALVES, keyOf(before));
-        add(after, batch);
+        update(after, batch);
         if (after.isOpen()) {
             reopened = Math.min(reopened, after.position());
         }
     }
 
-    void add(HalfMessage half, StoreBatch batch) {
+    void addNew(HalfMessage half) {
+        remember(half);
+        unwritten.put(half.position(), half);
+    }
+
+    void update(HalfMessage half, StoreBatch batch) {
+        remember(half);
+        unwritten.remove(half.position());
+        write(half, batch);
+    }
+
+    private void remember(HalfMessage half) {
+        cached.put(half.position(), half);
+        if (half.untilResolved()) {
+            order.put(half);
+        }
+    }
+
+    private void write(HalfMessage half, StoreBatch batch) {
         value.clear();
         value.putInt(half.queue().topicId())
                 .putInt(half.queue().number())
@@ -141,12 +163,10 @@ final class HalfTable implements HalfMessages {
                         | STATES.indexOf(half.state()) << STATE_SHIFT);
         if (half.untilResolved()) {
             value.putLong(half.orderKey());
-            order.put(half);
         }
         value.putBytes(half.producerGroup().getBytes(StandardCharsets.UTF_8));
         byte[] rowKey = keyOf(half);
         batch.put(Table.HALVES, rowKey, rowKey.length, value.array(), value.length());
-        cached.put(half.position(), half);
     }
 
     /** The unresolved or parked one at a position, as of now in apply. */
@@ -164,7 +184,9 @@ final class HalfTable implements HalfMessages {
     /** Ends the life of a half message. */
     void resolve(HalfMessage half, boolean committed, long queueOffset, long logTime, StoreBatch batch) {
         BigEndian.putLong(key, 0, half.position());
-        batch.delete(Table.HALVES, keyOf(half));
+        if (unwritten.remove(half.position()) == null) {
+            batch.delete(Table.HALVES, keyOf(half));
+        }
         order.remove(half);
         cached.remove(half.position());
         removed.add(half.position());
@@ -218,7 +240,9 @@ final class HalfTable implements HalfMessages {
     }
 
     /** The round's batch is about to be written. */
-    void endRound() {
+    void endRound(StoreBatch batch) {
+        unwritten.values().forEach(half -> write(half, batch));
+        unwritten.clear();
         removed.clear();
         resolvedInRound.clear();
         forgottenBefore = 0;

@@ -173,8 +173,8 @@ final class SendApplier {
         for (int i = 0; i < positions.length; i++) {
             request.nextMessage();
             long before = i == 0 ? previous : positions[i - 1];
-            positions[i] = halves.store(request, entryPosition, storeTime, before, batch)
-                    .positions()[0];
+            positions[i] =
+                    halves.store(request, entryPosition, storeTime, before).positions()[0];
         }
         return new SendResult(Status.STORED, positions[0], positions, storeTime, 0);
     }

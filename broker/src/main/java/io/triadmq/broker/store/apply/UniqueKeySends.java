@@ -70,7 +70,7 @@ final class UniqueKeySends {
             return store(request, parts, windowMillis, entryPosition, logTime, batch);
         }
         SendResult waiting = request.half()
-                ? halves.store(request, entryPosition, logTime, HalfMessage.NONE, batch)
+                ? halves.store(request, entryPosition, logTime, HalfMessage.NONE)
                 : timers.set(request, entryPosition, logTime, Timer.NONE, batch);
         long position = waiting.positions()[0];
         remember(request, parts[0], windowMillis, position, position, logTime, batch);
