@@ -54,21 +54,18 @@ final class ChecksummedMessages {
 
     /**
      * @param bytes not changed afterwards: the message refers to them instead of copying its entries
-     * @param offset where the encoded message begins
-     * @param end where it ends
      * @throws IOException the bytes are not what the sender encoded
      */
-    static Message decode(Message prototype, byte[] bytes, int offset, int end, int rpcId) throws IOException {
-        if (offset == end) {
+    static Message decode(Message prototype, ByteBuffer bytes, int rpcId) throws IOException {
+        if (!bytes.hasRemaining()) {
             throw new IOException("it is empty");
         }
-        int start = offset;
-        if (bytes[offset] != FIELD_1_NUMBER && bytes[offset] != FIELD_1_TEXT) {
-            verify(ByteBuffer.wrap(bytes, offset, end - offset), rpcId);
-            start += PREFIX_BYTES;
+        byte first = bytes.get(bytes.position());
+        if (first != FIELD_1_NUMBER && first != FIELD_1_TEXT) {
+            verify(bytes.duplicate(), rpcId);
+            bytes.position(bytes.position() + PREFIX_BYTES);
         }
-        CodedInputStream in =
-                UnsafeByteOperations.unsafeWrap(bytes, start, end - start).newCodedInput();
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
         in.enableAliasing(true);
         return prototype.getParserForType().parseFrom(in);
     }

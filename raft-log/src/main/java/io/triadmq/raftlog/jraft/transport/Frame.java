@@ -1,8 +1,11 @@
 package io.triadmq.raftlog.jraft.transport;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Message;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A frame that has arrived. The layout is that of SOFABolt's protocol 1, which older nodes speak. Numbers are big-endian.
@@ -58,10 +61,12 @@ public final class Frame {
     /** The body was skipped for lack of memory, and is empty. */
     final boolean isDropped;
 
-    /** May be longer than {@link #bodyBytes}. */
-    final byte[] body;
+    /** A direct one is reused after {@link FrameDecoder#release}. */
+    final ByteBuffer body;
 
     final int bodyBytes;
+    final AtomicBoolean released = new AtomicBoolean();
+
     private final int typeBytes;
     private final int contentOffset;
 
@@ -71,8 +76,7 @@ public final class Frame {
             int timeoutOrStatus,
             int typeBytes,
             int headerBytes,
-            byte[] body,
-            int bodyBytes,
+            ByteBuffer body,
             boolean isDropped) {
         this.isPing = isPing;
         this.id = id;
@@ -80,16 +84,23 @@ public final class Frame {
         this.typeBytes = typeBytes;
         this.contentOffset = typeBytes + headerBytes;
         this.body = body;
-        this.bodyBytes = bodyBytes;
+        this.bodyBytes = body.capacity();
         this.isDropped = isDropped;
     }
 
     String typeName() {
-        return new String(body, 0, typeBytes, StandardCharsets.US_ASCII);
+        byte[] name = new byte[typeBytes];
+        body.get(0, name);
+        return new String(name, StandardCharsets.US_ASCII);
     }
 
     /** @throws IOException the content is not what the sender encoded */
     Message decode(Message prototype) throws IOException {
-        return ChecksummedMessages.decode(prototype, body, contentOffset, bodyBytes, id);
+        ByteBuffer content = body.slice(contentOffset, bodyBytes - contentOffset);
+        // JRaft copies entries and keeps no part of their request. It may keep any other message.
+        if (body.isDirect() && !(prototype instanceof AppendEntriesRequest)) {
+            content = ByteBuffer.allocate(content.remaining()).put(content).flip();
+        }
+        return ChecksummedMessages.decode(prototype, content, id);
     }
 }

@@ -1,35 +1,37 @@
 package io.triadmq.raftlog.jraft.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of one connection into frames. Each body is copied once, from the socket's buffers into the array that
- * the decoded message then refers to. Owned by the connection's event loop.
+ * Cuts the bytes of one connection into frames. The decoded message refers to the frame's body.
+ * Owned by the connection's event loop.
  */
 final class FrameDecoder {
-    private static final byte[] EMPTY = {};
 
     private final byte kind;
     private final ByteBudget budget;
-    private final SpareArray arrays;
+    private final BodyBuffers buffers;
     private final ByteBuffer head;
     private @Nullable Frame partial;
     private int missingBytes;
 
+    /** The last result of {@link #restOfBody}. */
+    private @Nullable ByteBuf inPlace;
+
     /**
      * @param kind {@link Frame#REQUEST} or {@link Frame#RESPONSE}; a connection carries one kind in each direction
-     * @param budget charged with each body; the receiver of a frame releases it
+     * @param budget charged with each body; the receiver of a frame calls {@link #release}
      */
     FrameDecoder(byte kind, ByteBudget budget) {
-        this(kind, budget, new SpareArray());
+        this(kind, budget, new BodyBuffers(0));
     }
 
-    /** @param arrays gives the arrays for the bodies */
-    FrameDecoder(byte kind, ByteBudget budget, SpareArray arrays) {
-        this.arrays = arrays;
+    FrameDecoder(byte kind, ByteBudget budget, BodyBuffers buffers) {
+        this.buffers = buffers;
         this.kind = kind;
         this.budget = budget;
         this.head = ByteBuffer.allocate(kind == Frame.REQUEST ? Frame.REQUEST_HEAD_BYTES : Frame.RESPONSE_HEAD_BYTES);
@@ -52,14 +54,41 @@ final class FrameDecoder {
             frame = begin();
         }
         int count = Math.min(missingBytes, in.readableBytes());
-        if (frame.isDropped) {
+        if (frame.isDropped || isInPlace(in)) {
             in.skipBytes(count);
         } else {
-            in.readBytes(frame.body, frame.bodyBytes - missingBytes, count);
+            in.readBytes(frame.body.slice(frame.bodyBytes - missingBytes, count));
         }
         missingBytes -= count;
         partial = missingBytes == 0 ? null : frame;
         return missingBytes == 0 ? frame : null;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equals would compare the content
+    private boolean isInPlace(ByteBuf in) {
+        return in == inPlace;
+    }
+
+    /** An empty buffer over the missing part of a direct body, or null. Fill it, and pass it to {@link #next} before any other. */
+    @Nullable
+    ByteBuf restOfBody() {
+        inPlace = partial != null && partial.body.isDirect()
+                ? Unpooled.wrappedBuffer(partial.body.slice(partial.bodyBytes - missingBytes, missingBytes))
+                        .clear()
+                : null;
+        return inPlace;
+    }
+
+    int missingBytes() {
+        return missingBytes;
+    }
+
+    /** Frees a frame's body for reuse. Any thread. Idempotent. */
+    void release(Frame frame) {
+        if (frame.released.compareAndSet(false, true)) {
+            budget.release(frame.bodyBytes);
+            buffers.release(frame.body);
+        }
     }
 
     boolean isWithinFrame() {
@@ -69,7 +98,7 @@ final class FrameDecoder {
     /** The connection has ended. */
     void close() {
         if (partial != null) {
-            budget.release(partial.bodyBytes);
+            release(partial);
             partial = null;
         }
     }
@@ -94,14 +123,13 @@ final class FrameDecoder {
         }
         missingBytes = (int) bodyBytes;
         boolean hasRoom = budget.tryAcquire(missingBytes);
-        byte[] body = hasRoom ? allocate(missingBytes) : EMPTY;
-        return new Frame(
-                isPing, id, timeoutOrStatus, typeBytes, headerBytes, body, hasRoom ? missingBytes : 0, !hasRoom);
+        ByteBuffer body = allocate(hasRoom ? missingBytes : 0);
+        return new Frame(isPing, id, timeoutOrStatus, typeBytes, headerBytes, body, !hasRoom);
     }
 
-    private byte[] allocate(int bytes) {
+    private ByteBuffer allocate(int bytes) {
         try {
-            return arrays.take(bytes);
+            return buffers.take(bytes);
         } catch (OutOfMemoryError e) {
             budget.release(bytes);
             throw e;

@@ -56,9 +56,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<ByteBuf> imple
         this.channel = channel;
         this.connections = connections;
         this.requests = requests;
-        this.decoder = new FrameDecoder(Frame.REQUEST, connections.requestBytes, requests.arrays);
+        this.decoder = new FrameDecoder(Frame.REQUEST, connections.requestBytes, requests.buffers);
         this.remoteAddress = String.valueOf(channel.remoteAddress()).replaceFirst("^.*/", "");
         channel.config().setWriteBufferWaterMark(UNSENT_BYTES);
+        channel.config().setRecvByteBufAllocator(new InPlaceReads(channel, decoder));
     }
 
     String remoteAddress() {
@@ -96,7 +97,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<ByteBuf> imple
             ticksSinceFrame = 0;
             established = established || connections.establish(this);
             failed = !established;
-            Runnable release = () -> connections.requestBytes.release(frame.bodyBytes);
+            Runnable release = () -> decoder.release(frame);
             if (failed) {
                 release.run();
             } else if (frame.isPing) {

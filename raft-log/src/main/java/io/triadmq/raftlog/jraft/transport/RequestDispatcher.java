@@ -3,7 +3,6 @@ package io.triadmq.raftlog.jraft.transport;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Message;
 import java.io.IOException;
 import java.util.Map;
@@ -14,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Verifies and decodes a request on the event loop, and hands it to the thread of its processor. Thread-safe. */
 final class RequestDispatcher {
-    final SpareArray arrays = new SpareArray();
+    final BodyBuffers buffers = new BodyBuffers(BodyBuffers.DIRECT_BYTES);
 
     private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
 
@@ -58,9 +57,6 @@ final class RequestDispatcher {
                     }
                 } finally {
                     release.run();
-                    if (request instanceof AppendEntriesRequest) {
-                        arrays.giveBack(frame.body); // JRaft has copied the entries, and keeps no part of the request
-                    }
                 }
             });
             return Frame.OK;

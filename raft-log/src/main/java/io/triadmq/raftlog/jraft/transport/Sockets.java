@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /** Event loops and socket options of both ends: epoll where the native library loads, NIO elsewhere. */
 final class Sockets {
     private static final int STOP_SECONDS = 2;
-    private static final int MAX_READ_BYTES = 256 * 1024;
+    static final int MAX_READ_BYTES = 256 * 1024;
     private static final int MAX_FRAMES_PER_FLUSH = 256;
 
     private Sockets() {}

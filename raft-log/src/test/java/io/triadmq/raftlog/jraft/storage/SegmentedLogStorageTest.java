@@ -100,7 +100,7 @@ final class SegmentedLogStorageTest {
 
         for (int index = 1; index <= last; index++) {
             assertEquals(new LogId(index, 1), get(index).getId());
-            assertEquals(index, get(index).getData().get(0));
+            assertEquals((byte) index, get(index).getData().get(0));
         }
         assertNull(storage.getEntry(last + 1));
     }

@@ -16,6 +16,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,15 +50,15 @@ final class ChecksummedMessagesTest {
     void everyFlippedBit_andAnotherRpcId_isRefused() throws IOException {
         for (Message message : MESSAGES) {
             byte[] sent = encode(message);
-            assertEquals(message, ChecksummedMessages.decode(message, sent, 0, sent.length, ID));
-            assertThrows(IOException.class, () -> ChecksummedMessages.decode(message, sent, 0, sent.length, ID + 1));
+            assertEquals(message, ChecksummedMessages.decode(message, ByteBuffer.wrap(sent), ID));
+            assertThrows(IOException.class, () -> ChecksummedMessages.decode(message, ByteBuffer.wrap(sent), ID + 1));
 
             for (int bit = 0; bit < 8 * sent.length; bit++) {
                 byte[] arrived = sent.clone();
                 arrived[bit / 8] ^= (byte) (1 << bit % 8);
                 assertThrows(
                         IOException.class,
-                        () -> ChecksummedMessages.decode(message, arrived, 0, arrived.length, ID),
+                        () -> ChecksummedMessages.decode(message, ByteBuffer.wrap(arrived), ID),
                         "bit " + bit);
             }
         }
@@ -74,9 +75,7 @@ final class ChecksummedMessagesTest {
                     read.toBuilder()
                             .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                             .build());
-            assertEquals(
-                    message,
-                    ChecksummedMessages.decode(message, message.toByteArray(), 0, message.getSerializedSize(), ID));
+            assertEquals(message, ChecksummedMessages.decode(message, ByteBuffer.wrap(message.toByteArray()), ID));
         }
     }
 

@@ -101,4 +101,22 @@ final class FrameTest {
         stalled.close();
         assertFalse(other.next(entries(10_000)).isDropped);
     }
+
+    @Test
+    void largeFrame_isReadInPlace_andKeepsItsBufferUntilItIsReleased() throws IOException {
+        FrameDecoder decoder = new FrameDecoder(
+                Frame.REQUEST, new ByteBudget(Long.MAX_VALUE), new BodyBuffers(BodyBuffers.DIRECT_BYTES));
+        ByteBuf in = entries(30_000);
+        assertNull(decoder.next(in.readSlice(100)));
+        assertNull(decoder.next(decoder.restOfBody().writeBytes(in, 10_000)));
+        Frame first = decoder.next(decoder.restOfBody().writeBytes(in));
+
+        assertFalse(decoder.next(entries(20_000)).body.isDirect());
+        assertEquals(Wire.entries(1, 30_000), first.decode(AppendEntriesRequest.getDefaultInstance()));
+
+        decoder.release(first);
+        assertTrue(decoder.next(entries(20_000)).body.isDirect());
+        decoder.release(first);
+        assertFalse(decoder.next(entries(20_000)).body.isDirect(), "a second release frees nothing");
+    }
 }
