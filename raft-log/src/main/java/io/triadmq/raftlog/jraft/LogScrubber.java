@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Verifies the whole log in the background: after the start, once a week, and on request. It finds corrupt entries while other
  * members still have them. Recovery at start checks only the tail.
+ *
+ * <p>A pass begins where the last one stopped, and wraps around. Frequent restarts therefore keep it from no entry.
  */
 final class LogScrubber {
     private static final Logger LOG = LoggerFactory.getLogger(LogScrubber.class);
@@ -40,6 +42,7 @@ final class LogScrubber {
 
     private static final long STOP_MILLIS = 5_000;
 
+    private final ScrubCursor cursor;
     private final SegmentedLog log;
     private final LogRepairer repairer;
     private final EntryFetcher others;
@@ -55,11 +58,13 @@ final class LogScrubber {
 
     LogScrubber(
             String group,
+            ScrubCursor cursor,
             SegmentedLog log,
             LogRepairer repairer,
             EntryFetcher others,
             UnrepairableScrubHandler unrepairable,
             FatalErrorLatch fatalError) {
+        this.cursor = cursor;
         this.log = log;
         this.repairer = repairer;
         this.others = others;
@@ -116,8 +121,23 @@ final class LogScrubber {
 
     private void checkAll() throws IOException, InterruptedException {
         long last = log.lastIndex();
+        long resume = Math.min(cursor.next(), last + 1);
+        try {
+            long checked = check(resume, last) + check(0, resume - 1);
+            if (checked > 0 && !isStopped()) {
+                cursor.moveTo(last + 1); // no pass has read the entries from here on
+                LOG.info("all {} entries of the log up to {} are intact", checked, last);
+            }
+        } finally {
+            cursor.save();
+        }
+    }
+
+    /** Returns the number of entries that the log has in this range. */
+    private long check(long first, long last) throws IOException, InterruptedException {
         long checked = 0;
-        for (long index = log.firstIndex(); index <= last && !isStopped(); index++) {
+        for (long index = Math.max(first, log.firstIndex()); index <= last && !isStopped(); index++) {
+            cursor.moveTo(index);
             LogRecord record = intact(index);
             if (record == null) {
                 // Retention took it, or it lost against another leader's: go on with what there is.
@@ -128,9 +148,7 @@ final class LogScrubber {
             checked++;
             throttle.spend(SegmentedLog.ENTRY_HEADER_BYTES + record.payload().length, this::isStopped);
         }
-        if (checked > 0 && !isStopped()) {
-            LOG.info("all {} entries of the log up to {} are intact", checked, last);
-        }
+        return checked;
     }
 
     /** Waits for as long as the entry is damaged; null when it is not in the log any more, or this is stopped. */

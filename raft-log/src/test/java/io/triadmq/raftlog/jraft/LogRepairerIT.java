@@ -3,6 +3,7 @@ package io.triadmq.raftlog.jraft;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -307,6 +308,41 @@ final class LogRepairerIT {
             group.stop(0);
             group.start(0); // It has kept its log.
         }
+    }
+
+    /** The only member stops at the first corrupt entry that it meets, which shows the order of the scrub. */
+    @Test
+    @Tag("long")
+    void scrub_resumesAfterARestart_andThenChecksTheEntriesBeforeItsCursor() throws Exception {
+        try (Group group = group(1)) {
+            Place before = Place.sealed(group, 0, 10);
+            Place behind = Place.sealed(group, 0, 20);
+            group.machineOf(0).flush();
+            group.stop(0);
+            behind.flip();
+            String atBehind = scrubUntilBroken(group);
+
+            before.flip();
+            assertEquals(atBehind, scrubUntilBroken(group), "it resumes");
+
+            behind.flip();
+            String atBefore = scrubUntilBroken(group);
+            assertNotEquals(atBehind, atBefore, "it wraps around");
+
+            behind.flip();
+            Path cursor = group.directory(0).resolve(ScrubCursor.FILE);
+            Files.writeString(cursor, Files.readString(cursor).replaceFirst("10", "15"));
+            Files.createDirectory(cursor.resolveSibling(ScrubCursor.FILE + ".tmp"));
+            assertEquals(atBefore, scrubUntilBroken(group), "the cursor is corrupt, and cannot be saved");
+        }
+    }
+
+    private static String scrubUntilBroken(Group group) throws Exception {
+        group.start(0);
+        Group.awaitTrue("the owner is told", () -> group.machineOf(0).brokenBy.get() != null);
+        Throwable cause = assertInstanceOf(DamageException.class, group.machineOf(0).brokenBy.get());
+        group.stop(0);
+        return cause.getMessage();
     }
 
     private Group group(int size) throws IOException {
