@@ -209,6 +209,11 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
         return index;
     }
 
+    /** For the thread that merges its runs. */
+    public KeyIndex keys() {
+        return keys;
+    }
+
     /** Forgets what points below a log position, if that is not done; any thread but apply's, one at a time. */
     public void dropBefore(long position) {
         int state = installs;

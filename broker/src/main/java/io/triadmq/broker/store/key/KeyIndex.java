@@ -48,27 +48,29 @@ public final class KeyIndex implements MessageKeys {
     private int recordAt;
 
     /** Completed in this round, and not yet readable. */
-    private final List<Run> completed = new ArrayList<>();
+    private final List<KeyRun> completed = new ArrayList<>();
 
     private volatile FreshKeys fresh = adding;
-    private volatile ConcurrentSkipListMap<Long, Run> runs = new ConcurrentSkipListMap<>();
-
-    private record Run(long end, long firstMillis, long lastMillis) {}
+    private volatile RunSet runSet = new RunSet();
 
     public KeyIndex(StateStore store) {
         this.store = store;
     }
 
+    RunSet runSet() {
+        return runSet;
+    }
+
     /** Reads everything anew. Apply thread, between rounds. */
     public void load() {
-        ConcurrentSkipListMap<Long, Run> loaded = new ConcurrentSkipListMap<>();
+        RunSet loaded = new RunSet();
         long end = 0;
         try (StoreCursor rows = store.cursor(Table.KEYS)) {
             for (boolean more = rows.seek(KeyRows.key(KeyRows.RUN, 0)); more; more = rows.next()) {
                 end = BigEndian.getLong(rows.key(), 1);
-                loaded.put(
+                loaded.runs.put(
                         end,
-                        new Run(end, BigEndian.getLong(rows.value(), 0), BigEndian.getLong(rows.value(), Long.BYTES)));
+                        new KeyRun(end, BigEndian.getLong(rows.value(), 0), BigEndian.getLong(rows.value(), Long.BYTES)));
             }
             adding = new FreshKeys(end, RUN_KEYS);
             for (boolean more = rows.first(); more && rows.key()[0] == KeyRows.FRESH; more = rows.next()) {
@@ -77,7 +79,7 @@ public final class KeyIndex implements MessageKeys {
         }
         completed.clear();
         adding.publish();
-        runs = loaded;
+        runSet = loaded;
         fresh = adding;
     }
 
@@ -121,7 +123,7 @@ public final class KeyIndex implements MessageKeys {
         }
         writer.write(adding, end, batch);
         batch.deleteRange(Table.KEYS, KeyRows.key(KeyRows.FRESH, 0), KeyRows.key(KeyRows.FRESH, end));
-        completed.add(new Run(end, adding.firstMillis(), adding.lastMillis()));
+        completed.add(new KeyRun(end, adding.firstMillis(), adding.lastMillis()));
         adding = new FreshKeys(end, RUN_KEYS);
     }
 
@@ -132,8 +134,8 @@ public final class KeyIndex implements MessageKeys {
 
     /** The round is written: lets readers see it. */
     public void publish() {
-        for (Run run : completed) {
-            runs.put(run.end(), run);
+        for (KeyRun run : completed) {
+            runSet.runs.put(run.end(), run);
         }
         completed.clear();
         adding.publish();
@@ -151,23 +153,28 @@ public final class KeyIndex implements MessageKeys {
                 || (elsewhere && !visitAll(moves(newest.find(moved, storedTo)), visitor))) {
             return;
         }
+        RunSet set = runSet;
+        long next = set.lastEndWhere(newest.begin, run -> run.firstMillis() <= storedTo);
+        // The last run that is too early ends where the time range begins.
+        long inTimeFrom = set.lastEndWhere(next, run -> run.lastMillis() < storedFrom);
+        long stopAt = wanted.unique() ? inTimeFrom : 0;
         int early = 0;
-        long inTimeFrom = 0;
-        for (Run run : runs.headMap(newest.begin, true).descendingMap().values()) {
-            boolean inTime = run.lastMillis() >= storedFrom;
-            if (run.firstMillis() > storedTo || (!inTime && (wanted.unique() || early >= MAX_EARLY))) {
-                continue;
-            }
-            if (!visitor.lookOn() || (inTime && !visit(positions(run, stored), visitor))) {
-                return;
-            }
-            if (!inTime || elsewhere) {
-                long[] positions = positions(run, moved);
-                early += inTime ? 0 : positions.length;
-                // The first run that is too early ends where time begins that was asked about.
-                inTimeFrom = inTime ? 0 : Math.max(inTimeFrom, run.end());
-                if (!visitAll(from(inTimeFrom, moves(positions)), visitor)) {
+        while (next > stopAt && visitor.lookOn()) {
+            // The hashes of moved records include those of stored ones.
+            RunSet.Candidates candidates = set.candidates(next, moved);
+            next = candidates.next();
+            for (int i = candidates.runs().size() - 1; i >= 0; i--) {
+                KeyRun run = candidates.runs().get(i);
+                boolean inTime = run.end() > inTimeFrom;
+                if (run.end() <= stopAt || !visitor.lookOn() || (inTime && !visit(positions(run, stored), visitor))) {
                     return;
+                }
+                if (!inTime || elsewhere) {
+                    long[] positions = positions(run, moved);
+                    early += inTime ? 0 : positions.length;
+                    if (!visitAll(from(inTime ? 0 : inTimeFrom, moves(positions)), visitor) || early >= MAX_EARLY) {
+                        return;
+                    }
                 }
             }
         }
@@ -177,7 +184,7 @@ public final class KeyIndex implements MessageKeys {
         return Arrays.stream(positions).filter(each -> each >= position).toArray();
     }
 
-    private long[] positions(Run run, KeyMatch match) {
+    private long[] positions(KeyRun run, KeyMatch match) {
         try (StoreCursor rows = store.cursor(Table.KEYS)) {
             return KeyRows.find(rows, run.end(), match);
         }
@@ -241,6 +248,7 @@ public final class KeyIndex implements MessageKeys {
 
     /** Forgets keys of messages below a position, whose bytes are gone. Local to this replica; any thread but apply's. */
     public void dropBefore(long position) {
+        ConcurrentSkipListMap<Long, KeyRun> runs = runSet.runs;
         Long gone = runs.floorKey(position);
         if (gone != null) {
             runs.headMap(gone, true).clear();

@@ -46,6 +46,29 @@ final class KeyRows {
         return found.build().sorted().map(distance -> end - distance).toArray();
     }
 
+    /** Returns the distinct hashes of the run that ends at {@code end}, in unsigned order; none if the run is gone. */
+    static int[] hashes(StoreCursor rows, long end) {
+        byte[] run = key(SORTED, end);
+        int[] hashes = new int[0];
+        int count = 0;
+        ByteCursor value = new ByteCursor();
+        for (boolean more = rows.seek(run); more && isOf(rows, run); more = rows.next()) {
+            if (count + RunWriter.KEYS_PER_ROW > hashes.length) {
+                hashes = Arrays.copyOf(hashes, 2 * (count + RunWriter.KEYS_PER_ROW));
+            }
+            value.over(rows.value(), 0, rows.valueLength());
+            int hash = 0;
+            while (value.remaining() > 0) {
+                hash += (int) value.getVarint();
+                value.getVarint(); // the position
+                if (count == 0 || hashes[count - 1] != hash) {
+                    hashes[count++] = hash;
+                }
+            }
+        }
+        return Arrays.copyOf(hashes, count);
+    }
+
     private static boolean isOf(StoreCursor rows, byte[] run) {
         return rows.keyLength() > run.length && Arrays.equals(rows.key(), 0, run.length, run, 0, run.length);
     }

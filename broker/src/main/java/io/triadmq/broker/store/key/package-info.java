@@ -3,8 +3,8 @@
  *
  * <p>A row per key would cost apply more than everything else it does for a message. So the keys of an entry are one row,
  * and when some ten thousand have come together they are sorted and stored again as a <em>run</em>, in which a key is
- * found with one seek. A search looks at the keys that are not in a run yet, which are also in memory, and then at one
- * place of every run.
+ * found with one seek. A search looks at the keys that are not in a run yet, which are also in memory, and then at the
+ * runs. Local {@link MergedFile}s name the runs that have a hash, so that a search skips the others.
  *
  * <pre>
  * table  key                                       value

@@ -4,6 +4,7 @@ import io.triadmq.broker.store.apply.Applier;
 import io.triadmq.broker.store.entry.EntryAnswer;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.index.LogMessageReader;
+import io.triadmq.broker.store.key.KeyMergeThread;
 import io.triadmq.broker.store.kv.StateCheck;
 import io.triadmq.broker.store.kv.StateFlusher;
 import io.triadmq.broker.store.kv.StateStore;
@@ -50,6 +51,7 @@ public final class Replica implements AutoCloseable {
     private final CommitLog<EntryAnswer> log;
     private final StateFlusher flusher;
     private final StateCheck check;
+    private final KeyMergeThread keyMerges;
     private final LogMessageReader reader;
     private final LogClock clock;
     private boolean closed;
@@ -60,7 +62,7 @@ public final class Replica implements AutoCloseable {
             Sequencer sequencer,
             CommitLog<EntryAnswer> log,
             StateFlusher flusher,
-            StateCheck check,
+            StateCheck check, KeyMergeThread keyMerges,
             LogMessageReader reader,
             LogClock clock) {
         this.store = store;
@@ -70,6 +72,7 @@ public final class Replica implements AutoCloseable {
         this.log = log;
         this.flusher = flusher;
         this.check = check;
+this.keyMerges = keyMerges;
         this.reader = reader;
         this.clock = clock;
     }
@@ -170,7 +173,8 @@ public final class Replica implements AutoCloseable {
             LostState lost = new LostState(config);
             store.onDamage(
                     damage -> onBroken.accept(damage instanceof NeedsUpgrade ? damage : lost.judge(damage, log)));
-            return new Replica(store, applier, sequencer, log, flusher, new StateCheck(name, store), reader, clock);
+KeyMergeThread keyMerges = new KeyMergeThread(name, applier.keys(), store, config.stateDirectory());
+return new Replica(store, applier, sequencer, log, flusher, new StateCheck(name, store), keyMerges, reader, clock);
         } catch (IOException | RuntimeException e) {
             started.completeExceptionally(e);
             if (applier != null) {
@@ -300,6 +304,7 @@ public final class Replica implements AutoCloseable {
         closed = true;
         sequencer.close();
         check.close();
+keyMerges.close();
         flusher.close();
         log.close();
         try {

@@ -1,0 +1,10 @@
+package io.triadmq.broker.store.key;
+
+/**
+ * Describes one sorted run of table KEYS.
+ *
+ * @param end log position behind its last entry
+ * @param firstMillis log time of its first entry
+ * @param lastMillis log time of its last entry
+ */
+record KeyRun(long end, long firstMillis, long lastMillis) {}
