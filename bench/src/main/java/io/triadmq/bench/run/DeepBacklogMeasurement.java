@@ -87,7 +87,7 @@ final class DeepBacklogMeasurement {
                 result.put("indexBytesPerMessage", StoreFiles.bytes(index) / (double) messages));
     }
 
-    private static void awaitAcknowledged(GeneratorProcess filler, long wanted) throws Exception {
+    static void awaitAcknowledged(GeneratorProcess filler, long wanted) throws Exception {
         long seen = 0;
         long progressNanos = System.nanoTime();
         while (seen < wanted) {
@@ -132,7 +132,7 @@ final class DeepBacklogMeasurement {
             String leader = cluster.brokerAddresses().get(0);
             StoreFiles.evict(cluster.storeDirectories());
             result.detail(
-                    "look-up by key: cold %.0f ms; then old %.0f, middle %.0f, new %.0f, absent %.0f ms",
+                    "look-up by key: cold %.0f ms; then old %.1f, middle %.1f, new %.1f, absent %.1f ms",
                     result.put("lookUpMillisCold", lookUpMillis(rpc, leader, messages / 4)),
                     result.put("lookUpMillisOld", medianMillis(rpc, leader, 0)),
                     result.put("lookUpMillisMiddle", medianMillis(rpc, leader, messages / 2)),
