@@ -174,7 +174,14 @@ final class Replica<R> {
                 new ProgressMonitor(node, peers, votes, log, applier, inFlight, heartbeats, config.electionTimeout());
         UnrepairableScrubHandler unrepairable =
                 new UnrepairableScrubHandler(config.group(), peers, node, handovers, discarded, applied);
-        scrubber = new LogScrubber(config.group(), new ScrubCursor(config.directory()), log, repairer, store.fetcher, unrepairable, fatalError);
+        scrubber = new LogScrubber(
+                config.group(),
+                new ScrubCursor(config.directory()),
+                log,
+                repairer,
+                store.fetcher,
+                unrepairable,
+                fatalError);
         barriers = new ReadBarriers(node, timer);
         rosterWatch = new RosterWatch(peers, rosterFile, identity, node, server.executor());
         changes = new RosterChanges(peers, node, log, barriers, handovers, this::openPort, server.executor());

@@ -340,7 +340,8 @@ final class LogRepairerIT {
     private static String scrubUntilBroken(Group group) throws Exception {
         group.start(0);
         Group.awaitTrue("the owner is told", () -> group.machineOf(0).brokenBy.get() != null);
-        Throwable cause = assertInstanceOf(DamageException.class, group.machineOf(0).brokenBy.get());
+        Throwable cause = assertInstanceOf(
+                DamageException.class, group.machineOf(0).brokenBy.get());
         group.stop(0);
         return cause.getMessage();
     }

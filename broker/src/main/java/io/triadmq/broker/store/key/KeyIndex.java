@@ -70,7 +70,8 @@ public final class KeyIndex implements MessageKeys {
                 end = BigEndian.getLong(rows.key(), 1);
                 loaded.runs.put(
                         end,
-                        new KeyRun(end, BigEndian.getLong(rows.value(), 0), BigEndian.getLong(rows.value(), Long.BYTES)));
+                        new KeyRun(
+                                end, BigEndian.getLong(rows.value(), 0), BigEndian.getLong(rows.value(), Long.BYTES)));
             }
             adding = new FreshKeys(end, RUN_KEYS);
             for (boolean more = rows.first(); more && rows.key()[0] == KeyRows.FRESH; more = rows.next()) {

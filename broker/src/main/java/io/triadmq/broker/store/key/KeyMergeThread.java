@@ -31,7 +31,11 @@ public final class KeyMergeThread implements AutoCloseable {
     /** Starts the thread. */
     public KeyMergeThread(String name, KeyIndex index, StateStore store, Path stateDirectory) {
         this.index = index;
-        this.merger = new RunMerger(store, stateDirectory.resolve(DIRECTORY), () -> stateDirectory.toFile().getUsableSpace(), this::pace);
+        this.merger = new RunMerger(
+                store,
+                stateDirectory.resolve(DIRECTORY),
+                () -> stateDirectory.toFile().getUsableSpace(),
+                this::pace);
         this.thread = new Thread(this::run, "key-merge-" + name);
         this.thread.setDaemon(true);
         this.thread.start();

@@ -112,7 +112,9 @@ final class MergedFile {
                     found.set(entry & (runs.size() - 1));
                 }
             }
-            return found.isEmpty() ? List.of() : found.stream().mapToObj(runs::get).toList();
+            return found.isEmpty()
+                    ? List.of()
+                    : found.stream().mapToObj(runs::get).toList();
         }
     }
 

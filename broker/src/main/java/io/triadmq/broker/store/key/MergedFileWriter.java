@@ -45,7 +45,8 @@ final class MergedFileWriter {
             @Override
             public int[] bucket(int number) {
                 int from = next;
-                while (next < hashes.length && hashes[next] >>> (Integer.SIZE - MergedFile.BUCKET_BITS_PER_RUN) == number) {
+                while (next < hashes.length
+                        && hashes[next] >>> (Integer.SIZE - MergedFile.BUCKET_BITS_PER_RUN) == number) {
                     next++;
                 }
                 int[] bucket = Arrays.copyOfRange(hashes, from, next);

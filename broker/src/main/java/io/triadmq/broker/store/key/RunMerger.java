@@ -89,7 +89,8 @@ final class RunMerger {
 
     /** Another log may have reused the positions. Retention may have deleted the file's first runs. */
     private boolean describes(MergedFile file, RunSet set) {
-        List<KeyRun> live = List.copyOf(set.runs.subMap(file.firstEnd(), true, file.lastEnd(), true).values());
+        List<KeyRun> live = List.copyOf(
+                set.runs.subMap(file.firstEnd(), true, file.lastEnd(), true).values());
         int deleted = file.runs.size() - live.size();
         return deleted >= 0
                 && !live.isEmpty()
@@ -168,7 +169,8 @@ final class RunMerger {
         }
     }
 
-    private static MergedFileWriter.Source open(RunSet set, MergedFile file, List<RandomAccessFile> opened) throws IOException {
+    private static MergedFileWriter.Source open(RunSet set, MergedFile file, List<RandomAccessFile> opened)
+            throws IOException {
         RandomAccessFile in;
         try {
             in = file.open();

@@ -62,7 +62,8 @@ public final class Replica implements AutoCloseable {
             Sequencer sequencer,
             CommitLog<EntryAnswer> log,
             StateFlusher flusher,
-            StateCheck check, KeyMergeThread keyMerges,
+            StateCheck check,
+            KeyMergeThread keyMerges,
             LogMessageReader reader,
             LogClock clock) {
         this.store = store;
@@ -72,7 +73,7 @@ public final class Replica implements AutoCloseable {
         this.log = log;
         this.flusher = flusher;
         this.check = check;
-this.keyMerges = keyMerges;
+        this.keyMerges = keyMerges;
         this.reader = reader;
         this.clock = clock;
     }
@@ -173,8 +174,9 @@ this.keyMerges = keyMerges;
             LostState lost = new LostState(config);
             store.onDamage(
                     damage -> onBroken.accept(damage instanceof NeedsUpgrade ? damage : lost.judge(damage, log)));
-KeyMergeThread keyMerges = new KeyMergeThread(name, applier.keys(), store, config.stateDirectory());
-return new Replica(store, applier, sequencer, log, flusher, new StateCheck(name, store), keyMerges, reader, clock);
+            KeyMergeThread keyMerges = new KeyMergeThread(name, applier.keys(), store, config.stateDirectory());
+            return new Replica(
+                    store, applier, sequencer, log, flusher, new StateCheck(name, store), keyMerges, reader, clock);
         } catch (IOException | RuntimeException e) {
             started.completeExceptionally(e);
             if (applier != null) {
@@ -304,7 +306,7 @@ return new Replica(store, applier, sequencer, log, flusher, new StateCheck(name,
         closed = true;
         sequencer.close();
         check.close();
-keyMerges.close();
+        keyMerges.close();
         flusher.close();
         log.close();
         try {

@@ -95,7 +95,9 @@ final class RunMergerTest {
 
     private void assertFiles(String... names) throws IOException {
         try (Stream<Path> files = Files.list(merged)) {
-            assertEquals(List.of(names), files.map(file -> file.getFileName().toString()).sorted().toList());
+            assertEquals(
+                    List.of(names),
+                    files.map(file -> file.getFileName().toString()).sorted().toList());
         }
     }
 
@@ -235,6 +237,11 @@ final class RunMergerTest {
         mergeAll();
 
         assertFound(0, 32);
-        assertEquals(32, index.runSet().candidates(3_200, new KeyMatch(hash, hash, false)).runs().size());
+        assertEquals(
+                32,
+                index.runSet()
+                        .candidates(3_200, new KeyMatch(hash, hash, false))
+                        .runs()
+                        .size());
     }
 }
