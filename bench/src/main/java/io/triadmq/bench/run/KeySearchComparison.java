@@ -40,7 +40,7 @@ public final class KeySearchComparison implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help.")
-    private boolean help;
+    boolean help;
 
     @Option(names = "--baseline", required = true, paramLabel = "DIR", description = "The jars of the earlier release.")
     private Path baseline = Path.of("");

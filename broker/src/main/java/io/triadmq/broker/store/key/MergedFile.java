@@ -51,11 +51,12 @@ final class MergedFile {
     /** Reads and verifies the header. */
     static MergedFile load(Path directory, Path path) throws IOException {
         try (RandomAccessFile in = new RandomAccessFile(path.toFile(), "r")) {
-            ByteBuffer start = read(in, 0, 3 * Integer.BYTES);
+            ByteBuffer start = ByteBuffer.wrap(read(in, 0, 3 * Integer.BYTES));
             require(start.getInt() == MAGIC, "unknown format");
             int runBits = start.getInt();
             require(runBits > 0 && runBits <= MAX_RUN_BITS, "bad number of runs");
-            ByteBuffer rest = read(in, start.capacity(), ((3 * Long.BYTES) << runBits) + Integer.BYTES);
+            ByteBuffer rest =
+                    ByteBuffer.wrap(read(in, start.capacity(), ((3 * Long.BYTES) << runBits) + Integer.BYTES));
             List<KeyRun> runs = new ArrayList<>();
             while (runs.size() < 1 << runBits) {
                 runs.add(new KeyRun(rest.getLong(), rest.getLong(), rest.getLong()));
@@ -120,13 +121,14 @@ final class MergedFile {
 
     /** Returns null for a bucket that has overflowed. */
     int @Nullable [] readBucket(RandomAccessFile in, int bucket) throws IOException {
-        ByteBuffer bounds = read(in, in.length() - (buckets() + 1L - bucket) * Long.BYTES, 2 * Long.BYTES);
+        ByteBuffer bounds =
+                ByteBuffer.wrap(read(in, in.length() - (buckets() + 1L - bucket) * Long.BYTES, 2 * Long.BYTES));
         long from = bounds.getLong();
         long length = bounds.getLong() - from;
         require(
                 length >= BUCKET_FRAME_BYTES && length <= BUCKET_FRAME_BYTES + MAX_BUCKET_ENTRIES * Integer.BYTES,
                 "bad bucket length");
-        ByteBuffer bytes = read(in, from, (int) length);
+        ByteBuffer bytes = ByteBuffer.wrap(read(in, from, (int) length));
         int crcAt = bytes.capacity() - Integer.BYTES;
         require(bytes.getInt(crcAt) == checksum(bucket, bytes.array(), crcAt), "bad bucket checksum");
         if (bytes.getInt() == OVERFLOW) {
@@ -157,11 +159,11 @@ final class MergedFile {
         return (int) crc.getValue();
     }
 
-    private static ByteBuffer read(RandomAccessFile in, long offset, int length) throws IOException {
+    private static byte[] read(RandomAccessFile in, long offset, int length) throws IOException {
         byte[] bytes = new byte[length];
         in.seek(offset);
         in.readFully(bytes);
-        return ByteBuffer.wrap(bytes);
+        return bytes;
     }
 
     private static void require(boolean condition, String problem) throws IOException {

@@ -85,7 +85,7 @@ final class RunMergerTest {
 
     private void assertFound(int from, int to) throws IOException {
         List<Long> all = new ArrayList<>();
-        for (long run = to - 1; run >= from; run--) {
+        for (long run = to - 1L; run >= from; run--) {
             all.add(100 * run);
             assertEquals(List.of(100 * run), find((run % 2 == 0 ? "U" : "K") + run));
         }
