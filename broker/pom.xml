@@ -34,16 +34,6 @@
             <!-- Messages of Google's own APIs, which nothing here uses. -->
             <exclusions><exclusion><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></exclusion></exclusions>
         </dependency>
-        <!-- BoringSSL, for the gRPC port of a broker without certificates. Other platforms use the JDK's TLS. -->
-        <dependency>
-            <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope>
-            <!-- Its POM asks for the libraries of all platforms. -->
-            <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope>
-            <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions>
-        </dependency>
         <!-- gRPC asks for the Android flavour. -->
         <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
         <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

@@ -23,6 +23,16 @@
         <!-- Without the native part NIO is used; with it a connection costs fewer system calls and less garbage. -->
         <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
+        <!-- BoringSSL. Other platforms use the JDK's TLS. -->
+        <dependency>
+            <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope>
+            <!-- Its POM asks for the libraries of all platforms. -->
+            <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope>
+            <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions>
+        </dependency>
         <!-- For message bodies; the same libraries as in stock clients. -->
         <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
         <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>

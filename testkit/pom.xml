@@ -71,6 +71,7 @@
                                     <exclude>io.netty:netty-common</exclude>
                                     <exclude>io.netty:netty-handler</exclude>
                                     <exclude>io.netty:netty-resolver</exclude>
+                                    <exclude>io.netty:netty-tcnative*</exclude>
                                     <exclude>io.netty:netty-transport*</exclude>
                                     <exclude>com.fasterxml.jackson.core:*</exclude>
                                     <exclude>at.yawk.lz4:*</exclude>

@@ -58,8 +58,10 @@
                                     <!-- These describe the libraries under their own names, which are the application's. -->
                                     <excludes>
                                         <exclude>module-info.class</exclude>
+                                        <exclude>META-INF/INDEX.LIST</exclude>
                                         <exclude>META-INF/MANIFEST.MF</exclude>
                                         <exclude>META-INF/io.netty.versions.properties</exclude>
+                                        <exclude>META-INF/maven/io.netty/netty-tcnative-boringssl-static/**</exclude>
                                         <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/**</exclude>
                                         <exclude>META-INF/native-image/**</exclude>
                                         <exclude>META-INF/services/**</exclude>

@@ -140,6 +140,7 @@ final class HouseRulesTest {
                 .that()
                 .resideOutsideOfPackages(
                         "io.triadmq.protocol.transport..",
+                        "io.triadmq.protocol.tls..",
                         "io.triadmq.raftlog.jraft.transport..",
                         "io.triadmq.broker.grpc.transport..")
                 .should()

@@ -2,6 +2,7 @@ package io.triadmq.raftlog;
 
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 
 /**
  * Mutual TLS on the Raft port. Both ends verify the other's certificate chain, and neither checks a host name. So every
@@ -15,6 +16,15 @@ public record PeerSecurity(Mode mode, Supplier<SSLContext> context) {
     public static final PeerSecurity NONE = new PeerSecurity(Mode.DISABLED, () -> {
         throw new IllegalStateException("TLS is disabled on the Raft port");
     });
+
+    /** A {@code context} that implements this interface makes the engines itself, for example with a native library. */
+    public interface Engines extends Supplier<SSLContext> {
+        /** An engine that verifies the chain of the node at this host, and no host name. May block. */
+        SSLEngine newEngine(boolean client, String host);
+
+        /** Called on an event loop, so it must not block. */
+        void handshakeFailed(boolean client, String host, Throwable failure);
+    }
 
     /** Nodes in neighbouring modes work together, so a running group can go through them node by node. */
     public enum Mode {

@@ -35,6 +35,7 @@ import io.triadmq.protocol.transport.NettyRpcServer;
 import io.triadmq.protocol.transport.RequestRouter;
 import io.triadmq.protocol.transport.RpcServer;
 import io.triadmq.protocol.transport.RpcServerConfig;
+import io.triadmq.raftlog.PeerSecurity;
 import io.triadmq.raftlog.jraft.JRaftCommitLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -109,7 +110,7 @@ public final class BrokerNode implements AutoCloseable {
                 config.store().stateDirectory().toAbsolutePath().normalize());
         NodeTls tls = NodeTls.load(config.tls());
         LogOpener opener = StoreLayer.secured(plainOpener, config, tls);
-        if (!tls.certificates().isEmpty()) {
+        if (tls.needsJdk() || config.store().raftTls().mode() == PeerSecurity.Mode.PERMISSIVE) {
             CipherWarmUp.run();
         }
         Gate gate = new Gate();

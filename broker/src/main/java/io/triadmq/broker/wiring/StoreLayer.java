@@ -34,7 +34,10 @@ public final class StoreLayer {
             return opener;
         }
         tls.watch("raft", context);
-        PeerSecurity security = new PeerSecurity(config.store().raftTls().mode(), context);
+        PeerSecurity.Mode mode = config.store().raftTls().mode();
+        // A permissive node goes on without TLS after a failed handshake, so it needs the JDK's support of all keys.
+        PeerSecurity security =
+                new PeerSecurity(mode, mode == PeerSecurity.Mode.ENFORCING ? new RaftEngines(context) : context);
         return (logConfig, machine) -> opener.open(logConfig.withSecurity(security), machine);
     }
 

@@ -23,7 +23,7 @@ public final class HeaderFields {
         this(INITIAL_FIELDS);
     }
 
-    private HeaderFields(int capacity) {
+    HeaderFields(int capacity) {
         pairs = new @Nullable String[2 * capacity];
     }
 

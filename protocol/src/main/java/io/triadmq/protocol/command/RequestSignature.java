@@ -19,6 +19,9 @@ public final class RequestSignature {
 
     private static final String ALGORITHM = "HmacSHA1";
 
+    /** Saves the provider look-up and the buffers of a new instance for each request. */
+    private static final ThreadLocal<Mac> MACS = ThreadLocal.withInitial(RequestSignature::newMac);
+
     private static final String QUERY_FLAG = "_UNIQUE_KEY_QUERY";
 
     /** Protocol version of RocketMQ 4.9.3. Java clients up to it leave {@link #QUERY_FLAG} out of the signature. */
@@ -28,7 +31,7 @@ public final class RequestSignature {
 
     /** The request as this client sends it: a copy, with its own signature instead of any other. */
     public static Command sign(Command request, String accessKey, String secretKey) {
-        HeaderFields fields = new HeaderFields();
+        HeaderFields fields = new HeaderFields(request.fields().size() + 2);
         request.fields().forEach((name, value) -> {
             if (!name.equals(ACCESS_KEY) && !name.equals(SIGNATURE)) {
                 fields.append(name, value);
@@ -76,14 +79,21 @@ public final class RequestSignature {
         // it.
         fields.forEach(sorted::putIfAbsent);
         sorted.remove(SIGNATURE);
+        Mac mac = MACS.get();
         try {
-            Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(secretKey.getBytes(StandardCharsets.UTF_8), ALGORITHM));
-            mac.update(String.join("", sorted.values()).getBytes(StandardCharsets.UTF_8));
-            return Base64.getEncoder().encodeToString(body == null ? mac.doFinal() : mac.doFinal(body));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "every Java has " + ALGORITHM + ", which takes any key but an empty one", e);
+            throw new IllegalStateException(ALGORITHM + " takes any key but an empty one", e);
+        }
+        mac.update(String.join("", sorted.values()).getBytes(StandardCharsets.UTF_8));
+        return Base64.getEncoder().encodeToString(body == null ? mac.doFinal() : mac.doFinal(body));
+    }
+
+    private static Mac newMac() {
+        try {
+            return Mac.getInstance(ALGORITHM);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java has " + ALGORITHM, e);
         }
     }
 }

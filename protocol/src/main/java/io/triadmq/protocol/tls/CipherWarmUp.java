@@ -7,7 +7,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Makes the JIT compile AES-GCM before a broker receives traffic.
+ * Makes the JIT compile AES-GCM before a broker that cannot use BoringSSL receives traffic.
  *
  * <p>The JDK uses the processor's AES instructions only in code that C2 has compiled, which takes thousands of calls. Until
  * then TLS is about 50 times slower, and full records need tens of megabytes to get there. A restarted follower then

@@ -3,16 +3,20 @@ package io.triadmq.protocol.tls;
 import io.triadmq.protocol.tls.ClientTls.Verification;
 import java.io.IOException;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 
 /** Makes the TLS engine for each connection that a client opens. Thread-safe. */
 public final class ClientEngines {
     private final ClientTls settings;
     private final ReloadingSslContext context;
+    private final EngineSelector remoting;
+    private final EngineSelector grpc;
 
     private ClientEngines(ClientTls settings, ReloadingSslContext context) {
         this.settings = settings;
         this.context = context;
+        boolean checksHostName = settings.verification() == Verification.CHAIN_AND_HOST_NAME;
+        this.remoting = EngineSelector.ofClient(context, checksHostName, false);
+        this.grpc = EngineSelector.ofClient(context, checksHostName, true);
     }
 
     /** @throws IOException naming the file that cannot be used */
@@ -22,20 +26,17 @@ public final class ClientEngines {
     }
 
     /**
-     * May read files, so it is not for an event loop.
+     * The JDK's engine. May read files, so it is not for an event loop.
      *
      * @param host as it was dialled, not its resolved address
      */
     public SSLEngine newEngine(String host, int port) {
-        SSLEngine engine = context.get().createSSLEngine(host, port);
-        engine.setUseClientMode(true);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setProtocols(ServerEngines.PROTOCOLS.toArray(String[]::new));
-        if (settings.verification() == Verification.CHAIN_AND_HOST_NAME) {
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        }
-        engine.setSSLParameters(parameters);
-        return engine;
+        return remoting.jdkEngine(host, port);
+    }
+
+    /** The engines for connections, which prefer BoringSSL. */
+    public EngineSelector selector(boolean http2) {
+        return http2 ? grpc : remoting;
     }
 
     public ClientTls settings() {

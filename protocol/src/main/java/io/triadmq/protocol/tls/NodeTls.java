@@ -45,6 +45,13 @@ public final class NodeTls {
         byUse.put(use, context);
     }
 
+    /** Whether a certificate from a file needs the JDK's TLS, which is slow without {@link CipherWarmUp}. May block. */
+    public boolean needsJdk() {
+        return byUse.values().stream()
+                .anyMatch(each -> each.certificate().isPresent()
+                        && BoringSsl.obstacle(each.current()).isPresent());
+    }
+
     /** Reads the files, so it may block. */
     public void reload() {
         byUse.values().forEach(ReloadingSslContext::reload);

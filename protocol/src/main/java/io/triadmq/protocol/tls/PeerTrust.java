@@ -144,12 +144,16 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws Refusal {
-        verify(
-                chain,
-                engine.getPeerHost(),
-                jdk -> jdk.checkServerTrusted(chain, type, engine),
-                jdk -> jdk.checkServerTrusted(chain, type));
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        try {
+            verify(
+                    chain,
+                    engine.getPeerHost(),
+                    jdk -> jdk.checkServerTrusted(chain, type, engine),
+                    jdk -> jdk.checkServerTrusted(chain, type));
+        } catch (Refusal e) {
+            throw BoringSsl.withAlert(engine, e);
+        }
     }
 
     @Override
@@ -169,12 +173,16 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws Refusal {
-        verify(
-                chain,
-                null,
-                jdk -> jdk.checkClientTrusted(chain, type, engine),
-                jdk -> jdk.checkClientTrusted(chain, type));
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        try {
+            verify(
+                    chain,
+                    null,
+                    jdk -> jdk.checkClientTrusted(chain, type, engine),
+                    jdk -> jdk.checkClientTrusted(chain, type));
+        } catch (Refusal e) {
+            throw BoringSsl.withAlert(engine, e);
+        }
     }
 
     @Override

@@ -33,7 +33,13 @@ public final class ReloadingSslContext implements Supplier<SSLContext> {
     private static final long CHECK_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** @param chain the own certificate, its issuers and their trusted CA; empty without an own certificate */
-    private record Loaded(SSLContext context, List<X509Certificate> chain, List<Object> contents) {}
+    record Loaded(
+            SSLContext context,
+            @Nullable OwnCertificate own,
+            PeerTrust trust,
+            List<X509Certificate> authorities,
+            List<X509Certificate> chain,
+            List<Object> contents) {}
 
     private final TlsFiles files;
     private final boolean verifiesPeer;
@@ -75,10 +81,14 @@ public final class ReloadingSslContext implements Supplier<SSLContext> {
     /** The context for a new connection. May read the files. */
     @Override
     public SSLContext get() {
+        return current().context();
+    }
+
+    Loaded current() {
         if (System.nanoTime() - checkedNanos >= CHECK_PERIOD_NANOS) {
             reload();
         }
-        return loaded.context();
+        return loaded;
     }
 
     /** The own certificate as of the last look at the files; empty without one. Does not block. */
@@ -148,7 +158,12 @@ public final class ReloadingSslContext implements Supplier<SSLContext> {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(own == null ? new KeyManager[0] : new KeyManager[] {own}, new TrustManager[] {trust}, null);
             return new Loaded(
-                    context, own == null ? List.of() : OwnCertificate.withIssuers(own.chain(), authorities), contents);
+                    context,
+                    own,
+                    trust,
+                    authorities,
+                    own == null ? List.of() : OwnCertificate.withIssuers(own.chain(), authorities),
+                    contents);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot use the TLS files " + files + ": " + e.getMessage(), e);
         }

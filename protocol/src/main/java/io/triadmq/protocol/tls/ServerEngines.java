@@ -5,7 +5,9 @@ import io.triadmq.protocol.tls.ServerTls.Mode;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ public final class ServerEngines {
     public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
     private final ServerTls settings;
+    private final Map<Boolean, EngineSelector> selectors = new ConcurrentHashMap<>();
     /** Written under this object's lock. */
     private volatile @Nullable ReloadingSslContext context;
 
@@ -44,17 +47,16 @@ public final class ServerEngines {
         return settings.mode();
     }
 
-    /** May read files or generate a key, so it is not for an event loop. */
+    /** The JDK's engine. May read files or generate a key, so it is not for an event loop. */
     public SSLEngine newEngine() throws IOException {
-        SSLEngine engine = loadOnce().get().createSSLEngine();
-        engine.setUseClientMode(false);
-        engine.setEnabledProtocols(PROTOCOLS.toArray(String[]::new));
-        if (settings.clientAuth() == ClientAuth.REQUIRE) {
-            engine.setNeedClientAuth(true);
-        } else if (settings.clientAuth() == ClientAuth.OPTIONAL) {
-            engine.setWantClientAuth(true);
-        }
-        return engine;
+        return selector(false).jdkEngine(null, -1);
+    }
+
+    /** The engines for connections, which prefer BoringSSL. May generate a key, so it is not for an event loop. */
+    public EngineSelector selector(boolean http2) throws IOException {
+        ReloadingSslContext loaded = loadOnce();
+        return selectors.computeIfAbsent(
+                http2, unused -> EngineSelector.ofServer(loaded, settings.clientAuth(), http2));
     }
 
     /**

@@ -27,23 +27,29 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     private final InetSocketAddress target;
     private final ChannelHandler decoder;
     private final NettyConnection connection;
+    private final @Nullable Runnable redial;
 
     private @Nullable Future<?> deadline;
     private boolean open;
     private boolean failed;
 
-    /** @param target unresolved, with the host name that the certificate must have */
+    /**
+     * @param target unresolved, with the host name that the certificate must have
+     * @param redial opens another socket if the server needs the JDK's TLS; null on that second socket
+     */
     ClientHandshake(
             ClientEngines engines,
             HandshakePool pool,
             InetSocketAddress target,
             ChannelHandler decoder,
-            NettyConnection connection) {
+            NettyConnection connection,
+            @Nullable Runnable redial) {
         this.engines = engines;
         this.pool = pool;
         this.target = target;
         this.decoder = decoder;
         this.connection = connection;
+        this.redial = redial;
     }
 
     @Override
@@ -55,7 +61,9 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
                         TimeUnit.MILLISECONDS);
         pool.install(
                 context,
-                () -> engines.newEngine(target.getHostString(), target.getPort()),
+                () -> engines.selector(false),
+                target.getHostString(),
+                target.getPort(),
                 () -> {},
                 cause -> fail(context, explain(cause)));
     }
@@ -71,7 +79,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
             context.pipeline().addLast(decoder, connection);
             context.fireChannelActive();
         } else {
-            fail(context, explain(done.cause()));
+            redialOrFail(context, done.cause());
         }
     }
 
@@ -84,7 +92,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!open) {
-            fail(context, explain(cause));
+            redialOrFail(context, cause);
         } else if (HandshakeFailures.isCertificateRefused(cause)) {
             // In TLS 1.3 the client finishes its handshake before the server has checked the client's certificate.
             connection.rejected(failure(explain(cause)));
@@ -102,6 +110,15 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private void redialOrFail(ChannelHandlerContext context, Throwable cause) {
+        if (!failed && redial != null && engines.selector(false).handshakeFailed(target.getHostString(), cause)) {
+            abandon(context);
+            redial.run();
+        } else {
+            fail(context, explain(cause));
+        }
+    }
+
     private String explain(Throwable cause) {
         return HandshakeFailures.atClient(cause, engines.settings().files().certificate() != null);
     }
@@ -112,12 +129,16 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
 
     private void fail(ChannelHandlerContext context, String reason) {
         if (!failed) {
-            failed = true;
-            cancelDeadline();
+            abandon(context);
             connection.ended(failure(reason));
-            // Later, so that the TLS handler can first send its alert.
-            context.executor().execute(context::close);
         }
+    }
+
+    private void abandon(ChannelHandlerContext context) {
+        failed = true;
+        cancelDeadline();
+        // Later, so that the TLS handler can first send its alert.
+        context.executor().execute(context::close);
     }
 
     private void cancelDeadline() {

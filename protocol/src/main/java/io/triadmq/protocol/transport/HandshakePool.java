@@ -3,6 +3,7 @@ package io.triadmq.protocol.transport;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.triadmq.protocol.tls.EngineSelector;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -49,13 +50,32 @@ public final class HandshakePool implements AutoCloseable {
             Callable<SSLEngine> engines,
             Runnable installed,
             Consumer<Throwable> failed) {
+        installHandler(context, () -> handler(engines.call()), installed, failed);
+    }
+
+    /** The same with an engine of {@link EngineSelector#newEngine}. The selector learns of a failed handshake. */
+    public void install(
+            ChannelHandlerContext context,
+            Callable<EngineSelector> engines,
+            String host,
+            int port,
+            Runnable installed,
+            Consumer<Throwable> failed) {
+        installHandler(context, () -> handler(engines.call(), host, port), installed, failed);
+    }
+
+    private void installHandler(
+            ChannelHandlerContext context,
+            Callable<SslHandler> handlers,
+            Runnable installed,
+            Consumer<Throwable> failed) {
         try {
             pool.execute(() -> {
                 if (!context.channel().isActive()) {
                     return;
                 }
                 try {
-                    SslHandler handler = handler(engines.call());
+                    SslHandler handler = handlers.call();
                     onLoop(context, () -> {
                         context.pipeline().addFirst(handler);
                         installed.run();
@@ -71,6 +91,16 @@ public final class HandshakePool implements AutoCloseable {
 
     static String timedOut(Duration timeout) {
         return "it did not finish within " + timeout.toMillis() + " ms";
+    }
+
+    private SslHandler handler(EngineSelector engines, String host, int port) {
+        SslHandler handler = handler(engines.newEngine(host, port));
+        var unused = handler.handshakeFuture().addListener(done -> {
+            if (!done.isSuccess()) {
+                engines.handshakeFailed(host, done.cause());
+            }
+        });
+        return handler;
     }
 
     private SslHandler handler(SSLEngine engine) {

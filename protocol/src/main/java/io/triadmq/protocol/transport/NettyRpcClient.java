@@ -190,13 +190,14 @@ public final class NettyRpcClient implements RpcClient {
             if (resolved == null) {
                 connection.ended(String.valueOf(failure));
             } else {
-                open(connection, target, resolved);
+                open(connection, target, resolved, true);
             }
         });
     }
 
     /** On the connection's event loop. */
-    private void open(NettyConnection connection, InetSocketAddress target, InetSocketAddress resolved) {
+    private void open(NettyConnection connection, InetSocketAddress target, InetSocketAddress resolved, boolean first) {
+        Runnable redial = first ? () -> open(connection, target, resolved, false) : null;
         new Bootstrap()
                 .group(connection.loop())
                 .channel(EventLoops.clientChannel())
@@ -212,7 +213,7 @@ public final class NettyRpcClient implements RpcClient {
                             channel.pipeline().addLast(decoder, connection);
                         } else {
                             channel.pipeline()
-                                    .addLast(new ClientHandshake(tls, handshakes, target, decoder, connection));
+                                    .addLast(new ClientHandshake(tls, handshakes, target, decoder, connection, redial));
                         }
                     }
                 })

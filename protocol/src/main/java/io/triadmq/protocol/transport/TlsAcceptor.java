@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.triadmq.protocol.tls.HandshakeFailures;
 import io.triadmq.protocol.tls.ServerEngines;
 import io.triadmq.protocol.tls.ServerTls.Mode;
+import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,9 @@ public final class TlsAcceptor implements AutoCloseable {
     static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     private final ServerEngines engines;
-    private final Callable<SSLEngine> newEngine;
+    /** Replaces the selector of {@link #engines}. */
+    private final @Nullable Callable<SSLEngine> newEngine;
+
     private final Duration timeout;
     private final boolean http2;
     private final HandshakePool pool =
@@ -40,10 +43,11 @@ public final class TlsAcceptor implements AutoCloseable {
     private final AtomicInteger plain = new AtomicInteger();
 
     TlsAcceptor(ServerEngines engines, Duration timeout) {
-        this(engines, engines::newEngine, timeout, false);
+        this(engines, null, timeout, false);
     }
 
-    private TlsAcceptor(ServerEngines engines, Callable<SSLEngine> newEngine, Duration timeout, boolean http2) {
+    private TlsAcceptor(
+            ServerEngines engines, @Nullable Callable<SSLEngine> newEngine, Duration timeout, boolean http2) {
         this.engines = engines;
         this.newEngine = newEngine;
         this.timeout = timeout;
@@ -52,7 +56,7 @@ public final class TlsAcceptor implements AutoCloseable {
 
     /** For a gRPC port. It negotiates {@code h2}, and closes a refused plain connection without a remoting frame. */
     public static TlsAcceptor forHttp2(ServerEngines engines) {
-        return forHttp2(engines, () -> withHttp2(engines.newEngine()));
+        return new TlsAcceptor(engines, null, HANDSHAKE_TIMEOUT, true);
     }
 
     /** @param newEngine makes a server's engine that offers {@code h2}; it may block */
@@ -153,11 +157,14 @@ public final class TlsAcceptor implements AutoCloseable {
             phase = Phase.AWAITING_ENGINE;
             startDeadline(context);
             context.channel().config().setAutoRead(false);
-            pool.install(
-                    context,
-                    newEngine,
-                    () -> resume(context),
-                    cause -> fail(context, HandshakeFailures.atServer(cause)));
+            Consumer<Throwable> failed = cause -> fail(context, HandshakeFailures.atServer(cause));
+            if (newEngine != null) {
+                pool.install(context, newEngine, () -> resume(context), failed);
+                return;
+            }
+            String host =
+                    context.channel().remoteAddress() instanceof InetSocketAddress peer ? peer.getHostString() : "";
+            pool.install(context, () -> engines.selector(http2), host, -1, () -> resume(context), failed);
         }
 
         /** Gives the held bytes to the TLS handler, which is now ahead of this one. */

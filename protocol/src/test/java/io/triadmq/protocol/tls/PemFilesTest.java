@@ -3,7 +3,6 @@ package io.triadmq.protocol.tls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -44,18 +43,7 @@ final class PemFilesTest {
     }
 
     private static String openssl(String arguments) throws Exception {
-        Process process;
-        try {
-            process = new ProcessBuilder(("openssl " + arguments).split(" "))
-                    .directory(directory.toFile())
-                    .redirectErrorStream(true)
-                    .start();
-        } catch (IOException e) {
-            process = abort("openssl is not installed");
-        }
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), output);
-        return output;
+        return OpenSslTool.run(directory, arguments);
     }
 
     private static Path file(String name) {

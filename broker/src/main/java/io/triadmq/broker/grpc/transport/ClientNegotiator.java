@@ -12,7 +12,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AsciiString;
 import io.triadmq.protocol.tls.ClientEngines;
 import io.triadmq.protocol.transport.HandshakePool;
-import io.triadmq.protocol.transport.TlsAcceptor;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +85,9 @@ final class ClientNegotiator implements InternalProtocolNegotiator.ProtocolNegot
         public void channelActive(ChannelHandlerContext context) {
             pool.install(
                     context,
-                    () -> TlsAcceptor.withHttp2(engines.newEngine(host, port)),
+                    () -> engines.selector(true),
+                    host,
+                    port,
                     () -> {
                         context.pipeline().replace(context.name(), null, next);
                         context.fireUserEventTriggered(Objects.requireNonNull(negotiation));

@@ -66,7 +66,7 @@ public final class GrpcTransport implements AutoCloseable {
     public GrpcTransport(NodeTls tls, int maxConnections, BooleanSupplier accepting) {
         GrpcLogging.install();
         this.clientTls = tls.client();
-        this.acceptor = TlsAcceptor.forHttp2(tls.server(), new NativeEngines(tls.server()));
+        this.acceptor = TlsAcceptor.forHttp2(tls.server());
         this.negotiator = new ServerNegotiator(acceptor, maxConnections, accepting);
     }
 

@@ -156,7 +156,7 @@ final class OutboundConnection {
             dialer.execute(() -> {
                 try {
                     InetAddress host = InetAddress.getByName(address.getIp());
-                    SslHandler ssl = tls ? PeerTls.client(network.security(), dialer) : null;
+                    SslHandler ssl = tls ? PeerTls.handler(network.security(), true, address.getIp(), dialer) : null;
                     InetSocketAddress target = new InetSocketAddress(host, address.getPort());
                     onLoop(() -> connect(target, ssl));
                 } catch (UnknownHostException | RuntimeException e) {

@@ -16,20 +16,24 @@ final class PeerTls {
     private PeerTls() {}
 
     /** @param handshakes signs and verifies, so that the event loop does not */
-    static SslHandler client(PeerSecurity security, Executor handshakes) {
-        SSLEngine engine = security.context().get().createSSLEngine();
-        engine.setUseClientMode(true);
-        return handler(engine, handshakes);
+    static SslHandler handler(PeerSecurity security, boolean client, String host, Executor handshakes) {
+        if (!(security.context() instanceof PeerSecurity.Engines engines)) {
+            return handler(security.context().get().createSSLEngine(), client, handshakes);
+        }
+        SslHandler handler = handler(engines.newEngine(client, host), client, handshakes);
+        var unused = handler.handshakeFuture().addListener(done -> {
+            if (!done.isSuccess()) {
+                engines.handshakeFailed(client, host, done.cause());
+            }
+        });
+        return handler;
     }
 
-    static SslHandler server(PeerSecurity security, Executor handshakes) {
-        SSLEngine engine = security.context().get().createSSLEngine();
-        engine.setUseClientMode(false);
-        engine.setNeedClientAuth(true);
-        return handler(engine, handshakes);
-    }
-
-    private static SslHandler handler(SSLEngine engine, Executor handshakes) {
+    private static SslHandler handler(SSLEngine engine, boolean client, Executor handshakes) {
+        engine.setUseClientMode(client);
+        if (!client) {
+            engine.setNeedClientAuth(true);
+        }
         engine.setEnabledProtocols(new String[] {"TLSv1.3"});
         SslHandler handler = new SslHandler(engine, handshakes);
         // The connections have their own limits on silence, which a pause of this process does not use up.

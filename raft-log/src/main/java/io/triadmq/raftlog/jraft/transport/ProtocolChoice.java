@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.triadmq.raftlog.PeerSecurity;
 import io.triadmq.raftlog.PeerSecurity.Mode;
+import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +51,8 @@ final class ProtocolChoice extends ChannelInboundHandlerAdapter {
             leave(context);
             return;
         }
-        var unused = CompletableFuture.supplyAsync(() -> PeerTls.server(security, handshakes), handshakes)
+        String host = context.channel().remoteAddress() instanceof InetSocketAddress peer ? peer.getHostString() : "";
+        var unused = CompletableFuture.supplyAsync(() -> PeerTls.handler(security, false, host, handshakes), handshakes)
                 .whenCompleteAsync((tls, failure) -> startTls(context, tls, failure), context.executor());
     }
 

@@ -1,0 +1,101 @@
+package io.triadmq.protocol.tls;
+
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslCertificateException;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.ReferenceCounted;
+import io.triadmq.protocol.tls.ReloadingSslContext.Loaded;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+
+/** Configures the bundled BoringSSL, and knows what it cannot do. {@link PeerTrust} still verifies every certificate. */
+final class BoringSsl {
+    /** X509_V_ERR_CERT_REJECTED, which BoringSSL sends as the alert bad_certificate. */
+    private static final int CERTIFICATE_REJECTED = 28;
+
+    private static final int MAX_CURVE_BITS = 384;
+    private static final int MAX_RSA_BITS = 8192;
+
+    /**
+     * A client withholds a certificate whose key type the server has not offered, so a missing certificate counts too. A JDK
+     * with a P-521 key reports an internal error.
+     */
+    private static final Pattern UNSUPPORTED_PEER = Pattern.compile("[Aa]lgorithm constraints|OPENSSL_internal:\\w*"
+            + "(HANDSHAKE_FAILURE|PEER_DID_NOT_RETURN|NO_SHARED|NO_COMMON|WRONG_SIGNATURE|WRONG_CURVE|UNSUPPORTED_ALG"
+            + "|CANNOT_PARSE_LEAF|DECODE_ERROR|ALERT_INTERNAL_ERROR)");
+
+    private BoringSsl() {}
+
+    /** Why BoringSSL cannot serve these files; empty if it can. The first call loads the library. */
+    static Optional<String> obstacle(Loaded files) {
+        return Stream.concat(files.chain().stream(), files.authorities().stream())
+                .filter(each -> !isSupported(each))
+                .findFirst()
+                .map(each -> "it does not support the key type of '" + each.getSubjectX500Principal() + "'")
+                .or(() -> Optional.ofNullable(OpenSsl.unavailabilityCause()).map(Throwable::toString));
+    }
+
+    /** BoringSSL offers neither EdDSA nor P-521 to its peer, and Netty has no setting for that. */
+    private static boolean isSupported(X509Certificate certificate) {
+        PublicKey key = certificate.getPublicKey();
+        if (key instanceof ECKey ec) {
+            return ec.getParams().getOrder().bitLength() <= MAX_CURVE_BITS;
+        }
+        return key.getAlgorithm().equals("RSA")
+                && key instanceof RSAKey rsa
+                && rsa.getModulus().bitLength() <= MAX_RSA_BITS;
+    }
+
+    /** The garbage collector frees the context's native memory after its last engine. */
+    static SslContext context(Loaded files, boolean client, boolean checksHostName, boolean http2) throws SSLException {
+        SslContextBuilder builder = client
+                ? SslContextBuilder.forClient().keyManager(files.own())
+                : SslContextBuilder.forServer(Objects.requireNonNull(files.own()));
+        if (http2) {
+            builder.applicationProtocolConfig(new ApplicationProtocolConfig(
+                    ApplicationProtocolConfig.Protocol.ALPN,
+                    ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                    ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                    ApplicationProtocolNames.HTTP_2));
+        }
+        return builder.sslProvider(SslProvider.OPENSSL)
+                .trustManager(files.trust())
+                .endpointIdentificationAlgorithm(checksHostName ? "HTTPS" : null)
+                .protocols(ServerEngines.PROTOCOLS)
+                // Netty's own list would allow TLS 1.2 ciphers that the JDK's security policy has disabled.
+                .ciphers(Stream.of(files.context().getDefaultSSLParameters().getCipherSuites())
+                        .filter(OpenSsl.availableJavaCipherSuites()::contains)
+                        .toList())
+                .build();
+    }
+
+    /** Without an error code BoringSSL reports an internal error, and the peer would not learn the cause. */
+    static CertificateException withAlert(SSLEngine engine, PeerTrust.Refusal refusal) {
+        return engine instanceof ReferenceCounted
+                ? new OpenSslCertificateException(refusal.getMessage(), refusal, CERTIFICATE_REJECTED)
+                : refusal;
+    }
+
+    /** Whether a handshake may have failed only because BoringSSL lacks an algorithm that the peer needs. */
+    static boolean mayLackAlgorithm(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (UNSUPPORTED_PEER.matcher(String.valueOf(cause.getMessage())).find()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

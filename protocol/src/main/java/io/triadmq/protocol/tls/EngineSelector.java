@@ -1,0 +1,142 @@
+package io.triadmq.protocol.tls;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
+import io.triadmq.protocol.tls.ReloadingSslContext.Loaded;
+import io.triadmq.protocol.tls.ServerTls.ClientAuth;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the TLS engines of one side of a port: BoringSSL's where the platform and the keys allow it, and the JDK's otherwise.
+ * Both apply the same checks. A peer's key type is unknown before the handshake, so the selector remembers the hosts for
+ * which BoringSSL has failed. Thread-safe.
+ */
+public final class EngineSelector {
+    private static final Logger LOG = LoggerFactory.getLogger(EngineSelector.class);
+
+    /** Unverified peers add hosts, so the oldest entry leaves beyond this number. */
+    private static final int MAX_JDK_HOSTS = 10_000;
+
+    private final ReloadingSslContext context;
+    /** Null for a client. */
+    private final @Nullable ClientAuth clientAuth;
+
+    private final boolean checksHostName;
+    private final boolean http2;
+
+    /** Has its own lock, because event loops write it. */
+    private final Set<String> jdkHosts = new LinkedHashSet<>();
+
+    // Guarded by this.
+    private @Nullable Loaded files;
+    private @Nullable SslContext boringSsl;
+
+    private EngineSelector(
+            ReloadingSslContext context, @Nullable ClientAuth clientAuth, boolean checksHostName, boolean http2) {
+        this.context = context;
+        this.clientAuth = clientAuth;
+        this.checksHostName = checksHostName;
+        this.http2 = http2;
+    }
+
+    /** @param http2 whether the engines offer {@code h2} by ALPN */
+    public static EngineSelector ofClient(ReloadingSslContext context, boolean checksHostName, boolean http2) {
+        return new EngineSelector(context, null, checksHostName, http2);
+    }
+
+    /** @param http2 whether the engines offer {@code h2} by ALPN */
+    public static EngineSelector ofServer(ReloadingSslContext context, ClientAuth clientAuth, boolean http2) {
+        return new EngineSelector(context, clientAuth, false, http2);
+    }
+
+    /**
+     * An engine for a Netty handler, which frees it. May read files, so it is not for an event loop.
+     *
+     * @param host the peer; for a client, as it was dialled
+     * @param port -1 keeps the host from the engine, so that a client sends no name and resumes no session
+     */
+    public SSLEngine newEngine(String host, int port) {
+        String name = port < 0 ? null : host;
+        SslContext preferred = needsJdk(host) ? null : boringSsl();
+        return preferred == null
+                ? jdkEngine(name, port)
+                : withClientAuth(preferred.newEngine(ByteBufAllocator.DEFAULT, name, port));
+    }
+
+    /**
+     * Learns from a failed handshake. Does not block.
+     *
+     * @return true if the host now gets the JDK's engine, so that another connection may succeed
+     */
+    public boolean handshakeFailed(String host, Throwable failure) {
+        if (!BoringSsl.mayLackAlgorithm(failure)) {
+            return false;
+        }
+        synchronized (jdkHosts) {
+            if (jdkHosts.add(host) && jdkHosts.size() > MAX_JDK_HOSTS) {
+                jdkHosts.remove(jdkHosts.iterator().next());
+            }
+        }
+        return true;
+    }
+
+    private boolean needsJdk(String host) {
+        synchronized (jdkHosts) {
+            return jdkHosts.contains(host);
+        }
+    }
+
+    SSLEngine jdkEngine(@Nullable String host, int port) {
+        SSLEngine engine = context.get().createSSLEngine(host, port);
+        engine.setUseClientMode(clientAuth == null);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setProtocols(ServerEngines.PROTOCOLS.toArray(String[]::new));
+        if (checksHostName) {
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        }
+        if (http2) {
+            parameters.setApplicationProtocols(new String[] {"h2"});
+        }
+        engine.setSSLParameters(parameters);
+        return withClientAuth(engine);
+    }
+
+    private SSLEngine withClientAuth(SSLEngine engine) {
+        if (clientAuth == ClientAuth.REQUIRE) {
+            engine.setNeedClientAuth(true);
+        } else if (clientAuth == ClientAuth.OPTIONAL) {
+            engine.setWantClientAuth(true);
+        }
+        return engine;
+    }
+
+    /** The context for the current files; null if they need the JDK. */
+    @SuppressWarnings("ReferenceEquality") // Each reload makes a new instance.
+    synchronized @Nullable SslContext boringSsl() {
+        Loaded current = context.current();
+        if (current != files) {
+            files = current;
+            boringSsl = null;
+            String obstacle;
+            try {
+                obstacle = BoringSsl.obstacle(current).orElse(null);
+                if (obstacle == null) {
+                    boringSsl = BoringSsl.context(current, clientAuth == null, checksHostName, http2);
+                }
+            } catch (SSLException | LinkageError e) {
+                obstacle = e.toString();
+            }
+            if (obstacle != null) {
+                LOG.info("using the JDK's TLS instead of BoringSSL: {}", obstacle);
+            }
+        }
+        return boringSsl;
+    }
+}
