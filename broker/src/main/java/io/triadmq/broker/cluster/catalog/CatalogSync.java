@@ -34,6 +34,9 @@ public final class CatalogSync implements RemoteTopics.Contact {
 
     private static final long DELIVERY_MILLIS = 2_000;
 
+    /** Exchanges are 1 s apart, and the NameServers drop a broker group after 5 s. */
+    private static final long ABSENCE_NANOS = Duration.ofSeconds(3).toNanos();
+
     /** An election is no fault. */
     private static final long WARN_NANOS = Duration.ofSeconds(15).toNanos();
 
@@ -273,9 +276,11 @@ public final class CatalogSync implements RemoteTopics.Contact {
         private CompletableFuture<Void> run() {
             long changes = accessChanges.get();
             String target = address;
+            // A consumer group may have begun there without this broker group, and must be known before it asks here.
+            boolean returns = result != Result.MERGED || nanoTime.getAsLong() - healthyNanos > ABSENCE_NANOS;
             CompletableFuture<Result> ended = target == null
                     ? CompletableFuture.completedFuture(Result.UNREACHABLE)
-                    : exchange.with(name, target, publish.getAndSet(false));
+                    : exchange.with(name, target, publish.getAndSet(false) || returns);
             return ended.thenCompose(now -> {
                 boolean merged = now == Result.MERGED;
                 if (merged) {

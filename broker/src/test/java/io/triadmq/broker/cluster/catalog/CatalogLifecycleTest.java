@@ -134,7 +134,7 @@ final class CatalogLifecycleTest {
     }
 
     @Test
-    void messageOfAReturningBrokerGroup_isNotSkipped_whenTheSubscriptionIsRecordedAfterIt() throws Exception {
+    void messageOfAReturningBrokerGroup_isNotSkipped_whenNoLeaderHadRecordedTheSubscription() throws Exception {
         CatalogMember a = member("a").start(false);
         a.replica.createTopic("Parcels", 1);
         MemoryCommitLog.Stored log = new MemoryCommitLog.Stored();
@@ -150,8 +150,7 @@ final class CatalogLifecycleTest {
         members.add(b);
         b.send("Parcels");
         a.skewMillis.set(1_000);
-        ok(a.upkeep.publishSubscriptions());
-        a.sync(b);
+        b.catchUpWith(a);
 
         assertEquals(OptionalLong.of(0), new RemoteSubscriptions(b.state).start("labels", b.queue("Parcels")));
     }

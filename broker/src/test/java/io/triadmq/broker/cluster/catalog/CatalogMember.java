@@ -29,14 +29,18 @@ import io.triadmq.broker.testing.MemoryCommitLog;
 import io.triadmq.broker.testing.Records;
 import io.triadmq.broker.testing.TestReplica;
 import io.triadmq.protocol.body.AclInfo;
+import io.triadmq.protocol.body.BrokerData;
+import io.triadmq.protocol.body.ClusterInfo;
 import io.triadmq.protocol.body.UserInfo;
 import io.triadmq.protocol.catalog.CatalogStatus;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.RequestRouter;
 import io.triadmq.protocol.transport.RpcClient;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +65,7 @@ final class CatalogMember implements AutoCloseable {
     final UserService users;
     final AclService acls;
     final CatalogExchange exchange;
+    private final NodeIdentity identity;
 
     /** Gets this member's requests. */
     private volatile RequestHandler peer = RequestRouter.builder().build();
@@ -95,8 +100,7 @@ final class CatalogMember implements AutoCloseable {
                     peer.handle(new FakeConnection(1), (Command) arguments[1], answer::complete);
                     return answer;
                 });
-        NodeIdentity identity = BrokerConfig.of(
-                        Map.of("brokerName", name, "brokerClusterName", "C", "brokerIP1", "127.0.0.1"), root)
+        identity = BrokerConfig.of(Map.of("brokerName", name, "brokerClusterName", "C", "brokerIP1", "127.0.0.1"), root)
                 .identity();
         exchange = new CatalogExchange(
                 identity, catalog, service, upkeep, new CatalogChannel("C", ACCESS), rpc, Runnable::run);
@@ -114,6 +118,32 @@ final class CatalogMember implements AutoCloseable {
 
     void sync(CatalogMember other) throws Exception {
         assertEquals(CatalogExchange.Result.MERGED, exchangeWith(other.name, other.exchange::answer));
+    }
+
+    /** The first round of a new leader, whose NameServer lists both broker groups. */
+    void catchUpWith(CatalogMember other) throws Exception {
+        ClusterInfo listed = new ClusterInfo(
+                Map.of(
+                        name,
+                        new BrokerData("C", name, Map.of(0L, name)),
+                        other.name,
+                        new BrokerData("C", other.name, Map.of(0L, other.name))),
+                Map.of());
+        RpcClient nameServer = (RpcClient) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {RpcClient.class},
+                (proxy, method, arguments) -> method.getName().equals("isConnected")
+                        ? Boolean.TRUE
+                        : CompletableFuture.completedFuture(
+                                Command.response((Command) arguments[1], ResponseCode.SUCCESS)
+                                        .withBody(listed.toJson())));
+        peer = other.exchange::answer;
+        PeerLookup lookup = new PeerLookup(identity, name, nameServer, () -> List.of("unused"));
+        assertEquals(
+                true,
+                new CatalogSync(name, catalog, lookup, exchange, Clock.systemUTC(), System::nanoTime)
+                        .round()
+                        .get(60, TimeUnit.SECONDS));
     }
 
     /** The leader has just reached all members. */
