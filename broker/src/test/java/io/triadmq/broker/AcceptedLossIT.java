@@ -247,6 +247,15 @@ final class AcceptedLossIT {
     }
 
     @Test
+    void secondStaleStockPullConsumer_isMovedBackToo() throws Exception {
+        assertEquals(10, nextOffset(wire, "late-pair", 30));
+        assertEquals(42, nextOffset(wire, "late-pair", 10));
+        try (WireClient second = new WireClient()) {
+            assertEquals(10, nextOffset(second, "late-pair", 60));
+        }
+    }
+
+    @Test
     void newStockConsumer_startsWhereTheBrokerToldIt() throws Exception {
         long end = WireClient.ok(wire.ask(broker, about(Command.request(RequestCode.GET_MAX_OFFSET), "new")))
                 .fields()

@@ -50,6 +50,8 @@ public final class StaleOffsetGuard {
 
     private record Lookup(SessionId session, QueueId queue, long offset) {}
 
+    private record Place(long loss, String group, QueueId queue) {}
+
     /** Identifies a session without keeping a closed one in memory. */
     private record SessionId(InetSocketAddress client, int hash) {
         static SessionId of(ClientSession session) {
@@ -68,6 +70,9 @@ public final class StaleOffsetGuard {
 
     /** Where this node has led each consumer group by admitted pulls. */
     private final PulledOffsets reached = new PulledOffsets();
+
+    /** As {@link #reached}, but it does not fall when a consumer is moved back. */
+    private final Map<Place, Long> furthest = new ConcurrentHashMap<>();
 
     public StaleOffsetGuard(ReplicaState state, GroupDirectory directory, CommandProposer proposer) {
         this.state = state;
@@ -127,10 +132,12 @@ public final class StaleOffsetGuard {
             Consumer<Outcome<PullResult>> done,
             Consumer<Consumer<Outcome<PullResult>>> serve) {
         ConsumerMember member = request.forwarded() ? directory.member(request.group(), request.savedBy()) : local;
+        Place place = new Place(losses.last(), request.group(), queue);
         new Check(session, request, member, queue, done)
                 .run(() -> serve.accept(outcome -> {
                     if (outcome instanceof Outcome.Done<PullResult> result) {
                         reached.put(request.group(), queue, result.value().nextOffset());
+                        remember(furthest, place, result.value().nextOffset());
                     }
                     done.accept(outcome);
                 }));
@@ -197,9 +204,18 @@ public final class StaleOffsetGuard {
             if ((member == null || !isCurrent(row)) && pushes && saved.isPresent()) {
                 return saved.getAsLong();
             }
+            boolean shared = member == null;
             if (row == null && member != null && !broadcasts && !losses.anyWithin(Losses.RECENT)) {
                 // An application that stores its own offsets comes back under a new client id after each restart.
                 row = row(Losses.ANY_CLIENT);
+                shared = true;
+            }
+            if (shared
+                    && isCurrent(row)
+                    && request.queueOffset() > furthest.getOrDefault(new Place(loss, request.group(), queue), 0L)) {
+                // Another client may have written that row. It proves nothing beyond what the consumer group has pulled
+                // since.
+                row = null;
             }
             long end = row != null && row.mayBeStale(request.queueOffset()) ? row.from() : endAtLoss(row, queue);
             // Before its heartbeat, a push consumer that pulls from a follower cannot be told from other kinds.
@@ -263,10 +279,10 @@ public final class StaleOffsetGuard {
         return losses.endAfter(Math.max(row == null ? 0 : row.loss(), losses.lastOlderThan(Losses.TRACKED)), queue);
     }
 
-    private static <K> void remember(Map<K, Long> map, K key, long loss) {
+    private static <K> void remember(Map<K, Long> map, K key, long value) {
         if (map.size() >= MAX_REMEMBERED) {
             map.clear();
         }
-        map.put(key, loss);
+        map.merge(key, value, Math::max);
     }
 }
