@@ -13,8 +13,10 @@ import io.triadmq.broker.service.layout.LayoutParticipant;
 import io.triadmq.broker.service.layout.LayoutPeers;
 import io.triadmq.broker.service.layout.LayoutReports;
 import io.triadmq.broker.service.layout.LayoutStore;
+import io.triadmq.broker.service.layout.LostChanges;
 import io.triadmq.broker.service.layout.Placements;
 import io.triadmq.broker.service.layout.SendFence;
+import io.triadmq.broker.service.layout.TopicUpdates;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.pull.QueueReader;
 import io.triadmq.broker.store.state.ReplicaState;
@@ -79,6 +81,8 @@ final class LayoutAssembly {
                 placements,
                 participant,
                 peers);
+        services.topics.keepOrderWith(new TopicUpdates(own, state, store, placements, coordinator, peers));
+        services.layouts.fence().holdWhile(new LostChanges(state.losses(), placements, coordinator, peers)::holds);
         BarrierReleases releases = new BarrierReleases(state, store, placements);
         LayoutMonitor monitor = new LayoutMonitor(
                 state,

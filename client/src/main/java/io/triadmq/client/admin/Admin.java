@@ -179,9 +179,15 @@ public final class Admin implements AutoCloseable {
      * group that gets a topic which others have also gets the topic's consumer groups, which start with its first message.
      * The ordered mark and the attributes are copied too, unless {@code spec} names them. A broker group that has
      * the topic may be down. While all of those are down, no other one gets the topic.
+     * For a topic that {@linkplain Layouts#isOrdered is ordered}, the brokers keep each key's order or refuse the change.
      */
     public void putTopic(TopicSpec spec, Collection<String> brokerNames) {
         topicArrival.put(spec, brokerNames);
+    }
+
+    /** As {@link #putTopic(TopicSpec, Collection)}, but newer messages may overtake older ones with the same sharding key. */
+    public void putTopicUnordered(TopicSpec spec, Collection<String> brokerNames) {
+        new TopicArrival(calls, new TopicSettings(calls, false), consumerGroups).put(spec, brokerNames);
     }
 
     /** A topic as a group has it; empty when that has none of this name. */

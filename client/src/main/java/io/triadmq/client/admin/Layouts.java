@@ -122,7 +122,7 @@ public final class Layouts {
 
     /**
      * Gives some broker groups a number of write queues by {@link #change}, if the topic {@linkplain #isOrdered is ordered} and that
-     * moves keys. Call it before {@link Admin#putTopic}, which does not keep order.
+     * moves keys. Unlike {@link Admin#putTopic}, it needs only one change, and pauses RocketMQ's remoting producers.
      *
      * @param queues null: as many as now, or {@link TopicSpec#DEFAULT_QUEUES} in a broker group that lacks the topic
      * @return whether keys were moved

@@ -29,8 +29,15 @@ final class TopicSettings {
     private static final long PAUSE_MILLIS = 50;
 
     private final AdminCalls calls;
+    private final boolean keepOrder;
 
     TopicSettings(AdminCalls calls) {
+        this(calls, true);
+    }
+
+    /** @param keepOrder false lets {@link #put} move sharding keys without a barrier */
+    TopicSettings(AdminCalls calls, boolean keepOrder) {
+        this.keepOrder = keepOrder;
         this.calls = calls;
     }
 
@@ -71,6 +78,7 @@ final class TopicSettings {
                 .report(calls.call(
                         brokerName,
                         () -> putting(RequestCode.UPDATE_AND_CREATE_TOPIC, spec, known)
+                                .with(TopicField.KEEP_ORDER, keepOrder ? null : "false")
                                 .with(TopicField.AWAITED_BY, awaitedBy.isEmpty() ? null : String.join(";", awaitedBy)),
                         "topic " + spec.name()));
     }

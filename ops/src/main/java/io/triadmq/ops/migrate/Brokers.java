@@ -11,6 +11,7 @@ import io.triadmq.protocol.body.TopicStatsTable;
 import io.triadmq.protocol.body.TopicStatsTable.TopicOffset;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.Collection;
 import java.util.HashMap;
@@ -153,6 +154,8 @@ final class Brokers {
                         .with("readQueueNums", topic.readQueueNums())
                         .with("writeQueueNums", topic.writeQueueNums())
                         .with("perm", topic.perm())
+                        // A migration keeps order itself, and a stored layout would prevent its rollback.
+                        .with(TriadCode.TopicField.KEEP_ORDER, "false")
                         .with("topicFilterType", topic.topicFilterType())
                         .with("topicSysFlag", topic.topicSysFlag())
                         .with("order", Boolean.toString(topic.order()))

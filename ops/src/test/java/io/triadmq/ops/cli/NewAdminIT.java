@@ -165,6 +165,7 @@ final class NewAdminIT {
         call("Admin.groups", Admin::groups);
         call("Admin.putTopic", admin -> admin.putTopic(TopicSpec.of("Spare", 1)));
         call("Admin.putTopic", admin -> admin.putTopic(TopicSpec.of("Spare", 2), BROKERS));
+        call("Admin.putTopicUnordered", admin -> admin.putTopicUnordered(TopicSpec.of("Spare", 2), BROKERS));
         call(
                 "Admin.topicSettings",
                 admin -> assertTrue(admin.topicSettings(TOPIC, BROKER).isPresent()));

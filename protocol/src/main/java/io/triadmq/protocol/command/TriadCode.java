@@ -333,6 +333,9 @@ public final class TriadCode {
 
     /** Optional fields of requests about topics. */
     public static final class TopicField {
+        /** Of UPDATE_AND_CREATE_TOPIC: {@code false} lets sharding keys move without a barrier. */
+        public static final String KEEP_ORDER = "keepOrder";
+
         /**
          * Of UPDATE_AND_CREATE_TOPIC: consumer groups that begin with the first message if the topic is new, separated by
          * {@code ;}. Those whose members the broker knows do so without being named.

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param writeQueues of the topic in this broker group
  * @param drainedQueues the number of queues that a drain has taken out of the layout; else 0
  * @param ordered whether the topic has had orderly consumers or a change in key order, or is of type FIFO
+ * @param hasMessages whether this broker group has ever had a message in a queue of the topic
  * @param supported whether this broker group's feature level allows changes in key order
  * @param obstacle why this broker group cannot take part in a change now; null if it can
  * @param consumerGroups those that this broker group knows to read the topic
@@ -28,6 +29,7 @@ public record LayoutStatus(
         int drainedQueues,
         boolean draining,
         boolean ordered,
+        boolean hasMessages,
         boolean supported,
         @Nullable String obstacle,
         Map<String, Progress> consumerGroups,

@@ -33,9 +33,6 @@ public final class BarrierGate implements ReadLimits {
 
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A pull consumer without any commit after this long keeps its offsets elsewhere. RocketMQ's commit within 10 s. */
-    private static final long NO_COMMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     private final ReplicaState state;
     private final LayoutStore store;
     private final GroupDirectory directory;
@@ -51,21 +48,11 @@ public final class BarrierGate implements ReadLimits {
      * @param start stands in for the consumer offset while the consumer group has saved none
      * @param wanted null for POP, which saves its offset itself when it skips messages
      * @param held whether a message was kept from it
-     * @param sinceNanos when it first asked for this offset
      */
-    record Reader(
-            long start,
-            long offset,
-            @Nullable Selection wanted,
-            boolean held,
-            long lastReset,
-            long sinceNanos,
-            long nanos) {
-        /** @param commits whether the consumer is certain to commit its offset */
-        Reader after(Reader before, boolean commits) {
-            long since = offset == before.offset ? before.sinceNanos : nanos;
-            long assumed = !commits && nanos - since >= NO_COMMIT_NANOS ? offset : Math.min(before.start, offset);
-            return new Reader(assumed, offset, wanted, held, lastReset, since, nanos);
+    record Reader(long start, long offset, @Nullable Selection wanted, boolean held, long lastReset, long nanos) {
+        /** Pulled messages may still be in process, so only a commit counts as progress. */
+        Reader after(Reader before) {
+            return new Reader(Math.min(before.start, offset), offset, wanted, held, lastReset, nanos);
         }
     }
 
@@ -114,7 +101,7 @@ public final class BarrierGate implements ReadLimits {
         remember(
                 consumerGroup,
                 queue,
-                new Reader(start, offset, wanted, offset >= end && offset < next, lastReset, now, now));
+                new Reader(start, offset, wanted, offset >= end && offset < next, lastReset, now));
         return end;
     }
 
@@ -156,8 +143,7 @@ public final class BarrierGate implements ReadLimits {
         Map<Place, Reader> readers = readersByTopicId.computeIfAbsent(queue.topicId(), id -> new ConcurrentHashMap<>());
         Place place = new Place(consumerGroup, queue.number());
         if (readers.size() < MAX_READERS_PER_TOPIC || readers.containsKey(place)) {
-            boolean commits = reader.wanted() == null || state.locks().wasEverLocked(consumerGroup, queue);
-            readers.merge(place, reader, (before, now) -> now.after(before, commits));
+            readers.merge(place, reader, (before, now) -> now.after(before));
         }
     }
 

@@ -115,6 +115,12 @@ public final class BarrierReleases {
                                         before, "broker group " + group + ", which does not answer");
                 if (there.passed() < barrier.number()) {
                     waits.add(there.waitsFor());
+                } else if (status != null
+                        && status.epoch() < barrier.number() / 2
+                        && status.writeQueues() > 0
+                        && !hasLeft.test(group)) {
+                    waits.add("broker group " + group
+                            + ", which has lost its barriers and gets new ones when all the topic's broker groups run");
                 }
             }
             if (!waits.isEmpty()) {

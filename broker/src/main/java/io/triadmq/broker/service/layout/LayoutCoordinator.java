@@ -52,7 +52,21 @@ public final class LayoutCoordinator {
     /** Fails with a {@link RefusedException}, whose cause is {@link Cause#NOT_READY} if a retry can help. */
     public CompletableFuture<Boolean> change(String topic, QueueLayout wanted, long pauseMillis, boolean drain) {
         QueueLayout layout = placements.inProducerOrder(topic, wanted.queues());
-        return probe(topic, layout).thenCompose(statuses -> run(topic, layout, pauseMillis, drain, statuses));
+        return probe(topic, layout).thenCompose(statuses -> run(existing(topic), layout, pauseMillis, drain, statuses));
+    }
+
+    /** As above, without a pause, and also to store the current layout. This broker group need not have the topic yet. */
+    CompletableFuture<Boolean> change(TopicConfig topic, QueueLayout wanted) {
+        QueueLayout layout = placements.inProducerOrder(topic.topicName(), wanted.queues());
+        validate(topic.topicName(), layout, 0);
+        return probe(topic.topicName(), layout).thenCompose(statuses -> commit(topic, layout, 0, false, statuses));
+    }
+
+    /** The catalog may lag behind a change, but these answers do not. */
+    static Map<String, Integer> writeQueues(Map<String, LayoutStatus> statuses) {
+        Map<String, Integer> queues = new TreeMap<>();
+        statuses.forEach((group, status) -> queues.put(group, status.draining() ? 0 : status.writeQueues()));
+        return queues;
     }
 
     /** Adopts queue counts or an order entry that were changed without this class, for example by mqadmin. */
@@ -61,12 +75,13 @@ public final class LayoutCoordinator {
             return LayoutStore.DONE;
         }
         return probe(topic, placements.orderEntry(topic)).thenCompose(statuses -> {
-            // The catalog may lag behind a change, but these answers do not.
-            Map<String, Integer> queues = new TreeMap<>();
-            statuses.forEach((group, status) -> queues.put(group, status.draining() ? 0 : status.writeQueues()));
             QueueLayout entry = placements.orderEntry(topic);
             return run(
-                    topic, entry.isEmpty() ? new QueueLayout(queues).withoutEmptyGroups() : entry, 0, false, statuses);
+                    existing(topic),
+                    entry.isEmpty() ? new QueueLayout(writeQueues(statuses)).withoutEmptyGroups() : entry,
+                    0,
+                    false,
+                    statuses);
         });
     }
 
@@ -85,11 +100,21 @@ public final class LayoutCoordinator {
     }
 
     private CompletableFuture<Boolean> run(
-            String name, QueueLayout layout, long pauseMillis, boolean drain, Map<String, LayoutStatus> statuses) {
-        TopicConfig topic = validate(name, layout, pauseMillis);
-        if (isInForce(layout, statuses)) {
-            return LayoutStore.DONE;
-        }
+            TopicConfig topic,
+            QueueLayout layout,
+            long pauseMillis,
+            boolean drain,
+            Map<String, LayoutStatus> statuses) {
+        validate(topic.topicName(), layout, pauseMillis);
+        return isInForce(layout, statuses) ? LayoutStore.DONE : commit(topic, layout, pauseMillis, drain, statuses);
+    }
+
+    private CompletableFuture<Boolean> commit(
+            TopicConfig topic,
+            QueueLayout layout,
+            long pauseMillis,
+            boolean drain,
+            Map<String, LayoutStatus> statuses) {
         statuses.forEach((group, status) -> {
             if (status.draining() && layout.queuesIn(group) > 0) {
                 throw new RefusedException(
@@ -142,11 +167,15 @@ public final class LayoutCoordinator {
                 .anyMatch(status -> status.epoch() < newest && status.pendingId() == 0 && status.writeQueues() > 0);
     }
 
-    private TopicConfig validate(String name, QueueLayout layout, long pauseMillis) {
+    private TopicConfig existing(String name) {
         TopicConfig topic = topics.apply(name);
         if (topic == null) {
             throw new RefusedException(Cause.NO_SUCH_TOPIC, "there is no topic " + name + " in " + ownGroup);
         }
+        return topic;
+    }
+
+    private static void validate(String name, QueueLayout layout, long pauseMillis) {
         if (!LayoutReports.hasKeys(name)) {
             throw new RefusedException(
                     Cause.ILLEGAL_OPERATION, name + " is a system, retry or dead-letter topic, which has no key order");
@@ -162,7 +191,6 @@ public final class LayoutCoordinator {
                     Cause.INVALID_PARAMETER,
                     "the pause is 0 to " + LayoutChange.MAX_PAUSE_MILLIS + " ms, got " + pauseMillis);
         }
-        return topic;
     }
 
     private CompletableFuture<?> tell(String group, LayoutParticipant.Step step, LayoutChange change) {

@@ -79,6 +79,7 @@ public final class LayoutReports {
                 now.drainedQueues(),
                 isDraining(),
                 topic != null && (now.epoch() > 0 || isOrdered(topic, topicsReadInOrder())),
+                topic != null && state.index().usedQueues(topic.id()) > 0,
                 state.featureLevel().allows(Feature.KEY_LAYOUTS),
                 obstacle(now),
                 groups,

@@ -62,6 +62,13 @@ record LayoutState(
                 : barriers.get(barriers.size() - 1).ends().indexOf(Barrier.OPEN);
     }
 
+    /** Whether half messages that were pending at the last change have entered this queue, or still may. */
+    boolean isLateQueue(int queue) {
+        int last = barriers.size() - 1;
+        return last > 0
+                && barriers.get(last).endOf(queue) > barriers.get(last - 1).endOf(queue);
+    }
+
     boolean awaits(LayoutChange change) {
         return pending != null && pending.id() == change.id();
     }
@@ -84,8 +91,9 @@ record LayoutState(
 
     /** @param late null if no half message was pending */
     LayoutState after(LayoutChange change, List<Long> ends, LayoutRows.@Nullable LateQueue late) {
-        Barrier first = new Barrier(2 * change.epoch(), change.brokerGroups(), ends);
-        Barrier second = new Barrier(first.number() + 1, change.brokerGroups(), ends);
+        // After a restore, the messages here precede all the changes that this broker group has lost.
+        Barrier first = new Barrier(2 * (epoch + 1), change.brokerGroups(), ends);
+        Barrier second = new Barrier(2 * change.epoch() + 1, change.brokerGroups(), ends);
         List<Barrier> all = new ArrayList<>(barriers);
         all.add(late == null ? first : first.withEnd(late.number(), late.start()));
         all.add(late == null ? second : second.withEnd(late.number(), Barrier.OPEN));

@@ -55,6 +55,19 @@ public final class Placements {
         return placement(topic).keySet();
     }
 
+    boolean isFifo(String topic) {
+        return placement(topic).values().stream()
+                .anyMatch(there -> "FIFO".equals(there.attributes().get(TopicSettings.MESSAGE_TYPE)));
+    }
+
+    /** The topic's broker groups that take no writes. The caller may change the set. */
+    Set<String> banned(String topic) {
+        Map<String, TopicSettings> placement = placement(topic);
+        Set<String> groups = new TreeSet<>(placement.keySet());
+        groups.removeIf(group -> openQueues(group, placement.get(group)) > 0);
+        return groups;
+    }
+
     /** The topic's entry in ORDER_TOPIC_CONFIG; empty if it has none. */
     QueueLayout orderEntry(String topic) {
         return new QueueLayout(OrderedTopicEntry.parse(settings.get().value(ClusterSetting.Kind.ORDERED_TOPIC, topic)));

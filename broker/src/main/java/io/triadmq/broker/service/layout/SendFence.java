@@ -2,8 +2,10 @@ package io.triadmq.broker.service.layout;
 
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
+import io.triadmq.protocol.layout.LayoutChange;
 import io.triadmq.protocol.layout.QueueLayout;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses the sends that would put a key into another queue than the topic's layout says. Thread-safe. */
@@ -15,10 +17,17 @@ public final class SendFence {
     /** A send holds the read lock from its check to its proposal. Nothing blocks in between. */
     private final ReentrantReadWriteLock admission = new ReentrantReadWriteLock();
 
+    private volatile Predicate<String> held = topic -> false;
+
     public SendFence(String ownGroup, LayoutStore store, Placements placements) {
         this.ownGroup = ownGroup;
         this.store = store;
         this.placements = placements;
+    }
+
+    /** Keyed sends to these topics wait as they do during a change. */
+    public void holdWhile(Predicate<String> topics) {
+        held = topics;
     }
 
     /**
@@ -59,9 +68,11 @@ public final class SendFence {
 
     /** As {@link #admit}, for a send that will not be proposed. */
     public <T> @Nullable Outcome<T> refusalOf(String topic, int queueId, QueueChoice choice) {
+        // A hold ends after its change, so the state must be read second.
+        boolean waits = !(choice instanceof QueueChoice.Plain) && held.test(topic);
         LayoutState state = store.get(topic);
         if (choice == QueueChoice.Plain.UNSTATED) {
-            if (state.pending() == null
+            if (!state.committed()
                     && state.epoch() > 0
                     && queueId >= QueueLayout.parse(state.layout()).queuesIn(ownGroup)) {
                 return Outcome.refused(
@@ -69,14 +80,15 @@ public final class SendFence {
                         "queue " + queueId + " of " + ownGroup + " takes no messages for topic " + topic
                                 + ", whose queues are " + state.layout());
             }
-            return queueId >= 0 && (state.pending() != null || state.pauseMillis() > 0)
+            LayoutChange pending = state.pending();
+            return queueId >= 0 && ((pending != null && pending.pauseMillis() > 0) || state.pauseMillis() > 0)
                     ? Outcome.refused(
                             Cause.FORBIDDEN,
                             "the queues of topic " + topic
                                     + " are changing. To keep each key's order, it takes no messages from RocketMQ's producers until all have read the new route")
                     : null;
         }
-        if (state.pending() != null) {
+        if (waits || state.pending() != null) {
             return Outcome.refused(Cause.LAYOUT_CHANGING, "the queues of topic " + topic + " are changing");
         }
         if (choice instanceof QueueChoice.FromLayout from) {

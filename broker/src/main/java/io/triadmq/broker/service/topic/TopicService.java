@@ -19,6 +19,7 @@ import io.triadmq.raftlog.AppendOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,14 @@ public final class TopicService {
     private final QueueStarts starts;
     private final RemoteTopics remote;
 
+    private volatile KeyOrder keyOrder = CompletableFuture::completedFuture;
+
+    /** Protects the order of a topic's sharding keys from an update. */
+    public interface KeyOrder {
+        /** Completes with the settings that are safe to store now, or fails with the reason for a refusal. */
+        CompletableFuture<TopicSettings> prepare(TopicSettings wanted);
+    }
+
     /** @param retention the current retention time of the log */
     public TopicService(
             ReplicaState state,
@@ -61,6 +70,10 @@ public final class TopicService {
         this.starts = new QueueStarts(state, maker, proposer);
     }
 
+    public void keepOrderWith(KeyOrder order) {
+        keyOrder = order;
+    }
+
     public @Nullable TopicSettings find(String name) {
         return maker.find(name);
     }
@@ -72,17 +85,39 @@ public final class TopicService {
      * @param awaitedBy consumer groups that wait for the topic and have no member in this broker group
      */
     public void put(TopicConfig change, List<String> awaitedBy, Consumer<Outcome<?>> done) {
+        put(change, awaitedBy, true, done);
+    }
+
+    /** @param keepOrder false lets sharding keys move without a barrier */
+    public void put(TopicConfig change, List<String> awaitedBy, boolean keepOrder, Consumer<Outcome<?>> done) {
         TopicSettings wanted;
         try {
-            TopicSettings before = find(change.topicName());
-            wanted = changed(before, change);
-            cut.look(before, wanted);
+            wanted = changed(find(change.topicName()), change);
             awaitedBy.forEach(GroupValidator::checkName);
         } catch (RefusedException refusal) {
             done.accept(refusal.outcome());
             return;
         }
-        store(List.of(wanted), awaitedBy, done);
+        update(List.of(wanted), awaitedBy, keepOrder ? keyOrder : CompletableFuture::completedFuture, done);
+    }
+
+    private void update(List<TopicSettings> wanted, List<String> awaitedBy, KeyOrder order, Consumer<Outcome<?>> done) {
+        List<TopicSettings> prepared = new ArrayList<>();
+        CompletableFuture<Void> all = CompletableFuture.allOf();
+        for (TopicSettings topic : wanted) {
+            all = all.thenCompose(previous -> order.prepare(topic)).thenAccept(prepared::add);
+        }
+        var unused = all.thenRun(() -> {
+                    prepared.forEach(topic -> cut.look(find(topic.name()), topic));
+                    store(prepared, awaitedBy, done);
+                })
+                .exceptionally(failure -> {
+                    done.accept(
+                            failure.getCause() instanceof RefusedException refusal
+                                    ? refusal.outcome()
+                                    : Outcome.refused(Cause.NOT_READY, String.valueOf(failure.getMessage())));
+                    return null;
+                });
     }
 
     /**
@@ -122,8 +157,7 @@ public final class TopicService {
             done.accept(refusal.outcome());
             return;
         }
-        wanted.forEach(topic -> cut.look(find(topic.name()), topic));
-        store(wanted, List.of(), done);
+        update(wanted, List.of(), keyOrder, done);
     }
 
     /** As {@link #put}, for settings that a layout change has derived from valid ones. They may have no write queue. */

@@ -39,7 +39,8 @@ final class BarrierReleasesTest {
         Map<String, LayoutStatus> statuses = new HashMap<>();
         passed.forEach((group, number) -> statuses.put(
                 group,
-                new LayoutStatus("", 2, 2, 0, 1, 0, false, true, true, null, Map.of(), new Progress(number, group))));
+                new LayoutStatus(
+                        "", 2, 2, 0, 1, 0, false, true, true, true, null, Map.of(), new Progress(number, group))));
         return BarrierReleases.progress(STATE, statuses, LayoutStatus::newcomer, before, left::equals);
     }
 
@@ -73,17 +74,29 @@ final class BarrierReleasesTest {
     }
 
     @Test
-    void pullConsumerThatNeverCommits_isJudgedByItsPulls_after30Seconds() {
-        BarrierGate.Reader atBarrier = pull(10, 5).after(pull(0, 0), false);
-        assertEquals(0, pull(10, 34).after(atBarrier, false).start());
-        assertEquals(0, pull(10, 35).after(atBarrier, true).start());
+    void pullConsumerThatHasNotCommitted_hasConsumedNothing_howeverLongItWaits() {
+        assertEquals(0, pull(10, 3_600).after(pull(10, 5).after(pull(0, 0))).start());
+    }
+
+    @Test
+    void brokerGroupThatLostAChange_holdsItsBarrier_untilItsBacklogIsConsumed() {
+        LayoutStatus restored =
+                new LayoutStatus("", 0, 0, 0, 1, 0, false, true, true, true, null, Map.of(), Progress.COMPLETE);
         assertEquals(
-                10,
-                pull(15, 36).after(pull(10, 35).after(atBarrier, false), false).start());
+                1,
+                BarrierReleases.progress(STATE, Map.of("b", restored), LayoutStatus::newcomer, 5, group -> false)
+                        .passed());
+        assertEquals(
+                2,
+                LayoutState.NONE
+                        .after(change(3, "a", "b"), List.of(7L), null)
+                        .barriers()
+                        .get(0)
+                        .number());
     }
 
     private static BarrierGate.Reader pull(long offset, int second) {
         long nanos = TimeUnit.SECONDS.toNanos(second);
-        return new BarrierGate.Reader(0, offset, Selection.ALL, true, 0, nanos, nanos);
+        return new BarrierGate.Reader(0, offset, Selection.ALL, true, 0, nanos);
     }
 }

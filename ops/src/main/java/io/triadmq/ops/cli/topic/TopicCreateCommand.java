@@ -157,6 +157,8 @@ public final class TopicCreateCommand implements Callable<Integer> {
                 // The change may have added a read queue for pending half messages.
                 Integer more = readQueues != null && !readQueues.equals(queues) ? readQueues : null;
                 admin.putTopic(new TopicSpec(topic, more, null, permission, ordered, wanted.attributes()), changed);
+            } else if (force) {
+                admin.putTopicUnordered(wanted, changed);
             } else {
                 admin.putTopic(wanted, changed);
             }

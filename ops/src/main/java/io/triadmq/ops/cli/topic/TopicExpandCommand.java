@@ -164,7 +164,7 @@ final class TopicExpandCommand implements Callable<Integer> {
     private void putQueues(Admin admin, Map<String, Integer> changed) {
         if (!dryRun.isGiven()) {
             // One call checks all broker groups before it changes any.
-            admin.putTopic(TopicSpec.of(topic, queues), changed.keySet());
+            admin.putTopicUnordered(TopicSpec.of(topic, queues), changed.keySet());
             admin.awaitRoute(topic, changed.keySet());
         }
         changed.forEach((group, now) -> dryRun.say(expanded(group, now)));

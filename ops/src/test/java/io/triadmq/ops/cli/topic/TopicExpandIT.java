@@ -217,6 +217,7 @@ final class TopicExpandIT {
                 outcome.complete(Resolution.ROLLBACK);
             }
             cluster.ok("topic create Halves -q 3 -g a");
+            admin.putTopic(TopicSpec.of("Halves", 3), List.of("a"));
             ReceivedMessage late = pullFirst(new MessageQueue("Halves", "a", 3));
             assertEquals(
                     ResponseCode.SUCCESS,
@@ -345,7 +346,7 @@ final class TopicExpandIT {
             Command deletion =
                     Command.request(RequestCode.DELETE_TOPIC_IN_BROKER).with("topic", "Restored");
             assertEquals(ResponseCode.SUCCESS, ask("b", deletion).code());
-            admin.putTopic(TopicSpec.of("Restored", 1), List.of("b"));
+            admin.putTopicUnordered(TopicSpec.of("Restored", 1), List.of("b"));
 
             cluster.until("a new barrier", () -> epoch("Restored", "b") > 1);
             load.send(100);
@@ -407,11 +408,11 @@ final class TopicExpandIT {
 
     @Test
     @Tag("long")
-    void queuesChangedAsByMqadmin_areAdoptedInOrder() throws Exception {
+    void queuesChangedWithoutABarrier_areAdoptedInOrder() throws Exception {
         try (NumberedKeys load = create("Adopted", "-q 1")) {
             change("Adopted", Map.of("a", 2, "b", 2));
             load.during(() -> {
-                admin.putTopic(TopicSpec.of("Adopted", 5));
+                admin.putTopicUnordered(TopicSpec.of("Adopted", 5), List.of("a", "b"));
                 cluster.until(
                         "the new layout", () -> admin.layouts().of("Adopted").equals(Map.of("a", 5, "b", 5)));
             });

@@ -1,0 +1,175 @@
+package io.triadmq.ops.cli.topic;
+
+import static io.triadmq.ops.cli.InProcessGroups.LOCAL;
+import static io.triadmq.ops.cli.InProcessGroups.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
+import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.StartPosition;
+import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.client.consume.PushConsumer;
+import io.triadmq.ops.cli.InProcessGroups;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Keys keep their order through topic updates that ask for none, and through a restore. Admin sends the same request as mqadmin. */
+@Tag("system")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("try") // The consumers run while their blocks do.
+final class KeyMovesIT {
+    private static final int READ_ONLY = 4;
+
+    private Path root;
+    private InProcessGroups cluster;
+    private Admin admin;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        root = directory;
+        cluster = new InProcessGroups(root);
+        cluster.add("a", List.of(LOCAL), Map.of());
+        cluster.add("b", List.of(LOCAL), Map.of());
+        admin = new Admin(cluster.nameServers(), PATIENCE);
+    }
+
+    @BeforeEach
+    void startBoth() throws Exception {
+        cluster.start("b");
+        cluster.awaitRegistered("a", "b");
+        cluster.until(
+                "both members",
+                () -> admin.catalog().status().values().stream()
+                                .flatMap(Optional::stream)
+                                .filter(copy -> copy.members().size() == 2)
+                                .count()
+                        == 2);
+    }
+
+    @AfterAll
+    void stop() {
+        admin.close();
+        cluster.close();
+    }
+
+    private NumberedKeys fifoWithBacklog(String topic, String... groups) {
+        admin.putTopic(new TopicSpec(topic, 1, 1, null, null, Map.of("message.type", "FIFO")), List.of(groups));
+        admin.awaitRoute(topic, List.of(groups));
+        assertEquals(0, epoch(topic), "a topic without messages needs no barrier");
+        NumberedKeys load = new NumberedKeys(cluster, topic);
+        load.send(1_000);
+        return load;
+    }
+
+    private long epoch(String topic) {
+        return admin.layouts().status(topic).values().iterator().next().epoch();
+    }
+
+    private static void assertInOrder(NumberedKeys load, String group) throws Exception {
+        NumberedKeys.Received received = load.new Received();
+        try (PushConsumer unused = received.consume(group, StartPosition.first())) {
+            received.awaitAllInOrder();
+        }
+    }
+
+    /** A new producer has the current route. */
+    private void sendWithNewProducer(NumberedKeys load, String topic) {
+        try (NumberedKeys other = new NumberedKeys(cluster, topic)) {
+            for (int i = 0; i < NumberedKeys.KEYS; i++) {
+                other.producer().send(load.next());
+            }
+        }
+    }
+
+    @Test
+    void moreQueuesAndAnotherBrokerGroup_areUsableAtOnce_andKeepOrder() throws Exception {
+        try (NumberedKeys load = fifoWithBacklog("Grown", "a")) {
+            load.during(() -> admin.putTopic(TopicSpec.of("Grown", 3)));
+            admin.awaitRoute("Grown", List.of("a", "b"));
+            assertEquals(Map.of("a", 3, "b", 3), admin.layouts().of("Grown"));
+            sendWithNewProducer(load, "Grown");
+            assertInOrder(load, "growing");
+        }
+    }
+
+    @Test
+    void topicWithoutWritePermissionInOneBrokerGroup_movesNoKey() throws Exception {
+        fifoWithBacklog("Banned", "a", "b").close();
+        admin.putTopic(new TopicSpec("Banned", null, null, READ_ONLY, null, Map.of()), List.of("b"));
+        cluster.until("the ban", () -> admin.routes("Banned").stream()
+                .allMatch(route -> route.queueDatas().stream().anyMatch(queues -> queues.perm() == READ_ONLY)));
+        try (NumberedKeys load = new NumberedKeys(cluster, "Banned")) {
+            Message message = new Message("Banned", new byte[1]);
+            assertEquals(
+                    new MessageQueue("Banned", "b", 0),
+                    load.producer().send(message.withShardingKey("1")).messageQueue());
+            assertEquals(
+                    new MessageQueue("Banned", "a", 0),
+                    load.producer().send(message).messageQueue());
+        }
+    }
+
+    @Test
+    void noKeepOrder_addsNoBarrier() {
+        fifoWithBacklog("Careless", "a").close();
+        cluster.ok("topic expand Careless -q 2 --no-keep-order");
+        cluster.ok("topic create Careless -q 3 --force");
+        assertEquals(Map.of("a", 3), admin.layouts().of("Careless"));
+        assertEquals(0, epoch("Careless"));
+    }
+
+    @Test
+    void whileABrokerGroupIsDown_anUpdateThatMovesKeysIsRefused() throws Exception {
+        fifoWithBacklog("Halved", "a", "b").close();
+        cluster.kill("b");
+        cluster.until("routes without b", () -> admin.routes("Halved").stream()
+                .allMatch(route -> route.queueDatas().size() == 1));
+        String refusal = assertThrows(
+                        RequestFailedException.class, () -> admin.putTopic(TopicSpec.of("Halved", 2), List.of("a")))
+                .toString();
+        assertTrue(refusal.contains("cannot keep its key order: broker group b"), refusal);
+        assertEquals(Map.of("a", 1, "b", 1), admin.layouts().of("Halved"));
+    }
+
+    @Test
+    @Tag("long")
+    void brokerGroupThatLostAChange_takesNoKeyBeforeItHasNewBarriers() throws Exception {
+        try (NumberedKeys load = fifoWithBacklog("Restored", "a", "b")) {
+            Path store = root.resolve("b/n0");
+            cluster.kill("b");
+            try (Stream<Path> tree = Files.walk(store)) {
+                for (Path path : tree.toList()) {
+                    Files.copy(path, root.resolve("backup").resolve(store.relativize(path)));
+                }
+            }
+            startBoth();
+            admin.layouts().change("Restored", Map.of("a", 2, "b", 1), Duration.ZERO);
+            cluster.kill("b");
+            Files.move(store, root.resolve("lost"));
+            Files.move(root.resolve("backup"), store);
+            Files.writeString(store.resolve("commitlog/unsynced"), "an earlier boot");
+            startBoth();
+
+            sendWithNewProducer(load, "Restored");
+
+            assertInOrder(load, "restoring");
+            assertTrue(epoch("Restored") > 1);
+        }
+    }
+}
