@@ -121,7 +121,7 @@ final class KeyMovesIT {
                     load.producer().send(message.withShardingKey("1")).messageQueue());
             assertEquals(
                     new MessageQueue("Banned", "a", 0),
-                    load.producer().send(message).messageQueue());
+                    load.producer().send(new Message("Banned", new byte[1])).messageQueue());
         }
     }
 
