@@ -133,7 +133,7 @@ final class CatalogMember implements AutoCloseable {
                 getClass().getClassLoader(),
                 new Class<?>[] {RpcClient.class},
                 (proxy, method, arguments) -> method.getName().equals("isConnected")
-                        ? Boolean.TRUE
+                        ? true
                         : CompletableFuture.completedFuture(
                                 Command.response((Command) arguments[1], ResponseCode.SUCCESS)
                                         .withBody(listed.toJson())));
