@@ -84,8 +84,11 @@ public final class NameServerOption {
 
     /** For a command whose figures come only from the broker groups that run. */
     public void warnOfOffline(Set<String> groups) {
-        groups.forEach(group -> Terminal.inform(
-                command, "Warning: broker group " + group + " is down, so its messages are not counted."));
+        groups.forEach(group -> warn("broker group " + group + " is down, so its messages are not counted."));
+    }
+
+    public void warn(String text) {
+        Terminal.inform(command, "Warning: " + text);
     }
 
     public static String fromEnvironment(Map<String, String> environment) {

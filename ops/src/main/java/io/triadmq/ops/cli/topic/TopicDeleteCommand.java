@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a topic. */
@@ -21,8 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         description = {
             "Delete a topic and its messages.",
-            "Pending delayed messages are deleted too. They are not delivered even if the topic is created again.",
-            "Exit code 1 while the topic has pending transactional messages."
+            "Pending delayed messages are deleted too. They are not delivered even if the topic is created again."
         },
         footer = "triad topic delete Orders --dry-run",
         mixinStandardHelpOptions = true)
@@ -39,9 +37,6 @@ final class TopicDeleteCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
     private String topic;
 
-    @Option(names = "--discard-pending", description = "Also discard pending transactional messages.")
-    private boolean discardPending;
-
     @Override
     public Integer call() {
         try (Admin admin = nameServers.admin()) {
@@ -53,10 +48,10 @@ final class TopicDeleteCommand implements Callable<Integer> {
             Set<String> offline = admin.catalog().offline(topic).keySet();
             running.removeAll(offline);
             nameServers.warnOfOffline(offline);
-            if (!discardPending && admin.transactions().anyPendingIn(topic, running)) {
-                throw new CommandFailure("topic " + topic
-                        + " has pending transactional messages, whose transactions may have committed;"
-                        + " resolve them (triad transaction list --topic " + topic + "), or add --discard-pending");
+            if (admin.transactions().anyPendingIn(topic, running)) {
+                nameServers.warn(
+                        "the deletion includes pending transactional messages; see triad transaction list --topic "
+                                + topic);
             }
             long messages = admin.content(topic, running).stream()
                     .mapToLong(queue -> queue.endOffset() - queue.beginOffset())

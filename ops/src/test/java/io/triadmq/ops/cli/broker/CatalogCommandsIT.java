@@ -324,7 +324,7 @@ final class CatalogCommandsIT {
     }
 
     @Test
-    void topicWithAPendingMessage_isDeletedOnlyOnRequest() throws Exception {
+    void topicWithAPendingMessage_isDeletedWithAWarning() throws Exception {
         cluster.ok("topic create Payments --queues 1");
         try (TransactionProducer producer = TransactionProducer.builder("payer")
                 .nameServers(cluster.nameServers())
@@ -333,9 +333,9 @@ final class CatalogCommandsIT {
             producer.send(new Message("Payments", new byte[] {1}), (message, id) -> Resolution.UNKNOWN);
         }
 
-        assertSays("topic delete Payments", ExitCode.FAILED, "triad transaction list --topic Payments");
+        assertSays("topic delete Payments --dry-run", ExitCode.OK, "triad transaction list --topic Payments");
         assertEquals(2, admin.catalog().placement("Payments").size());
-        cluster.ok("topic delete Payments --discard-pending");
+        assertSays("topic delete Payments", ExitCode.OK, "pending transactional messages");
         assertEquals(Map.of(), admin.catalog().placement("Payments"));
         admin.transactions()
                 .rollback(admin.transactions().list(TransactionFilter.ALL, 1).messages());
