@@ -5,9 +5,8 @@ import io.triadmq.bench.load.Fields;
 import io.triadmq.bench.measure.StoreFiles;
 import io.triadmq.bench.wire.NumberedMessages;
 import io.triadmq.bench.wire.Requests;
+import io.triadmq.ops.cluster.DirectoryTree;
 import io.triadmq.ops.cluster.JvmSpec;
-import io.triadmq.ops.cluster.LocalCluster;
-import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.transport.RpcClient;
@@ -66,10 +65,6 @@ public final class KeySearchComparison implements Callable<Integer> {
     private record Medians(double small, double large) {}
 
     public static void main(String[] arguments) {
-        // The nodes of an attached cluster would outlive an interrupted run.
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
         System.exit(new CommandLine(new KeySearchComparison()).execute(arguments));
     }
 
@@ -97,7 +92,7 @@ public final class KeySearchComparison implements Callable<Integer> {
                     before.large / after.large);
         }
         for (long count : List.of(fewer, messages)) {
-            LocalCluster.attach(home(count)).destroy();
+            DirectoryTree.delete(home(count));
             Files.deleteIfExists(filledMark(count));
         }
         return 0;
@@ -116,9 +111,7 @@ public final class KeySearchComparison implements Callable<Integer> {
         if (Files.exists(filledMark(count))) {
             return;
         }
-        if (LocalCluster.isRecordedIn(home(count))) {
-            LocalCluster.attach(home(count)).destroy();
-        }
+        DirectoryTree.delete(home(count));
         BacklogRoom.require(Files.createDirectories(directory), count, 1);
         try (TriadCluster cluster = new TriadCluster(1, false, jvm, home(count), rpc)) {
             cluster.awaitReady(START_TIMEOUT);
@@ -139,13 +132,14 @@ public final class KeySearchComparison implements Callable<Integer> {
 
     /** Both brokers get the same number of look-ups in turn, so that neither is warmer. The first half is the warm-up. */
     private Medians measure(RpcClient rpc, JvmSpec jvm, String name, int samples) throws Exception {
-        LocalCluster small = LocalCluster.attach(home(fewer), recorded -> jvm);
-        LocalCluster large = LocalCluster.attach(home(messages), recorded -> jvm);
-        try {
-            NodePlan smallBroker = start(small);
-            NodePlan largeBroker = start(large);
-            awaitMerges(largeBroker);
-            awaitMerges(smallBroker);
+        try (TriadCluster small = new TriadCluster(1, false, jvm, home(fewer), rpc);
+                TriadCluster large = new TriadCluster(1, false, jvm, home(messages), rpc)) {
+            small.awaitReady(START_TIMEOUT);
+            large.awaitReady(START_TIMEOUT);
+            awaitMerges(large);
+            awaitMerges(small);
+            String smallBroker = small.brokerAddresses().get(0);
+            String largeBroker = large.brokerAddresses().get(0);
             double[] ofSmall = new double[samples];
             double[] ofLarge = new double[samples];
             for (int i = 0; i < 2 * samples; i++) {
@@ -153,22 +147,11 @@ public final class KeySearchComparison implements Callable<Integer> {
                 ofLarge[i % samples] = lookUpMillis(rpc, largeBroker, messages);
             }
             return new Medians(report(name, fewer, ofSmall), report(name, messages, ofLarge));
-        } finally {
-            small.stopAll();
-            large.stopAll();
-            small.close();
-            large.close();
         }
     }
 
-    private static NodePlan start(LocalCluster cluster) throws InterruptedException {
-        cluster.nodes().forEach(node -> cluster.startNode(node.name()));
-        cluster.awaitReady(START_TIMEOUT);
-        return cluster.awaitLeader(cluster.groups().get(0), START_TIMEOUT);
-    }
-
-    private static void awaitMerges(NodePlan broker) throws IOException, InterruptedException {
-        Path merged = broker.storeDirectory().resolve("state/merged-keys");
+    private static void awaitMerges(TriadCluster cluster) throws IOException, InterruptedException {
+        Path merged = cluster.storeDirectories().get(0).resolve("state/merged-keys");
         long start = System.nanoTime();
         long bytes = 0;
         long before;
@@ -186,11 +169,11 @@ public final class KeySearchComparison implements Callable<Integer> {
         }
     }
 
-    private double lookUpMillis(RpcClient rpc, NodePlan broker, long count) throws Exception {
+    private double lookUpMillis(RpcClient rpc, String broker, long count) throws Exception {
         Thread.sleep(PAUSE_MILLIS);
         long number = random.nextLong(count);
         long start = System.nanoTime();
-        Command response = Requests.call(rpc, broker.address(), NumberedMessages.search(TOPIC, number));
+        Command response = Requests.call(rpc, broker, NumberedMessages.search(TOPIC, number));
         double millis = (System.nanoTime() - start) / 1e6;
         NumberedMessages.verify(response, number, true);
         return millis;
