@@ -28,6 +28,7 @@
         <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
         <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId></dependency>
         <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>
+        <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>com.samskivert</groupId><artifactId>jmustache</artifactId></dependency>
         <!-- Issues certificates; the JDK has no API for that. Servers and clients never load it. -->
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>

@@ -1,5 +1,9 @@
 package io.triadmq.bench;
 
+import io.triadmq.bench.measure.Footprint;
+import java.util.stream.Stream;
+import java.util.Locale;
+import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.bench.cluster.TriadCluster;
 import io.triadmq.bench.report.Rounds;
 import io.triadmq.bench.report.RoundsTable;
@@ -62,11 +66,20 @@ public final class Against implements Callable<Integer> {
     @Option(
             names = "--secure",
             description =
-                    "Mutual TLS and authentication for this checkout, and not for the baseline. Needs --client own.")
+                    "Mutual TLS and authentication for this checkout, and not for the baseline.")
     private boolean secure;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker (default: ${DEFAULT-VALUE}).")
     private String heap = "1g";
+
+    @Option(names = "--jvm", split = ",", paramLabel = "FLAG", description = "Further JVM flags of this checkout's servers.")
+    private List<String> ourFlags = new ArrayList<>();
+
+    @Option(names = "--baseline-jvm", split = ",", paramLabel = "FLAG", description = "The same for the baseline's servers.")
+    private List<String> baselineFlags = new ArrayList<>();
+
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Longest warm-up of each row.")
+    private @Nullable Integer warmUpSeconds;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "For the data; emptied at the end.")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -110,14 +123,15 @@ public final class Against implements Callable<Integer> {
         Build other = Build.in(baseline);
         PrintWriter out = commandLine.getOut();
         Conditions.describe(heap).forEach((name, value) -> out.println(name + ": " + value));
+out.println("further JVM flags: " + ourFlags + ", baseline " + baselineFlags);
         out.printf(
                 "baseline: %s%nflush: %s%n%n",
                 commit, (syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH") + (secure ? "; this checkout runs secure" : ""));
         List<Rounds> results = new ArrayList<>();
         try (RpcClient rpc = RpcClients.create();
                 DataDirectory data = DataDirectory.create(directory, keep);
-                TriadCluster ours = start(Build.own(), "this", secure, data, rpc);
-                TriadCluster theirs = start(other, "base", false, data, rpc);
+                TriadCluster ours = start(Build.own(), ourFlags, "this", secure, data, rpc);
+                TriadCluster theirs = start(other, baselineFlags, "base", false, data, rpc);
                 Session ourSession = open(ours, Build.own(), "this");
                 Session theirSession = open(theirs, other, "baseline")) {
             Turns turns = new Turns(ourSession, theirSession, rounds);
@@ -129,6 +143,9 @@ public final class Against implements Callable<Integer> {
                     out.flush();
                 });
             }
+double ourHeap = liveHeapMiB(ours);
+double theirHeap = liveHeapMiB(theirs);
+out.printf(Locale.ROOT, "%nlive heap of 3 brokers: %.1f MiB, baseline %.1f MiB, ratio %.2f%n", ourHeap, theirHeap, ourHeap / theirHeap);
         } finally {
             out.printf("%n%s", RoundsTable.format(results)); // what was measured before a failure took its time too
             out.flush();
@@ -136,10 +153,18 @@ public final class Against implements Callable<Integer> {
         return results.stream().anyMatch(result -> result.verdict() == Rounds.Verdict.SLOWER) ? 1 : 0;
     }
 
+private static double liveHeapMiB(TriadCluster cluster) throws IOException, InterruptedException {
+long bytes = 0;
+for (long pid : cluster.brokerPids()) {
+bytes += Footprint.liveHeapBytes(pid);
+}
+return bytes / (double) (1 << 20);
+}
+
     private List<Row> checkedRows() {
-        if (secure && onlyClient != Client.OWN) {
-            throw new CommandLine.ParameterException(commandLine, "--secure needs --client own");
-        }
+if (warmUpSeconds != null && warmUpSeconds < 1) {
+throw new CommandLine.ParameterException(commandLine, "--warm-up takes 1 or more seconds, got " + warmUpSeconds);
+}
         try {
             List<Row> wanted = rows.stream().map(Row::of).toList();
             Turns.check(wanted, rounds, onlyClient != Client.OWN);
@@ -149,10 +174,11 @@ public final class Against implements Callable<Integer> {
         }
     }
 
-    private TriadCluster start(Build build, String name, boolean secured, DataDirectory data, RpcClient rpc)
+    private TriadCluster start(Build build, List<String> flags, String name, boolean secured, DataDirectory data, RpcClient rpc)
             throws InterruptedException {
+JvmSpec jvm = build.jvm(heap);
         TriadCluster cluster = new TriadCluster(
-                3, syncFlush, secured, build.jvm(heap), data.path().resolve(name), rpc);
+                3, syncFlush, secured, jvm.withArguments(Stream.concat(jvm.arguments().stream(), flags.stream()).toList()), data.path().resolve(name), rpc);
         data.started(cluster);
         return cluster;
     }
@@ -164,8 +190,8 @@ public final class Against implements Callable<Integer> {
             clients.add(SystemUnderTest.stockClient(peerLibraries));
         }
         if (onlyClient != Client.STOCK) {
-            clients.add(build.client().withEnvironment(cluster.clientEnvironment()));
+            clients.add(build.client());
         }
-        return new Session(cluster, name, syncFlush, Duration.ZERO, clients, Effort.TURNS);
+        return new Session(cluster, name, syncFlush, Duration.ZERO, clients, Effort.TURNS.withWarmUp(warmUpSeconds == null ? null : Duration.ofSeconds(warmUpSeconds)));
     }
 }

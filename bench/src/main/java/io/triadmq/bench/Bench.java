@@ -1,5 +1,6 @@
 package io.triadmq.bench;
 
+import io.triadmq.bench.report.SavedRuns;
 import io.triadmq.bench.cluster.Cluster;
 import io.triadmq.bench.measure.Floor;
 import io.triadmq.bench.report.Chart;
@@ -51,7 +52,7 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--quick", description = "Fewer rows, shorter warm-up: under ten minutes.")
     private boolean quick;
 
-    @Option(names = "--targets", description = "The systems and rows of the performance targets: about 20 minutes.")
+    @Option(names = "--targets", description = "The systems and rows of the performance targets: about 23 minutes.")
     private boolean targets;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Write the results there as JSON.")
@@ -61,10 +62,10 @@ public final class Bench implements Callable<Integer> {
     private @Nullable Path chart;
 
     @Option(
-            names = "--from-json",
+            names = "--from-json", arity = "1..*",
             paramLabel = "FILE",
-            description = "Measure nothing; draw the --chart of a saved run.")
-    private @Nullable Path fromJson;
+            description = "Measure nothing; merge saved runs into one table, --json and --chart.")
+    private List<Path> fromJson = new ArrayList<>();
 
     @Option(names = "--rows", split = ",", paramLabel = "ROW", description = "Only these rows.")
     private List<String> rows = new ArrayList<>();
@@ -74,7 +75,7 @@ public final class Bench implements Callable<Integer> {
             split = ",",
             paramLabel = "PEER",
             description =
-                    "Only these of: dledger, dledger-batch-push, pair, pair-default, pair-proxy, unreplicated, kafka, single; or none.")
+                    "Only these of: dledger, dledger-batch-push, pair, pair-default, pair-proxy, pair-secure," + " unreplicated, kafka, single, triadmq-secure; or none.")
     private List<String> peers = new ArrayList<>();
 
     @Option(names = "--peers-only", description = "Leave TriadMQ out.")
@@ -98,7 +99,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--pre-warm",
             paramLabel = "SECONDS",
-            description = "Mixed load on each system before its first row (default: none; targets: 90).")
+            description = "Mixed load on each system before its first row (default: none; targets: 60).")
     private @Nullable Integer preWarmSeconds;
 
     @Option(names = "--window", paramLabel = "SECONDS", description = "How long a load is measured.")
@@ -129,12 +130,9 @@ public final class Bench implements Callable<Integer> {
         Map<SystemUnderTest, List<Row>> plan = plan();
         checkWritable("--json", json);
         checkWritable("--chart", chart);
-        if (fromJson != null) {
-            if (chart == null) {
-                throw usage("--from-json needs --chart FILE");
-            }
-            return listLibraries ? 0 : redraw(fromJson, chart);
-        }
+        if (!fromJson.isEmpty()) {
+return listLibraries ? 0 : merge(out);
+}
         if (listLibraries) {
             plan.forEach((system, measured) -> system.libraries(measured).forEach(out::println));
             out.flush();
@@ -161,7 +159,7 @@ public final class Bench implements Callable<Integer> {
             try {
                 Chart.write(report, chart);
             } catch (IOException e) {
-                return noChart(e);
+                return failed(e);
             }
         }
         return report.results().stream().allMatch(result -> result.error() == null) ? 0 : 1;
@@ -213,18 +211,24 @@ public final class Bench implements Callable<Integer> {
         }
     }
 
-    private int redraw(Path saved, Path svg) {
-        try {
-            Chart.write(saved, svg);
+    private int merge(PrintWriter out) {
+try {
+Report report = SavedRuns.merge(fromJson);
+out.print(ReportTable.format(report));
+out.flush();
+save(report);
+if (chart != null) {
+Chart.write(report, chart);
+}
             return 0;
         } catch (IOException e) {
-            return noChart(e);
+            return failed(e);
         }
     }
 
-    private int noChart(IOException cause) {
+    private int failed(IOException cause) {
         PrintWriter err = commandSpec().commandLine().getErr();
-        err.println("bench: no chart: " + cause.getMessage());
+        err.println("bench: " + cause.getMessage());
         err.flush();
         return 1;
     }
@@ -297,14 +301,15 @@ public final class Bench implements Callable<Integer> {
             PrintWriter out)
             throws Exception {
         List<LoadClient> all = system.clients(peerLibraries, wanted);
-        List<LoadClient> clients = targets ? TargetsPreset.clients(all, wanted) : all;
+        List<LoadClient> clients = targets ? TargetsPreset.clients(system, all) : all;
         Consumer<String> progress = line -> {
             out.println("  " + line);
             out.flush();
         };
         try (Session session = new Session(cluster, system.name(), system.isSyncFlush(), untilReady, clients, effort)) {
-            if (!preWarm().isZero()) {
-                PreWarm.run(session, preWarm(), data::checkRoom, progress);
+// A lone row needs no mix: its own warm-up ends as soon as the JIT is quiet.
+if (!preWarm().isZero() && (wanted.size() > 1 || !targets)) {
+                PreWarm.run(session, wanted, preWarm(), data::checkRoom, progress);
             }
             for (Row row : wanted) {
                 data.checkRoom();

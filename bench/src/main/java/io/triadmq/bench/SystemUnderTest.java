@@ -1,5 +1,6 @@
 package io.triadmq.bench;
 
+import io.triadmq.ops.load.Meter;
 import io.triadmq.bench.cluster.Cluster;
 import io.triadmq.bench.cluster.KafkaCluster;
 import io.triadmq.bench.cluster.RocketMqCluster;
@@ -31,6 +32,9 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
 
     /** Also the name of the directory with its libraries. */
     private static final String KAFKA = "kafka";
+
+    /** The peers that are not RocketMQ. */
+private static final List<String> OTHER_PEERS = List.of(KAFKA, SINGLE, Report.OURS_SECURE);
 
     private static final String KAFKA_CLIENT = "io.triadmq.bench.kafka.KafkaStockClient";
 
@@ -74,7 +78,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
                 systems.add(new SystemUnderTest(Report.OURS, null, syncFlush));
             }
             for (String peer : peers) {
-                RocketMqSetUp setUp = peer.equals(SINGLE) || peer.equals(KAFKA) ? null : rocketMq(peer);
+                RocketMqSetUp setUp = OTHER_PEERS.contains(peer) ? null : rocketMq(peer);
                 // DLedger does not force to disk before it answers whatever it is told, so it is no peer there.
                 // Kafka relies on replication alone, and has no group commit that would make fsync a fair contest.
                 boolean fsyncs = setUp == null ? !peer.equals(KAFKA) : !setUp.isDledger();
@@ -95,7 +99,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
             }
             names.add(name);
         }
-        names.addAll(List.of(KAFKA, SINGLE));
+        names.addAll(OTHER_PEERS);
         throw new IllegalArgumentException("no peer '" + peer + "'; the peers are " + String.join(", ", names));
     }
 
@@ -106,6 +110,10 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
     private boolean isOurs() {
         return name.equals(Report.OURS);
     }
+
+boolean isSecure() {
+return name.equals(Report.OURS_SECURE) || peer == RocketMqSetUp.PAIR_SECURE;
+}
 
     /** Unique within a run, fit for a directory. */
     String key() {
@@ -134,6 +142,9 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
         if (peer != null && peer.hasProxy() != row.isGrpc()) {
             return false; // only the proxy serves gRPC, and the plain pair has the other rows
         }
+if (isSecure()) {
+return row.takesTurns(); // the other rows have further clients, which get no credentials
+}
         if (isSyncFlush) {
             return Row.SYNC_FLUSH.contains(row);
         }
@@ -152,6 +163,9 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
             return new KafkaCluster(
                     heap, peerLibraries.resolveSibling(KAFKA), locationOf(LoadGenerator.class), directory);
         }
+if (name.equals(Report.OURS_SECURE)) {
+return new TriadCluster(3, isSyncFlush, true, Build.own().jvm(heap), directory, rpc);
+}
         if (peer == null) {
             return TriadCluster.withGrpc(
                     isOurs() ? 3 : 1, isSyncFlush, Build.own().jvm(heap), directory, rpc);
@@ -168,7 +182,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
                     .withVariants(KAFKA_VARIANTS));
         }
         List<LoadClient> clients = new ArrayList<>(List.of(stockClient(peerLibraries)));
-        if (isOurs() && !rows.stream().allMatch(Row::isGrpc)) {
+        if (Report.isOurs(name) && !rows.stream().allMatch(Row::isGrpc)) {
             clients.add(Build.own().client());
         }
         if (rows.stream().anyMatch(Row::isGrpc)) {
@@ -187,7 +201,8 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
         return String.join(
                 ":",
                 locationOf(LoadGenerator.class),
-                locationOf(Histogram.class),
+                locationOf(Meter.class),
+locationOf(Histogram.class),
                 locationOf(PGSimpleDataSource.class),
                 libraries.resolve("*").toString());
     }

@@ -1,5 +1,6 @@
 package io.triadmq.bench;
 
+import java.util.EnumSet;
 import io.triadmq.bench.report.Report;
 import io.triadmq.bench.run.LoadClient;
 import io.triadmq.bench.run.Row;
@@ -8,17 +9,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
-/** Selects what {@code --targets} measures: the rows behind the performance targets, and a lone sender. */
+/** Selects what {@code --targets} measures: the rows of the benchmarks page and of the performance targets. */
 final class TargetsPreset {
-    static final List<String> PEERS = List.of("kafka", "pair", "unreplicated");
-    static final Duration PRE_WARM = Duration.ofSeconds(90);
+    static final List<String> PEERS = List.of(Report.OURS_SECURE, "pair", "kafka", "unreplicated", "pair-proxy", "dledger-batch-push", "pair-secure");
+    static final Duration PRE_WARM = Duration.ofSeconds(60);
 
-    /**
-     * The light rows come first, so a disk that fills up costs the fewest results. The row of TriadMQ's client is the
-     * last, so its load warms the brokers for no stock row.
-     */
-    private static final List<Row> ROWS =
-            List.of(Row.SYNC_1_1K, Row.E2E_500, Row.SYNC_32_1K, Row.SYNC_128_1K, Row.BATCH_1K, Row.ASYNC_1K);
+    /** The gRPC row is the last, because its code changes what the JIT has compiled for the others. */
+    private static final List<Row> ROWS = List.of(Row.ORDERED_SYNC_1K, Row.ORDERED_ASYNC_1K, Row.TX_1K, Row.SYNC_128_1K, Row.ASYNC_1K, Row.BATCH_1K, Row.E2E_500, Row.GRPC_SEND_1K);
 
     private TargetsPreset() {}
 
@@ -36,16 +33,17 @@ final class TargetsPreset {
         return ROWS.stream().filter(row -> only.isEmpty() || only.contains(row)).toList();
     }
 
-    /** Under SYNC_FLUSH, only TriadMQ runs, and only one row. */
+    /** Secure systems have one row. Only they run with SYNC_FLUSH, and the secure pair runs only with it. */
     static boolean includes(SystemUnderTest system, Row row) {
-        return !system.isSyncFlush() || (system.name().equals(Report.OURS) && row == Row.SYNC_128_1K);
+        return system.isSecure() ? row == Row.SYNC_128_1K && (system.isSyncFlush() || system.peer() == null) : !system.isSyncFlush();
     }
 
-    /** Limits TriadMQ's client to the asynchronous row. */
-    static List<LoadClient> clients(List<LoadClient> all, List<Row> rows) {
+    /** TriadMQ's client skips the batch row: it forms its batches itself, as in the asynchronous row. */
+    static List<LoadClient> clients(SystemUnderTest system, List<LoadClient> all) {
+        boolean withStock = !system.isSecure() || system.isSyncFlush();
         return all.stream()
-                .filter(client -> client.isStock() || rows.contains(Row.ASYNC_1K))
-                .map(client -> client.isStock() ? client : client.onlyFor(Set.of(Row.ASYNC_1K)))
+                .filter(client -> withStock || !client.isStock())
+                .map(client -> client.isStock() ? client : client.onlyFor(EnumSet.complementOf(EnumSet.of(Row.BATCH_1K))))
                 .toList();
     }
 }

@@ -16,29 +16,24 @@ import picocli.CommandLine;
 
 class BenchTest {
     @Test
-    void targets_giveEverySystemTheSameRows_andSyncFlushOnlyToTriadMq() {
+    void targets_startWithOrderAndTransactions_andGiveSecureSystemsOneRow() {
         Map<String, List<Row>> plan = plan("--targets");
 
-        assertEquals(List.of("triadmq", "kafka", "pair", "unreplicated", "triadmq-sync"), List.copyOf(plan.keySet()));
-        for (String system : List.of("triadmq", "kafka", "pair", "unreplicated")) {
-            assertEquals(
-                    List.of(Row.SYNC_1_1K, Row.E2E_500, Row.SYNC_32_1K, Row.SYNC_128_1K, Row.BATCH_1K, Row.ASYNC_1K),
-                    plan.get(system));
+        for (String system : List.of("pair", "unreplicated", "dledger-batch-push")) {
+            assertEquals(List.of(Row.ORDERED_SYNC_1K, Row.ORDERED_ASYNC_1K, Row.TX_1K, Row.SYNC_128_1K, Row.ASYNC_1K, Row.BATCH_1K, Row.E2E_500), plan.remove(system));
         }
-        assertEquals(List.of(Row.SYNC_128_1K), plan.get("triadmq-sync"));
+        for (String system : List.of("triadmq-secure", "triadmq-secure-sync", "pair-secure-sync")) {
+            assertEquals(List.of(Row.SYNC_128_1K), plan.remove(system));
+        }
+        assertEquals(List.of("triadmq", "kafka", "pair-proxy"), List.copyOf(plan.keySet()));
     }
 
     @Test
-    void targets_useTriadMqsClientInTheAsyncRowAlone() {
-        List<Row> rows = TargetsPreset.rows(List.of());
-        SystemUnderTest triad =
-                SystemUnderTest.choose(true, List.of(), List.of(false)).get(0);
-        List<LoadClient> clients = TargetsPreset.clients(triad.clients(Path.of("rocketmq"), rows), rows);
+    void targetsInParts_measureWhatTheWholeRunDoes() {
+        Map<String, List<Row>> parts = plan("--targets --peers none");
+        TargetsPreset.PEERS.forEach(peer -> parts.putAll(plan("--targets --peers-only --peers " + peer)));
 
-        assertEquals(rows, rows.stream().filter(clients.get(0)::drives).toList());
-        assertEquals(
-                List.of(Row.ASYNC_1K),
-                rows.stream().filter(clients.get(1)::drives).toList());
+        assertEquals(plan("--targets"), parts);
     }
 
     @Test
@@ -51,7 +46,7 @@ class BenchTest {
     @Test
     void onlyThePeersOfTheRun_areFetched() {
         assertEquals(List.of(), run(0, "--quick").lines().toList());
-        assertEquals(List.of("kafka"), run(0, "--targets").lines().toList());
+        assertEquals(List.of("grpc-sdk", "kafka", "rocketmq-proxy"), run(0, "--targets").lines().distinct().toList());
         assertEquals(
                 List.of("grpc-sdk", "rocketmq-proxy"),
                 run(0, "--rows grpc-send-1k").lines().distinct().toList());
@@ -61,10 +56,10 @@ class BenchTest {
     void wrongArguments_areRefusedBeforeAnythingRuns() {
         Map.of(
                         "--peers pulsar", "no peer 'pulsar'",
-                        "--targets --rows tx-1k", "--targets has no row 'tx-1k'",
+                        "--targets --rows idle", "--targets has no row 'idle'",
                         "--targets --quick", "--quick and --targets exclude each other",
                         "--chart no/such/chart.svg", "--chart takes a file in an existing directory",
-                        "--from-json run.json", "--from-json needs --chart")
+                        "--window 0", "--window takes 1 or more")
                 .forEach((arguments, expected) -> {
                     String output = run(2, arguments);
                     assertTrue(output.startsWith(expected), output);

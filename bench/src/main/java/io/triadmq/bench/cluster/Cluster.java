@@ -1,5 +1,7 @@
 package io.triadmq.bench.cluster;
 
+import java.util.Optional;
+import io.triadmq.ops.security.ClientAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +29,11 @@ public interface Cluster extends AutoCloseable {
 
     /** Of these, the brokers. */
     List<Long> brokerPids();
+
+    /** What clients need to get in; empty unless the cluster has TLS and authentication. */
+    default Optional<ClientAccess> clientAccess() {
+        return Optional.empty();
+    }
 
     /** Copies of each message. */
     int replicas();

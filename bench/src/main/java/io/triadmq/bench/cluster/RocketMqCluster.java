@@ -1,5 +1,7 @@
 package io.triadmq.bench.cluster;
 
+import java.util.Optional;
+import io.triadmq.ops.security.ClientAccess;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
@@ -45,6 +47,7 @@ public final class RocketMqCluster implements Cluster {
     private final String nameServerAddress;
     private final List<ServerProcess> brokers = new ArrayList<>();
     private final BrokerTable table;
+private final @Nullable RocketMqSecurity security;
     /** The proxy's gRPC port; its remoting port is the next one. 0 without a proxy. */
     private final int proxyPort;
 
@@ -80,7 +83,8 @@ public final class RocketMqCluster implements Cluster {
                 .mapToObj(i -> new RocketMqPorts(blocks.take(RocketMqPorts.BLOCK)))
                 .toList();
         proxyPort = setUp.hasProxy() ? blocks.take(2) : 0;
-        table = new BrokerTable(rpc, nameServerAddress, GROUP);
+        security = setUp == RocketMqSetUp.PAIR_SECURE ? new RocketMqSecurity(directory.resolve("security")) : null;
+table = new BrokerTable(security == null ? rpc : security.rpc(), nameServerAddress, GROUP);
         nameServer = server(
                 "namesrv",
                 "256m",
@@ -101,6 +105,9 @@ public final class RocketMqCluster implements Cluster {
         settings.put("storePathRootDir", store.toString());
         settings.put("storePathCommitLog", store.resolve("commitlog").toString());
         settings.put("namesrvAddr", nameServerAddress);
+if (security != null) {
+settings.putAll(security.brokerSettings());
+}
         List<String> main = index == 0 && setUp.hasProxy()
                 ? proxyInLocalMode()
                 : List.of("org.apache.rocketmq.broker.BrokerStartup", "-c");
@@ -137,6 +144,9 @@ public final class RocketMqCluster implements Cluster {
                         .toList());
         List<String> arguments = new ArrayList<>(List.of("-Xms" + heap, "-Xmx" + heap));
         arguments.addAll(JVM_FLAGS);
+if (security != null) {
+arguments.addAll(security.jvmFlags());
+}
         arguments.add("-Duser.home=" + home);
         arguments.add("-Djava.io.tmpdir=" + home);
         arguments.add("-cp");
@@ -218,6 +228,14 @@ public final class RocketMqCluster implements Cluster {
                 },
                 patience,
                 setUp + " is not ready");
+if (security != null) {
+SecurityCheck.run(ports.get(0).address(), security.access());
+}
+}
+
+@Override
+public Optional<ClientAccess> clientAccess() {
+return Optional.ofNullable(security).map(RocketMqSecurity::access);
     }
 
     /** The proxy opens its port after its broker has registered. True without a proxy. */
@@ -265,5 +283,8 @@ public final class RocketMqCluster implements Cluster {
             broker.kill();
         }
         nameServer.kill();
+if (security != null) {
+security.close();
+}
     }
 }

@@ -11,6 +11,8 @@ public enum RocketMqSetUp {
     DLEDGER_BATCH_PUSH(3, "DLedger x3, enableBatchPush=true"),
     /** Master and slave, acknowledged when both have the message. */
     PAIR(2, "SYNC_MASTER + SLAVE, inSyncReplicas=2"),
+    /** {@link #PAIR}, with TLS and access control. Replication stays unencrypted. */
+    PAIR_SECURE(2, "SYNC_MASTER + SLAVE, inSyncReplicas=2, mutual TLS and ACL 2.0"),
     /** {@link #PAIR}, with the gRPC proxy inside the master's process. */
     PAIR_PROXY(2, "SYNC_MASTER with the proxy in local mode + SLAVE, inSyncReplicas=2"),
     /**

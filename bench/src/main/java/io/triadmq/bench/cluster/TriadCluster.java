@@ -1,5 +1,6 @@
 package io.triadmq.bench.cluster;
 
+import java.util.Optional;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.FlushMode;
 import io.triadmq.ops.cluster.JvmSpec;
@@ -73,14 +74,14 @@ public final class TriadCluster implements Cluster {
         table = new BrokerTable(secureRpc == null ? rpc : secureRpc, nameServers(), GROUP);
     }
 
-    /** The variables that TriadMQ's client needs for this cluster; empty unless it is secure. */
-    public Map<String, String> clientEnvironment() {
-        return cluster.clientAccess().map(ClientAccess::environment).orElse(Map.of());
-    }
+@Override
+public Optional<ClientAccess> clientAccess() {
+return cluster.clientAccess();
+}
 
     @Override
     public String setUp() {
-        return "TriadMQ x" + nodes + ", default settings, " + (syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH") + ", heap "
+        return "TriadMQ x" + nodes + (secureRpc == null ? ", default settings, " : ", mutual TLS and authentication, ") + (syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH") + ", heap "
                 + heapMiB + " MiB per broker";
     }
 
@@ -139,6 +140,9 @@ public final class TriadCluster implements Cluster {
     @Override
     public void awaitReady(Duration patience) throws InterruptedException {
         cluster.awaitReady(patience);
+if (secureRpc != null) {
+SecurityCheck.run(requireLeader().address(), clientAccess().orElseThrow());
+}
     }
 
     @Override

@@ -1,5 +1,16 @@
 package io.triadmq.bench.load;
 
+import io.triadmq.ops.load.Schedule;
+import java.util.List;
+import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Workload;
+import java.util.stream.IntStream;
+import io.triadmq.ops.load.Fields;
+import java.util.concurrent.atomic.AtomicInteger;
+import io.triadmq.ops.load.AsyncSends;
+import io.triadmq.ops.load.Consumption;
+import io.triadmq.ops.load.Bodies;
+import io.triadmq.ops.load.SyncSends;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -116,10 +127,26 @@ public final class LoadGenerator {
         next.start();
     }
 
+    /** If {@code topics} is not 0, the sends go to {@code topic-0}, {@code topic-1}, ... in turn. */
+    private AsyncSends.Send asyncSend(String topic, Fields command) {
+        byte[] body = Bodies.random(command.number("bytes"));
+        if (command.values().containsKey("key")) {
+            String key = command.text("key");
+            return (due, done) -> client.sendInOrder(topic, key, body, done);
+        }
+        int count = command.number("topics");
+        List<String> topics = count == 0 ? List.of(topic) : IntStream.range(0, count).mapToObj(i -> topic + "-" + i).toList();
+        AtomicInteger next = new AtomicInteger();
+        return (due, done) -> client.sendAsync(topics.get(Math.floorMod(next.getAndIncrement(), topics.size())), body, done);
+    }
+
     private Workload create(Fields command) {
         String topic = command.text("topic");
         return switch (command.text("workload")) {
-            case "sync" -> new SyncSends(client, meter, topic, command.number("bytes"), command.number("threads"));
+            case "sync" -> {
+byte[] body = Bodies.random(command.number("bytes"));
+yield new SyncSends(due -> client.send(topic, body), meter, Schedule.unlimited(), command.number("threads"));
+}
             case "paced" ->
                 new PacedSends(
                         client,
@@ -132,14 +159,7 @@ public final class LoadGenerator {
                 new SearchFlood(client, meter, topic, command.number("bytes"), command.number("connections"));
             case "transactions" ->
                 new Transactions(client, meter, topic, command.number("bytes"), command.number("threads"));
-            case "async" ->
-                new AsyncSends(
-                        client,
-                        meter,
-                        topic,
-                        command.number("topics"),
-                        command.number("bytes"),
-                        command.number("inFlight"));
+            case "async" -> new AsyncSends(asyncSend(topic, command), meter, Schedule.unlimited(), command.number("inFlight"));
             case "batch" ->
                 new BatchSends(
                         client,
@@ -150,7 +170,7 @@ public final class LoadGenerator {
                         command.number("batch"),
                         command.isTrue("parts"),
                         command.longNumber("limit"));
-            case "consume" -> new Consumption(client, meter, topic, command.text("group"), command.isTrue("part"));
+            case "consume" -> new Consumption(sink -> command.isTrue("part") ? client.subscribeToPart(topic, command.text("group"), sink) : client.subscribe(topic, command.text("group"), sink), meter);
             case "receive" -> new Receives(client, meter, topic, command.text("group"), command.number("members"));
             case "delayed", "retried" ->
                 new ConsumedSends(

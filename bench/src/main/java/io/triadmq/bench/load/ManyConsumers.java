@@ -1,5 +1,9 @@
 package io.triadmq.bench.load;
 
+import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Workload;
+import io.triadmq.ops.load.Fields;
+import io.triadmq.ops.load.Bodies;
 import io.triadmq.bench.wire.Requests;
 import io.triadmq.bench.wire.WireConnection;
 import io.triadmq.bench.wire.WireLoop;

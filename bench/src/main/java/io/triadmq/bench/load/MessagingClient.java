@@ -31,6 +31,11 @@ public interface MessagingClient extends AutoCloseable {
     /** Tells {@code done} null when the message is acknowledged, or what went wrong; may also throw at once. */
     void sendAsync(String topic, byte[] body, Consumer<@Nullable Throwable> done) throws Exception;
 
+    /** As {@link #sendAsync} to a topic with one queue, in the strictest order that the client offers. */
+    default void sendInOrder(String topic, String key, byte[] body, Consumer<@Nullable Throwable> done) throws Exception {
+        sendAsync(topic, body, done);
+    }
+
     /** Sends some messages to one queue in one request; returns when all are acknowledged. */
     void sendBatch(String topic, List<byte[]> bodies) throws Exception;
 

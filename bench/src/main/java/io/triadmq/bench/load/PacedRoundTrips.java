@@ -1,5 +1,11 @@
 package io.triadmq.bench.load;
 
+import io.triadmq.ops.load.Schedule;
+import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Workload;
+import java.util.OptionalLong;
+import io.triadmq.ops.load.Threads;
+import io.triadmq.ops.load.Bodies;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -14,10 +20,9 @@ final class PacedRoundTrips implements Workload {
     private final Meter meter;
     private final String topic;
     private final String group;
-    private final int bodyBytes;
-    private final long periodNanos;
+    private final byte[] body;
+    private final Schedule schedule;
     private final Threads threads;
-    private long dueNanos;
     private @Nullable AutoCloseable subscription;
 
     PacedRoundTrips(MessagingClient client, Meter meter, String topic, String group, int bodyBytes, int perSecond) {
@@ -25,33 +30,23 @@ final class PacedRoundTrips implements Workload {
         this.meter = meter;
         this.topic = topic;
         this.group = group;
-        this.bodyBytes = bodyBytes;
-        this.periodNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
+        this.body = Bodies.random(bodyBytes);
+this.schedule = new Schedule(Long.MAX_VALUE, perSecond);
         this.threads = new Threads(meter);
     }
 
     @Override
     public void start() throws Exception {
-        subscription = client.subscribe(topic, group, body -> {
-            long sent = ByteBuffer.wrap(body).getLong();
-            meter.done(System.nanoTime() - sent, 1);
-        });
-        dueNanos = System.nanoTime();
+        subscription = client.subscribe(topic, group, received -> meter.done(Bodies.ageNanos(received), 1));
         threads.start("paced", 1, this::sendNext);
     }
 
     private void sendNext() throws Exception {
-        long wait = dueNanos - System.nanoTime();
-        if (wait > 0) {
-            LockSupport.parkNanos(wait);
-        }
-        if (dueNanos - System.nanoTime() > 0) {
-            return;
-        }
-        byte[] body = Bodies.random(bodyBytes);
-        ByteBuffer.wrap(body).putLong(dueNanos);
-        dueNanos += periodNanos;
-        client.sendAsync(topic, body, error -> {
+        OptionalLong due = schedule.take();
+if (due.isEmpty()) {
+return;
+}
+client.sendAsync(topic, Bodies.stamped(body, due.getAsLong()), error -> {
             if (error != null) {
                 meter.failed(error);
             }

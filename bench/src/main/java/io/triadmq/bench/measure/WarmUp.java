@@ -44,6 +44,15 @@ public final class WarmUp {
 
     /** Blocks from {@code least} to {@code most}. */
     public static Outcome await(Collection<Long> pids, Duration least, Duration most) throws InterruptedException {
+        return await(pids, least, most, QUIET_SAMPLES);
+    }
+
+    /** For a load that has run before: one quiet sample is enough. */
+    public static Outcome awaitAgain(Collection<Long> pids, Duration least, Duration most) throws InterruptedException {
+        return await(pids, least, most, 1);
+    }
+
+    private static Outcome await(Collection<Long> pids, Duration least, Duration most, int samples) throws InterruptedException {
         long start = System.nanoTime();
         int quiet = 0;
         Map<Long, Double> before = Proc.compilerSeconds(pids);
@@ -56,9 +65,9 @@ public final class WarmUp {
             before = now;
             quiet = cores < QUIET_CORES ? quiet + 1 : 0;
             double seconds = (System.nanoTime() - start) / 1e9;
-            boolean enough = quiet >= QUIET_SAMPLES && seconds >= least.toSeconds();
+            boolean enough = quiet >= samples && seconds >= least.toSeconds();
             if (enough || seconds >= most.toSeconds()) {
-                return new Outcome(seconds, quiet >= QUIET_SAMPLES, cores);
+                return new Outcome(seconds, quiet >= samples, cores);
             }
         }
     }

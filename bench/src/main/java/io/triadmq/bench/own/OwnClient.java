@@ -26,11 +26,13 @@ public final class OwnClient implements MessagingClient {
     private final RpcClient rpc = RpcClients.create();
     private final Topics topics;
     private final Producer producer;
+private final Producer strict;
     private @Nullable OwnTransactions transactions;
 
     public OwnClient(String nameServers) {
         this.nameServers = nameServers;
         this.topics = new Topics(rpc, nameServers);
+this.strict = Producer.builder("bench-strict").nameServers(nameServers).strictOrder().build();
         this.producer =
                 Producer.builder("bench-producer").nameServers(nameServers).build();
     }
@@ -48,6 +50,17 @@ public final class OwnClient implements MessagingClient {
     @Override
     public void sendAsync(String topic, byte[] body, Consumer<@Nullable Throwable> done) {
         producer.sendAsync(new Message(topic, body)).handle((result, error) -> {
+            done.accept(error);
+            return result;
+        });
+    }
+
+    @Override
+    public void sendInOrder(String topic, String key, byte[] body, Consumer<@Nullable Throwable> done) {
+        strict.sendAsync(new Message(topic, body).withShardingKey(key)).handle((result, error) -> {
+            if (error != null) {
+                strict.resume(topic, key);
+            }
             done.accept(error);
             return result;
         });
@@ -147,7 +160,8 @@ public final class OwnClient implements MessagingClient {
         if (transactions != null) {
             transactions.close();
         }
-        producer.close();
+strict.close();
+producer.close();
         rpc.close();
     }
 }

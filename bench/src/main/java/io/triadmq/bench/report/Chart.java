@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Draws a report as an SVG bar chart. It reads the report's JSON, so a saved run gives the same chart. */
+/** Draws a report as an SVG bar chart. */
 public final class Chart {
     private static final int MARGIN = 24;
     private static final int PANEL_WIDTH = 416;
@@ -50,25 +50,14 @@ public final class Chart {
 
     /** @throws IOException also if the report has nothing to draw */
     public static void write(Report report, Path svg) throws IOException {
-        Files.writeString(svg, draw(new JsonMapper().valueToTree(report.toMap()), "the run"));
+        Files.writeString(svg, draw(new JsonMapper().valueToTree(report.toMap())));
     }
 
-    /** @throws IOException also if {@code json} is no saved report, or has nothing to draw */
-    public static void write(Path json, Path svg) throws IOException {
-        JsonNode report;
-        try {
-            report = new JsonMapper().readTree(json.toFile());
-        } catch (JacksonException e) {
-            throw new IOException(json + " is not a file of --json: " + e.getOriginalMessage(), e);
-        }
-        Files.writeString(svg, draw(report, json.toString()));
-    }
-
-    private static String draw(JsonNode report, String source) throws IOException {
+    private static String draw(JsonNode report) throws IOException {
         List<ChartPanel> throughput = ChartPanel.throughput(report.path("results"));
         List<ChartPanel> lowRate = ChartPanel.lowRate(report.path("results"));
         if (throughput.isEmpty() && lowRate.isEmpty()) {
-            throw new IOException(source + " has no throughput or latency result to draw");
+            throw new IOException("the run has no throughput or latency result to draw");
         }
         Chart chart = new Chart();
         JsonNode conditions = report.path("conditions");

@@ -13,6 +13,9 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
     private static final String PACED_ROW = "e2e-500";
     private static final String RATE = Compared.THROUGHPUT.figure();
 
+    /** These panels come first, with these titles. */
+    private static final List<Map.Entry<String, String>> FIRST = List.of(Map.entry("ordered-sync-1k", "Ordered, one send at a time, 1 KiB"), Map.entry("ordered-async-1k", "Ordered, 1,024 in flight, 1 KiB"), Map.entry("tx-1k", "Transactional, 128 threads, 1 KiB"));
+
     private static final Map<String, String> SYSTEMS = Map.of(
             Report.OURS,
             "TriadMQ",
@@ -39,18 +42,20 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
     /** A panel for each row whose load goes as fast as it can. */
     static List<ChartPanel> throughput(JsonNode results) {
         Map<String, List<JsonNode>> rows = new LinkedHashMap<>();
+FIRST.forEach(first -> rows.put(first.getValue(), new ArrayList<>()));
         for (JsonNode result : results) {
             String row = result.path("row").asText();
             // Files of earlier versions do not say by which figure a row is compared.
             boolean isPaced = row.equals(PACED_ROW)
                     || !result.path("comparedBy").asText(RATE).equals(RATE);
             if (!isPaced && has(result, RATE)) {
-                rows.computeIfAbsent(row, key -> new ArrayList<>()).add(result);
+                String security = Report.isSecure(result.path("system").asText()) ? ", TLS and authentication" : "";
+rows.computeIfAbsent(title(row, result.path("what").asText()) + security, key -> new ArrayList<>()).add(result);
             }
         }
         return rows.entrySet().stream()
-                .map(row -> of(
-                        title(row.getKey(), row.getValue().get(0).path("what").asText()),
+                .filter(row -> !row.getValue().isEmpty()).map(row -> of(
+                        row.getKey(),
                         "messages/s, more is better",
                         row.getValue(),
                         RATE,
@@ -60,6 +65,11 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
 
     /** The row's description, or its key when the description does not fit above a panel. */
     private static String title(String row, String words) {
+for (Map.Entry<String, String> first : FIRST) {
+if (first.getKey().equals(row)) {
+return first.getValue();
+}
+}
         return words.isEmpty() || words.length() > 46
                 ? row
                 : words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);
@@ -90,7 +100,7 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
                         label(result),
                         value,
                         String.format(Locale.ROOT, format, value),
-                        result.path("system").asText().equals(Report.OURS),
+                        Report.isOurs(result.path("system").asText()),
                         result.path("compilersQuiet").asBoolean(true)));
             }
         }
@@ -105,7 +115,7 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
     }
 
     private static String label(JsonNode result) {
-        String system = result.path("system").asText();
+        String system = result.path("system").asText().replace("-secure", "");
         return SYSTEMS.getOrDefault(system, system)
                 + (result.path("client").asText().equals("own") ? ", own client" : "")
                 + (result.has("variant") ? ", " + result.get("variant").asText() : "")

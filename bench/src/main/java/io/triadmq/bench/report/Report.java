@@ -19,6 +19,9 @@ public final class Report {
     /** System whose results stand above the line of each ratio. */
     public static final String OURS = "triadmq";
 
+    /** The same with TLS and authentication. */
+    public static final String OURS_SECURE = "triadmq-secure";
+
     private final Map<String, Object> conditions;
     private final List<Result> results = new ArrayList<>();
     private final List<Floor.Cost> floor = new ArrayList<>();
@@ -45,6 +48,14 @@ public final class Report {
         this.conditions = new LinkedHashMap<>(conditions);
     }
 
+public static boolean isOurs(String system) {
+return system.equals(OURS) || system.equals(OURS_SECURE);
+}
+
+static boolean isSecure(String system) {
+return system.endsWith("-secure");
+}
+
     public void add(List<Result> more) {
         results.addAll(more);
     }
@@ -70,16 +81,17 @@ public final class Report {
     }
 
     /**
-     * Each of our results against each peer's result of the same row and flush mode; and one queue in order with many
+     * Each of our results against each peer's result of the same row, flush mode and security; and one queue in order with many
      * sends under way against one send after the other.
      */
     public List<Ratio> ratios() {
         List<Ratio> ratios = new ArrayList<>();
         for (Result ours : results) {
-            if (ours.system().equals(OURS)) {
+            if (isOurs(ours.system())) {
                 results.stream()
                         .filter(peer -> peer.isSyncFlush() == ours.isSyncFlush())
-                        .filter(peer -> peer.system().equals(OURS)
+.filter(peer -> isSecure(peer.system()) == isSecure(ours.system()))
+                        .filter(peer -> isOurs(peer.system())
                                 ? isOneByOne(peer, ours)
                                 : peer.row().equals(ours.row()))
                         .map(peer -> ratio(ours, peer))
@@ -106,7 +118,7 @@ public final class Report {
                 ours.row(),
                 ours.isSyncFlush() ? "SYNC_FLUSH" : "ASYNC_FLUSH",
                 ours.client(),
-                peer.system().equals(OURS) ? peer.row() : peer.system(),
+                isOurs(peer.system()) ? peer.row() : peer.system(),
                 ours.compared().words(),
                 ratio,
                 Double.isNaN(cpu) ? null : cpu);

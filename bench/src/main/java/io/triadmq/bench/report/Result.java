@@ -1,6 +1,9 @@
 package io.triadmq.bench.report;
 
-import io.triadmq.bench.load.Fields;
+import java.util.Set;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.WarmUp;
 import java.time.Duration;
@@ -308,6 +311,22 @@ public final class Result {
                         "%.2f server cores (JIT %.2f)",
                         figure("serverCores").getAsDouble(),
                         figure("serverCompilerCores").orElseThrow());
+    }
+
+    /** The reverse of {@link #toMap}. */
+    static Result fromJson(JsonNode saved, JsonMapper json) {
+        Result result = new Result(saved.path("system").asText(), saved.path("setUp").asText(), saved.path("client").asText(), saved.path("row").asText(), saved.path("what").asText(), saved.path("flush").asText().equals("SYNC_FLUSH"));
+        for (Compared each : Compared.values()) {
+            if (each.figure().equals(saved.path("comparedBy").asText())) {
+                result.compared = each;
+            }
+        }
+        result.error = saved.path("error").textValue();
+        saved.path("kills").forEach(kill -> result.kills.add(json.convertValue(kill, Kill.class)));
+        saved.path("variants").properties().forEach(variant -> result.variants.put(variant.getKey(), variant.getValue().asDouble()));
+        Set<String> known = result.toMap().keySet();
+        saved.properties().stream().filter(field -> !known.contains(field.getKey())).forEach(field -> result.figures.put(field.getKey(), json.convertValue(field.getValue(), Object.class)));
+        return result;
     }
 
     /** For JSON. */

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 public final class Targets {
     private static final String RATE = "messagesPerSecond";
     private static final String STOCK = "stock";
+private static final String OWN = "own";
     private static final String KAFKA = "kafka";
     private static final String PAIR = "pair";
 
@@ -17,7 +18,7 @@ public final class Targets {
     private final List<Target> targets = new ArrayList<>();
 
     /**
-     * @param against the system or flush mode below the line
+     * @param against the system below the line
      * @param ratio TriadMQ's figure divided by the other one
      * @param atLeast whether the ratio must be at least the bar; otherwise at most
      * @param compilersQuiet false when the JIT compilers were busy in either measurement
@@ -34,53 +35,25 @@ public final class Targets {
             boolean compilersQuiet,
             long errors) {}
 
-    private record Bar(String name, String figure, double ratio, boolean atLeast) {}
-
     private Targets(List<Result> results) {
         this.results = results;
     }
 
     static List<Target> of(List<Result> results) {
         Targets all = new Targets(results);
-        for (String row : List.of("sync-32-1k", "sync-128-1k", "async-1k", "batch-1k")) {
-            all.add(
-                    new Bar("msg/s against the faster of Kafka and the pair", RATE, 1.3, true),
-                    all.stock(Report.OURS, row),
-                    all.fasterRival(row));
-        }
-        all.add(
-                new Bar("msg/s against unreplicated RocketMQ", RATE, 0.8, true),
-                all.stock(Report.OURS, "batch-1k"),
-                all.stock("unreplicated", "batch-1k"));
-        all.add(
-                new Bar("msg/s of TriadMQ's client against Kafka", RATE, 2.5, true),
-                all.find(Report.OURS, "async-1k", "own", false),
-                all.stock(KAFKA, "async-1k"));
-        all.add(
-                new Bar("server CPU against the pair", "serverCpuSecondsPerMillion", 1.0, false),
-                all.stock(Report.OURS, "e2e-500"),
-                all.stock(PAIR, "e2e-500"));
-        all.add(
-                new Bar("p99 against the pair", "p99Millis", 1.0, false),
-                all.stock(Report.OURS, "e2e-500"),
-                all.stock(PAIR, "e2e-500"));
-        all.add(
-                new Bar("msg/s with SYNC_FLUSH against ASYNC_FLUSH", RATE, 0.75, true),
-                all.find(Report.OURS, "sync-128-1k", STOCK, true),
-                all.stock(Report.OURS, "sync-128-1k"));
-        return List.copyOf(all.targets);
-    }
+all.add("one ordered sender", 1, all.stock(Report.OURS, "ordered-sync-1k"), all.stock(PAIR, "ordered-sync-1k"));
+all.add("strict order, own client", 5, all.own(Report.OURS, "ordered-async-1k"), all.stock(KAFKA, "ordered-async-1k"));
+all.add("transactions, own client", 2.5, all.own(Report.OURS, "tx-1k"), all.stock(PAIR, "tx-1k"));
+all.add("batches", 1, all.stock(Report.OURS, "batch-1k"), all.stock("unreplicated", "batch-1k"));
+all.add("secure against plain, own client", 0.85, all.own(Report.OURS_SECURE, "sync-128-1k"), all.own(Report.OURS, "sync-128-1k"));
+all.add("secure with SYNC_FLUSH", 2, all.find(Report.OURS_SECURE, "sync-128-1k", STOCK, true), all.find("pair-secure", "sync-128-1k", STOCK, true));
+all.add("gRPC sends", 1.5, all.find(Report.OURS, "grpc-send-1k", "grpc", false), all.find("pair-proxy", "grpc-send-1k", "grpc", false));
+return List.copyOf(all.targets);
+}
 
-    /** Empty unless both ran: the missing one might have been the faster. */
-    private Optional<Result> fasterRival(String row) {
-        List<Result> rivals = Stream.of(KAFKA, PAIR)
-                .flatMap(system -> stock(system, row).stream())
-                .toList();
-        return rivals.size() < 2
-                ? Optional.empty()
-                : rivals.stream().max(Comparator.comparingDouble(rival -> rival.figure(RATE)
-                        .orElse(0)));
-    }
+private Optional<Result> own(String system, String row) {
+return find(system, row, OWN, false);
+}
 
     private Optional<Result> stock(String system, String row) {
         return find(system, row, STOCK, false);
@@ -94,23 +67,18 @@ public final class Targets {
                 .findFirst();
     }
 
-    private void add(Bar bar, Optional<Result> above, Optional<Result> below) {
+    private void add(String name, double bar, Optional<Result> above, Optional<Result> below) {
         if (above.isEmpty() || below.isEmpty()) {
             return;
         }
         Result ours = above.get();
         Result other = below.get();
-        double ratio = Compared.quotient(ours, other, bar.figure());
+        double ratio = Compared.quotient(ours, other, RATE);
         if (Double.isFinite(ratio)) {
             targets.add(new Target(
-                    bar.name(),
+                    name,
                     ours.row(),
-                    other.system().equals(Report.OURS) ? "ASYNC_FLUSH" : other.system(),
-                    ratio,
-                    bar.ratio(),
-                    bar.atLeast(),
-                    bar.atLeast() ? ratio >= bar.ratio() : ratio <= bar.ratio(),
-                    ours.isWarm() && other.isWarm(),
+                    other.system(), ratio, bar, true, ratio >= bar, ours.isWarm() && other.isWarm(),
                     (long) (ours.figure("errors").orElse(0)
                             + other.figure("errors").orElse(0))));
         }

@@ -1,6 +1,6 @@
 package io.triadmq.bench.run;
 
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.WarmUp;
 import io.triadmq.bench.report.Result;

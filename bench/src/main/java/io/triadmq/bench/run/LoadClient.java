@@ -1,5 +1,7 @@
 package io.triadmq.bench.run;
 
+import io.triadmq.ops.security.ClientAccess;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +31,11 @@ public record LoadClient(
     }
 
     /** The same client, with the variables that let it into a secure cluster. */
-    public LoadClient withEnvironment(Map<String, String> variables) {
+    public LoadClient withAccess(ClientAccess access) {
+Map<String, String> variables = new HashMap<>(access.environment());
+if (isStock()) {
+variables.put("JDK_JAVA_OPTIONS", "\"" + String.join("\" \"", access.stockOptions()) + "\"");
+}
         return new LoadClient(name, className, classPath, variables, variants, rows);
     }
 

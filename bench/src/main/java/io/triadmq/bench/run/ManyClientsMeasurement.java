@@ -2,7 +2,7 @@ package io.triadmq.bench.run;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.triadmq.bench.cluster.TriadCluster;
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.Footprint;
 import io.triadmq.bench.measure.Proc;

@@ -1,6 +1,6 @@
 package io.triadmq.bench.run;
 
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -8,23 +8,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs a fixed mix of loads with the stock client before a session's first row. Every system gets the same loads for the
- * same time. No row is then measured on a cold JVM, and no row brings code paths that make the JIT start again.
+ * Runs the loads of a session's rows before the first one is measured. Every system gets the same time. No row is then
+ * measured on a cold JVM, and no row brings code paths that make the JIT start again.
  */
 public final class PreWarm {
     /** At the row's own 500 per second, the consumer's path would reach the optimizing compiler only after minutes. */
     private static final int ROUND_TRIPS_PER_SECOND = 2_000;
 
-    /** The fast loads have small shares, because they fill the disk. The light ones come last, so the disk settles. */
-    private static final List<Share> MIX = List.of(
-            new Share(Row.SYNC_128_1K, 32),
-            new Share(Row.BATCH_1K, 9),
-            new Share(Row.ASYNC_1K, 11),
-            new Share(Row.SYNC_32_1K, 9),
-            new Share(Row.SYNC_1_1K, 9),
-            new Share(Row.E2E_500, 30));
+    /** The optimizing compiler has seen every load by the second pass, so it discards little of that pass's code. */
+    private static final List<Double> PASSES = List.of(0.25, 0.75);
 
-    private record Share(Row row, int percent) {}
+    /** The servers are warm from the first client, so a further one needs less time. */
+    private static final double FURTHER_CLIENT = 0.4;
 
     /** Asked about once a second; ends the warm-up by throwing. */
     public interface DiskGuard {
@@ -36,30 +31,37 @@ public final class PreWarm {
     /**
      * A load that fails is reported and skipped: the rows show whether the system is broken.
      *
+     * @param total for the first client
      * @param progress told one line per load
      */
-    public static void run(Session session, Duration total, DiskGuard disk, Consumer<String> progress)
+    public static void run(Session session, List<Row> rows, Duration total, DiskGuard disk, Consumer<String> progress)
             throws IOException, InterruptedException {
-        for (Share share : MIX) {
-            String outcome;
-            try {
-                outcome = load(
-                                session,
-                                share.row(),
-                                total.multipliedBy(share.percent()).dividedBy(100),
-                                disk) + " messages";
-            } catch (IllegalStateException e) {
-                outcome = "FAILED: " + e.getMessage();
-                Session.stopLoad(session.stock());
+        List<Row> mix = rows.stream().filter(row -> row.takesTurns() && row != Row.CONSUME_1K && row != Row.FILTER_1K).toList();
+        int weights = mix.stream().mapToInt(PreWarm::weight).sum();
+        for (double pass : PASSES) {
+            for (Row row : mix) {
+                for (int client : session.clientsOf(row)) {
+                    double share = pass * weight(row) / weights * (client == 0 ? 1 : FURTHER_CLIENT);
+                    Duration time = Duration.ofMillis((long) (share * total.toMillis()));
+                    GeneratorProcess generator = session.generator(client);
+                    try {
+                        progress.accept("pre-warm " + row.key() + ": " + load(session, generator, row, time, disk) + " messages");
+                    } catch (IllegalStateException e) {
+                        progress.accept("pre-warm " + row.key() + " FAILED: " + e.getMessage());
+                        Session.stopLoad(generator);
+                    }
+                }
             }
-            progress.accept("pre-warm " + share.row().key() + ": " + outcome);
         }
-        session.preWarmed();
+        mix.forEach(session::preWarmed);
     }
 
-    private static long load(Session session, Row row, Duration time, DiskGuard disk)
+    private static int weight(Row row) {
+        return row.fillsDisk() ? 1 : 4;
+    }
+
+    private static long load(Session session, GeneratorProcess generator, Row row, Duration time, DiskGuard disk)
             throws IOException, InterruptedException {
-        GeneratorProcess generator = session.stock();
         Fields workload = row.workload(session.newTopic(row, generator));
         generator.call(row == Row.E2E_500 ? workload.with("perSecond", ROUND_TRIPS_PER_SECOND) : workload);
         List<String> variants = generator.variants();

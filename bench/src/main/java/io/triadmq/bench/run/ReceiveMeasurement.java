@@ -1,7 +1,7 @@
 package io.triadmq.bench.run;
 
 import io.triadmq.bench.cluster.Cluster;
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.WarmUp;
 import io.triadmq.bench.report.Result;

@@ -1,6 +1,6 @@
 package io.triadmq.bench.run;
 
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.load.MessagingClient;
 import io.triadmq.bench.report.Compared;
 import java.time.Duration;
@@ -102,7 +102,7 @@ public enum Row {
     }
 
     /** Whether its figure is that of a load which can be stopped and started again. */
-    boolean takesTurns() {
+    public boolean takesTurns() {
         return this != IDLE
                 && this != FAILOVER
                 && this != QUERY_FLOOD
@@ -110,6 +110,11 @@ public enum Row {
                 && !isGrpc()
                 && !needsDatabase()
                 && !isScale();
+    }
+
+    /** Whether its load can write several hundred MB per second. */
+    boolean fillsDisk() {
+        return this == ASYNC_1K || this == ORDERED_ASYNC_1K || this == BATCH_1K;
     }
 
     /** What two systems are compared by. */
@@ -167,7 +172,8 @@ public enum Row {
                 start.with("workload", "sync").with("threads", 128);
             case SYNC_32_1K, SYNC_32_128B -> start.with("workload", "sync").with("threads", 32);
             case SYNC_1_1K, ORDERED_SYNC_1K -> start.with("workload", "sync").with("threads", 1);
-            case ASYNC_1K, ASYNC_128B, ORDERED_ASYNC_1K -> async(start, 0);
+            case ASYNC_1K, ASYNC_128B -> async(start, 0);
+case ORDERED_ASYNC_1K -> async(start, 0).with("key", "order-1");
             case MANY_TOPICS -> async(start, ManyTopics.TOPICS);
             case DELAY_1K -> consumed(start, "delayed", topic);
             case RETRY_1K -> consumed(start, "retried", topic);

@@ -2,7 +2,7 @@ package io.triadmq.bench.run;
 
 import io.triadmq.bench.cluster.Cluster;
 import io.triadmq.bench.cluster.TriadCluster;
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.DiskWrites;
 import io.triadmq.bench.measure.WarmUp;
@@ -39,8 +39,8 @@ public final class Session implements AutoCloseable {
     private final List<LoadClient> clients;
     private final DiskWrites disk;
     private final Set<Row> rowsBegun = EnumSet.noneOf(Row.class);
+private final Set<Row> preWarmed = EnumSet.noneOf(Row.class);
     private int topics;
-    private boolean isPreWarmed;
 
     /**
      * @param system short name for tables
@@ -64,7 +64,7 @@ public final class Session implements AutoCloseable {
         for (LoadClient client : clients) {
             String address = client.isGrpc() ? cluster.grpcEndpoints() : cluster.nameServers();
             generators.add(
-                    new GeneratorProcess(client, address, cluster.directory().resolve("generator-" + client.name())));
+                    new GeneratorProcess(cluster.clientAccess().map(client::withAccess).orElse(client), address, cluster.directory().resolve("generator-" + client.name())));
         }
     }
 
@@ -128,9 +128,13 @@ public final class Session implements AutoCloseable {
                 .toList();
     }
 
-    /** The servers and the stock client have had their {@link PreWarm}. */
-    void preWarmed() {
-        isPreWarmed = true;
+    /** The row's load was part of a {@link PreWarm}. */
+    void preWarmed(Row row) {
+        preWarmed.add(row);
+    }
+
+    GeneratorProcess generator(int client) {
+        return generators.get(client);
     }
 
     GeneratorProcess stock() {
@@ -195,7 +199,8 @@ public final class Session implements AutoCloseable {
     /** Starts the load of a row and returns when all are warm. */
     void startLoad(Row row, String topic, GeneratorProcess generator, Result result) throws Exception {
         generator.call(row.workload(topic));
-        result.warmUp(WarmUp.await(allPids(), LEAST_WARM_UP, longestWarmUp(row, generator)));
+        Duration longest = longestWarmUp(row, generator);
+result.warmUp(preWarmed.contains(row) ? WarmUp.awaitAgain(allPids(), row.runUp(), longest) : WarmUp.await(allPids(), LEAST_WARM_UP, longest));
         generator.awaitMessages(row.leastBefore(), LEAST_LOAD_PATIENCE, "the load before the window");
     }
 
@@ -267,8 +272,8 @@ public final class Session implements AutoCloseable {
         if (row.isGrpc() || row.needsDatabase()) {
             return effort.firstWarmUp(); // no other row runs this code, in the servers or in the generator
         }
-        if (isPreWarmed) {
-            return generator == stock() ? effort.warmUp() : effort.firstWarmUp();
+        if (preWarmed.contains(row)) {
+return row.fillsDisk() ? effort.warmUp().dividedBy(3) : effort.warmUp();
         }
         if (rowsBegun.size() > 1) {
             return effort.warmUp();

@@ -1,5 +1,8 @@
 package io.triadmq.bench.stock;
 
+import org.apache.rocketmq.acl.common.SessionCredentials;
+import org.apache.rocketmq.remoting.RPCHook;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import io.triadmq.bench.load.DatabaseSender;
 import io.triadmq.bench.load.MessagingClient;
 import java.util.ArrayList;
@@ -45,10 +48,16 @@ public final class StockClient implements MessagingClient {
 
     public StockClient(String nameServers) throws MQClientException {
         this.nameServers = nameServers;
-        producer = new DefaultMQProducer("bench-producer");
+        producer = new DefaultMQProducer("bench-producer", signer());
         producer.setNamesrvAddr(nameServers);
         producer.setInstanceName("producer");
         producer.start();
+    }
+
+    /** Null unless the bench has passed the credentials of a secure cluster. */
+    private static @Nullable RPCHook signer() {
+        String user = System.getenv("TRIAD_ACCESS_KEY");
+        return user == null ? null : new AclClientRPCHook(new SessionCredentials(user, System.getenv("TRIAD_SECRET_KEY")));
     }
 
     @Override
@@ -88,7 +97,7 @@ public final class StockClient implements MessagingClient {
     @Override
     @SuppressWarnings("deprecation") // As above.
     public Search search(String topic, String key) throws MQClientException {
-        DefaultMQProducer searcher = new DefaultMQProducer("bench-searcher");
+        DefaultMQProducer searcher = new DefaultMQProducer("bench-searcher", signer());
         searcher.setNamesrvAddr(nameServers);
         // Clients of one name share their connections.
         searcher.setInstanceName("searcher-" + instances.incrementAndGet());
@@ -164,7 +173,7 @@ public final class StockClient implements MessagingClient {
     private synchronized TransactionMQProducer transactions() throws MQClientException {
         TransactionMQProducer started = transactions;
         if (started == null) {
-            started = new TransactionMQProducer("bench-transactions");
+            started = new TransactionMQProducer("bench-transactions", signer());
             started.setNamesrvAddr(nameServers);
             started.setInstanceName("transactions");
             started.setTransactionListener(new CommitAll());
@@ -242,7 +251,7 @@ public final class StockClient implements MessagingClient {
     }
 
     private DefaultMQPushConsumer newConsumer(String group) {
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, signer());
         consumer.setNamesrvAddr(nameServers);
         consumer.setInstanceName("consumer-" + instances.incrementAndGet());
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);

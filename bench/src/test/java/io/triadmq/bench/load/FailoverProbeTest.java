@@ -1,5 +1,7 @@
 package io.triadmq.bench.load;
 
+import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Fields;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,5 +1,6 @@
 package io.triadmq.bench.report;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import static io.triadmq.bench.report.Results.paced;
 import static io.triadmq.bench.report.Results.rate;
 import static io.triadmq.bench.report.Results.report;
@@ -52,9 +53,31 @@ class ChartTest {
         report().writeJson(json); // a run saves again after each row
         report.writeJson(json);
         Chart.write(report, directory.resolve("live.svg"));
-        Chart.write(json, directory.resolve("saved.svg"));
+        Chart.write(SavedRuns.merge(List.of(json)), directory.resolve("saved.svg"));
 
         assertEquals(Files.readString(directory.resolve("live.svg")), Files.readString(directory.resolve("saved.svg")));
+    }
+
+    @Test
+    void partsOfARun_mergeIntoTheWhole_andARepeatedRowReplacesTheEarlierOne() throws IOException {
+        Path first = directory.resolve("first.json");
+        Path second = directory.resolve("second.json");
+        Result ours = rate("triadmq", "ordered-sync-1k", 3_000);
+        Result pair = rate("pair", "ordered-sync-1k", 2_000);
+        report(paced("kafka", 8, 1), ours, rate("pair", "ordered-sync-1k", 1)).writeJson(first);
+        report(pair).writeJson(second);
+        Report merged = SavedRuns.merge(List.of(first, second));
+
+        assertEquals(ReportTable.format(report(paced("kafka", 8, 1), ours, pair)), ReportTable.format(merged));
+        assertEquals(1.5, merged.targets().get(0).ratio());
+    }
+
+    @Test
+    void transactions_comeFirst_andSecureSystemsGetTheirOwnPanel() {
+        Report run = report(rate("pair", "async-1k", 1), rate("pair-secure", "async-1k", 1), rate("pair", "tx-1k", 1));
+
+        assertEquals(List.of("Transactional, 128 threads, 1 KiB", "Async-1k", "Async-1k, TLS and authentication"),
+            ChartPanel.throughput(new JsonMapper().valueToTree(run.toMap()).path("results")).stream().map(ChartPanel::title).toList());
     }
 
     @Test
@@ -62,7 +85,7 @@ class ChartTest {
         Path svg = directory.resolve("chart.svg");
         for (String content : List.of("", "a table", "{\"results\": [7]}")) {
             Path json = Files.writeString(directory.resolve("other.json"), content);
-            IOException refusal = assertThrows(IOException.class, () -> Chart.write(json, svg));
+            IOException refusal = assertThrows(IOException.class, () -> Chart.write(SavedRuns.merge(List.of(json)), svg));
             assertTrue(String.valueOf(refusal.getMessage()).contains("other.json"), refusal.toString());
         }
         assertFalse(Files.exists(svg));

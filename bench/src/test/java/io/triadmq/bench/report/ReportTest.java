@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import java.io.IOException;
 import java.nio.file.Path;

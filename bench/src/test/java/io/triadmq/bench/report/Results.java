@@ -1,6 +1,6 @@
 package io.triadmq.bench.report;
 
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.triadmq.bench.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -14,51 +14,24 @@ import org.junit.jupiter.api.Test;
 
 class TargetsTest {
     @Test
-    void throughput_isHeldAgainstTheFasterRival() {
+    void target_takesTheClientAndTheFlushModeThatItNames() {
         Report report = report(
-                rate("triadmq", "async-1k", 48_000),
-                window(new Result("triadmq", "", "own", "async-1k", "", false), 120_000, 1, 1),
-                rate("kafka", "async-1k", 40_000),
-                rate("pair", "async-1k", 20_000),
-                rate("triadmq", "batch-1k", 90_000),
-                rate("kafka", "batch-1k", 50_000),
-                rate("pair", "batch-1k", 60_000),
-                rate("unreplicated", "batch-1k", 150_000));
+                rate("triadmq", "tx-1k", 90),
+                window(new Result("triadmq", "", "own", "tx-1k", "", false), 20, 1, 1),
+                rate("pair", "tx-1k", 10),
+                window(new Result("triadmq", "", "own", "sync-128-1k", "", false), 100, 1, 1),
+                window(new Result("triadmq-secure", "", "own", "sync-128-1k", "", true), 70, 1, 1),
+                window(new Result("triadmq-secure", "", "own", "sync-128-1k", "", false), 90, 1, 1),
+                window(new Result("triadmq-secure", "", "stock", "sync-128-1k", "", true), 60, 1, 1),
+                window(new Result("pair-secure", "", "stock", "sync-128-1k", "", true), 20, 1, 1));
 
-        assertEquals(
-                List.of(
-                        "async-1k kafka 1.20 false",
-                        "batch-1k pair 1.50 true",
-                        "batch-1k unreplicated 0.60 false",
-                        "async-1k kafka 3.00 true"),
-                verdicts(report));
-        assertTrue(ReportTable.format(report).contains("0.60  >= 0.80  missed"), ReportTable.format(report));
-    }
-
-    @Test
-    void cpuAndLatency_mustNotExceedThePairs() {
-        assertEquals(
-                List.of("e2e-500 pair 0.80 true", "e2e-500 pair 1.25 false"),
-                verdicts(report(paced("triadmq", 5, 0.4), paced("pair", 4, 0.5))));
-    }
-
-    @Test
-    void syncFlush_isHeldAgainstAsyncFlush() {
-        Result durable = window(new Result("triadmq", "", "stock", "sync-128-1k", "", true), 15_000, 1, 1);
-
-        assertEquals(
-                List.of("sync-128-1k ASYNC_FLUSH 0.75 true"),
-                verdicts(report(rate("triadmq", "sync-128-1k", 20_000), durable)));
+        assertEquals(List.of("tx-1k pair 2.00 false", "sync-128-1k triadmq 0.90 true", "sync-128-1k pair-secure 3.00 true"), verdicts(report));
+        assertTrue(ReportTable.format(report).contains("2.00  >= 2.50  missed"), ReportTable.format(report));
     }
 
     @Test
     void rivalThatFailed_givesNoVerdict() {
-        assertEquals(
-                List.of(),
-                verdicts(report(
-                        rate("triadmq", "async-1k", 48_000),
-                        rate("kafka", "async-1k", 100).failed("broker ended"),
-                        rate("pair", "async-1k", 20_000))));
+        assertEquals(List.of(), verdicts(report(rate("triadmq", "batch-1k", 48_000), rate("unreplicated", "batch-1k", 100).failed("broker ended"))));
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.load.ScriptedClient;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.triadmq.bench.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.triadmq.bench.load.Fields;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.report.Result;
 import io.triadmq.bench.report.Rounds;
 import java.util.List;

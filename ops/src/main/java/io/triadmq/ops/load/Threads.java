@@ -1,11 +1,11 @@
-package io.triadmq.bench.load;
+package io.triadmq.ops.load;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Threads that repeat a step until they are stopped. Owned by one thread. */
-final class Threads {
+public final class Threads {
     /** After an error: a dead cluster must not turn the generator into a busy loop. */
     private static final long PAUSE_AFTER_ERROR_MILLIS = 10;
 
@@ -16,15 +16,15 @@ final class Threads {
     private volatile boolean stopped;
 
     /** One repetition. */
-    interface Step {
+    public interface Step {
         void run() throws Exception;
     }
 
-    Threads(Meter meter) {
+    public Threads(Meter meter) {
         this.meter = meter;
     }
 
-    void start(String name, int count, Step step) {
+    public void start(String name, int count, Step step) {
         for (int i = 0; i < count; i++) {
             Thread thread = new Thread(() -> repeat(step), name + "-" + i);
             thread.setDaemon(true);
@@ -33,11 +33,11 @@ final class Threads {
         }
     }
 
-    boolean isStopped() {
+    public boolean isStopped() {
         return stopped;
     }
 
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
             thread.join(JOIN_MILLIS);

@@ -1,7 +1,7 @@
-package io.triadmq.bench.load;
+package io.triadmq.ops.load;
 
 /** Something that keeps a cluster busy from {@link #start} to {@link #stop}. */
-interface Workload {
+public interface Workload {
     void start() throws Exception;
 
     /** Returns when nothing is in flight any more, or after a bound. */

@@ -1,4 +1,4 @@
-package io.triadmq.bench.load;
+package io.triadmq.ops.load;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.triadmq.bench.load;
+package io.triadmq.ops.load;
 
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /** Counts what a workload does in a window, and in all. Thread-safe. */
-final class Meter {
+public final class Meter {
     private static final long HIGHEST_NANOS = TimeUnit.MINUTES.toNanos(2);
     private static final int DIGITS = 3;
     private static final String NO_ERROR = "";
@@ -22,27 +22,27 @@ final class Meter {
     private long beginNanos;
 
     /** Some messages were acknowledged, or consumed, together. */
-    void done(long latencyNanos, int count) {
+    public void done(long latencyNanos, int count) {
         latencies.recordValue(Math.min(Math.max(latencyNanos, 0), HIGHEST_NANOS));
         messages.add(count);
     }
 
     /** Some messages were consumed whose latency says nothing. */
-    void done(int count) {
+    public void done(int count) {
         messages.add(count);
     }
 
-    void failed(Throwable error) {
+    public void failed(Throwable error) {
         errors.increment();
         firstError.compareAndSet(NO_ERROR, error.toString());
     }
 
-    long messages() {
+    public long messages() {
         return messages.sum();
     }
 
     /** Starts a window. */
-    synchronized void begin() {
+    public synchronized void begin() {
         latencies.reset();
         messagesAtBegin = messages.sum();
         errorsAtBegin = errors.sum();
@@ -50,7 +50,7 @@ final class Meter {
     }
 
     /** Ends the window. */
-    synchronized Fields end() {
+    public synchronized Fields end() {
         long nanos = System.nanoTime() - beginNanos;
         Histogram histogram = latencies.getIntervalHistogram();
         return Fields.of("report")

@@ -1,34 +1,31 @@
-package io.triadmq.bench.load;
+package io.triadmq.ops.load;
 
+import java.util.function.Consumer;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
 import org.jspecify.annotations.Nullable;
 
 /** Consumes a backlog as a new group and notes when the first and the last message came. */
-final class Consumption implements Workload {
-    private final MessagingClient client;
-    private final Meter meter;
-    private final String topic;
-    private final String group;
-    private final boolean part;
+public final class Consumption implements Workload {
+private final Source source;
+private final Meter meter;
     private final AtomicLong firstNanos = new AtomicLong();
     private final LongAccumulator lastNanos = new LongAccumulator(Math::max, Long.MIN_VALUE);
     private @Nullable AutoCloseable subscription;
 
-    /** @param part whether only one part of the backlog is wanted */
-    Consumption(MessagingClient client, Meter meter, String topic, String group, boolean part) {
-        this.client = client;
+    /** Starts a consumer that gives each body to the sink. */
+    public interface Source {
+        AutoCloseable subscribe(Consumer<byte[]> sink) throws Exception;
+    }
+
+    public Consumption(Source source, Meter meter) {
+        this.source = source;
         this.meter = meter;
-        this.topic = topic;
-        this.group = group;
-        this.part = part;
     }
 
     @Override
     public void start() throws Exception {
-        subscription = part
-                ? client.subscribeToPart(topic, group, this::consumed)
-                : client.subscribe(topic, group, this::consumed);
+        subscription = source.subscribe(this::consumed);
     }
 
     private void consumed(byte[] body) {

@@ -1,5 +1,7 @@
-package io.triadmq.bench.load;
+package io.triadmq.ops.load;
 
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -8,29 +10,28 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Asynchronous sends with a bounded number in flight. */
-final class AsyncSends implements Workload {
+public final class AsyncSends implements Workload {
     /** Enough to keep the window full on two cores; more only take turns. */
     private static final int SUBMITTERS = 2;
 
     private static final long DRAIN_SECONDS = 20;
 
-    private final MessagingClient client;
-    private final Meter meter;
-    private final List<String> topics;
-    private final AtomicInteger next = new AtomicInteger();
-    private final byte[] body;
+private final Send send;
+private final Meter meter;
+private final Schedule schedule;
     private final int inFlight;
     private final Semaphore permits;
     private final Threads threads;
 
-    /** @param topics so many in turn, whose names are {@code topic-0}, {@code topic-1}, ...; 0: the topic itself */
-    AsyncSends(MessagingClient client, Meter meter, String topic, int topics, int bodyBytes, int inFlight) {
-        this.client = client;
+    /** Starts one send. Either throws, or later tells {@code done} the failure, or null for an acknowledgement. */
+    public interface Send {
+        void start(long dueNanos, Consumer<@Nullable Throwable> done) throws Exception;
+    }
+
+    public AsyncSends(Send send, Meter meter, Schedule schedule, int inFlight) {
+        this.send = send;
         this.meter = meter;
-        this.topics = topics == 0
-                ? List.of(topic)
-                : IntStream.range(0, topics).mapToObj(i -> topic + "-" + i).toList();
-        this.body = Bodies.random(bodyBytes);
+        this.schedule = schedule;
         this.inFlight = inFlight;
         this.permits = new Semaphore(inFlight);
         this.threads = new Threads(meter);
@@ -45,10 +46,14 @@ final class AsyncSends implements Workload {
         if (!permits.tryAcquire(1, TimeUnit.SECONDS)) {
             return;
         }
-        long start = System.nanoTime();
-        try {
-            String topic = topics.get(Math.floorMod(next.getAndIncrement(), topics.size()));
-            client.sendAsync(topic, body, error -> finished(start, error));
+try {
+OptionalLong due = schedule.take();
+if (due.isEmpty()) {
+permits.release();
+return;
+}
+long start = due.getAsLong();
+send.start(start, error -> finished(start, error));
         } catch (Exception e) {
             permits.release();
             throw e;

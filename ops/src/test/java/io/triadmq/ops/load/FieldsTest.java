@@ -1,4 +1,4 @@
-package io.triadmq.bench.load;
+package io.triadmq.ops.load;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

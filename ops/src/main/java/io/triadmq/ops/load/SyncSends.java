@@ -1,0 +1,40 @@
+package io.triadmq.ops.load;
+
+import java.util.OptionalLong;
+/** Threads that each send a message and wait for its acknowledgement, over and over. */
+public final class SyncSends implements Workload {
+    private final Send send;
+    private final Meter meter;
+    private final Schedule schedule;
+    private final int count;
+    private final Threads threads;
+
+    /** Sends one message, and returns when it is acknowledged. */
+    public interface Send {
+        void run(long dueNanos) throws Exception;
+    }
+
+    public SyncSends(Send send, Meter meter, Schedule schedule, int threads) {
+        this.send = send;
+        this.meter = meter;
+        this.schedule = schedule;
+        this.count = threads;
+        this.threads = new Threads(meter);
+    }
+
+    @Override
+    public void start() {
+        threads.start("send", count, () -> {
+OptionalLong due = schedule.take();
+if (due.isPresent()) {
+send.run(due.getAsLong());
+meter.done(System.nanoTime() - due.getAsLong(), 1);
+}
+        });
+    }
+
+    @Override
+    public void stop() throws InterruptedException {
+        threads.stop();
+    }
+}
