@@ -38,23 +38,6 @@
                     <execution><id>test-helpers</id><goals><goal>test-jar</goal></goals></execution>
                 </executions>
             </plugin>
-            <!-- bin/triad adds these to the libraries of ops: what only the harness needs is no part of a release. -->
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-dependency-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>own-libraries</id>
-                        <phase>prepare-package</phase>
-                        <goals><goal>copy-dependencies</goal></goals>
-                        <configuration>
-                            <includeArtifactIds>HdrHistogram</includeArtifactIds>
-                            <stripVersion>true</stripVersion>
-                            <outputDirectory>${project.build.directory}/lib</outputDirectory>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
 </project>

@@ -66,15 +66,6 @@
             <directoryMode>0755</directoryMode>
         </fileSet>
         <fileSet>
-            <directory>${project.basedir}/../../chaos-tests/target/lib</directory>
-            <outputDirectory>lib/chaos</outputDirectory>
-            <includes>
-                <include>*.jar</include>
-            </includes>
-            <fileMode>0644</fileMode>
-            <directoryMode>0755</directoryMode>
-        </fileSet>
-        <fileSet>
             <directory>${project.basedir}/target/legal</directory>
             <outputDirectory>.</outputDirectory>
             <includes>

@@ -18,7 +18,7 @@ final class HelpLayout {
     record Section(String title, List<String> commands) {}
 
     private static final List<Section> SECTIONS = List.of(
-            new Section("Try", List.of("demo", "dev", "cluster", "chaos")),
+            new Section("Try", List.of("demo", "dev", "cluster", "chaos", "perf")),
             new Section("Deploy", List.of("init", "cert", "config", "migrate", "upgrade")),
             new Section(
                     "Manage",

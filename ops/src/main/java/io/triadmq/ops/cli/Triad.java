@@ -1,5 +1,6 @@
 package io.triadmq.ops.cli;
 
+import io.triadmq.ops.cli.perf.PerfCommand;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.ops.cli.access.AclCommand;
 import io.triadmq.ops.cli.access.QuotaCommand;
@@ -91,6 +92,7 @@ public final class Triad {
             UpgradeCommand.class,
             ConsoleCommand.class,
             DoctorCommand.class,
+            PerfCommand.class,
             CatalogCommand.class,
             HelpCommand.class,
             CompletionCommand.class);

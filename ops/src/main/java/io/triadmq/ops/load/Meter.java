@@ -41,6 +41,10 @@ public final class Meter {
         return messages.sum();
     }
 
+public long errors() {
+return errors.sum();
+}
+
     /** Starts a window. */
     public synchronized void begin() {
         latencies.reset();

@@ -1,0 +1,5 @@
+/** Measures a running cluster for {@code triad perf}. */
+@NullMarked
+package io.triadmq.ops.perf;
+
+import org.jspecify.annotations.NullMarked;
