@@ -1,10 +1,7 @@
 package io.triadmq.bench;
 
-import io.triadmq.bench.measure.Footprint;
-import java.util.stream.Stream;
-import java.util.Locale;
-import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.bench.cluster.TriadCluster;
+import io.triadmq.bench.measure.Footprint;
 import io.triadmq.bench.report.Rounds;
 import io.triadmq.bench.report.RoundsTable;
 import io.triadmq.bench.run.Effort;
@@ -12,6 +9,7 @@ import io.triadmq.bench.run.LoadClient;
 import io.triadmq.bench.run.Row;
 import io.triadmq.bench.run.Session;
 import io.triadmq.bench.run.Turns;
+import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
@@ -20,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -65,17 +65,24 @@ public final class Against implements Callable<Integer> {
 
     @Option(
             names = "--secure",
-            description =
-                    "Mutual TLS and authentication for this checkout, and not for the baseline.")
+            description = "Mutual TLS and authentication for this checkout, and not for the baseline.")
     private boolean secure;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker (default: ${DEFAULT-VALUE}).")
     private String heap = "1g";
 
-    @Option(names = "--jvm", split = ",", paramLabel = "FLAG", description = "Further JVM flags of this checkout's servers.")
+    @Option(
+            names = "--jvm",
+            split = ",",
+            paramLabel = "FLAG",
+            description = "Further JVM flags of this checkout's servers.")
     private List<String> ourFlags = new ArrayList<>();
 
-    @Option(names = "--baseline-jvm", split = ",", paramLabel = "FLAG", description = "The same for the baseline's servers.")
+    @Option(
+            names = "--baseline-jvm",
+            split = ",",
+            paramLabel = "FLAG",
+            description = "The same for the baseline's servers.")
     private List<String> baselineFlags = new ArrayList<>();
 
     @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Longest warm-up of each row.")
@@ -123,7 +130,7 @@ public final class Against implements Callable<Integer> {
         Build other = Build.in(baseline);
         PrintWriter out = commandLine.getOut();
         Conditions.describe(heap).forEach((name, value) -> out.println(name + ": " + value));
-out.println("further JVM flags: " + ourFlags + ", baseline " + baselineFlags);
+        out.println("further JVM flags: " + ourFlags + ", baseline " + baselineFlags);
         out.printf(
                 "baseline: %s%nflush: %s%n%n",
                 commit, (syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH") + (secure ? "; this checkout runs secure" : ""));
@@ -143,9 +150,14 @@ out.println("further JVM flags: " + ourFlags + ", baseline " + baselineFlags);
                     out.flush();
                 });
             }
-double ourHeap = liveHeapMiB(ours);
-double theirHeap = liveHeapMiB(theirs);
-out.printf(Locale.ROOT, "%nlive heap of 3 brokers: %.1f MiB, baseline %.1f MiB, ratio %.2f%n", ourHeap, theirHeap, ourHeap / theirHeap);
+            double ourHeap = liveHeapMiB(ours);
+            double theirHeap = liveHeapMiB(theirs);
+            out.printf(
+                    Locale.ROOT,
+                    "%nlive heap of 3 brokers: %.1f MiB, baseline %.1f MiB, ratio %.2f%n",
+                    ourHeap,
+                    theirHeap,
+                    ourHeap / theirHeap);
         } finally {
             out.printf("%n%s", RoundsTable.format(results)); // what was measured before a failure took its time too
             out.flush();
@@ -153,18 +165,19 @@ out.printf(Locale.ROOT, "%nlive heap of 3 brokers: %.1f MiB, baseline %.1f MiB, 
         return results.stream().anyMatch(result -> result.verdict() == Rounds.Verdict.SLOWER) ? 1 : 0;
     }
 
-private static double liveHeapMiB(TriadCluster cluster) throws IOException, InterruptedException {
-long bytes = 0;
-for (long pid : cluster.brokerPids()) {
-bytes += Footprint.liveHeapBytes(pid);
-}
-return bytes / (double) (1 << 20);
-}
+    private static double liveHeapMiB(TriadCluster cluster) throws IOException, InterruptedException {
+        long bytes = 0;
+        for (long pid : cluster.brokerPids()) {
+            bytes += Footprint.liveHeapBytes(pid);
+        }
+        return bytes / (double) (1 << 20);
+    }
 
     private List<Row> checkedRows() {
-if (warmUpSeconds != null && warmUpSeconds < 1) {
-throw new CommandLine.ParameterException(commandLine, "--warm-up takes 1 or more seconds, got " + warmUpSeconds);
-}
+        if (warmUpSeconds != null && warmUpSeconds < 1) {
+            throw new CommandLine.ParameterException(
+                    commandLine, "--warm-up takes 1 or more seconds, got " + warmUpSeconds);
+        }
         try {
             List<Row> wanted = rows.stream().map(Row::of).toList();
             Turns.check(wanted, rounds, onlyClient != Client.OWN);
@@ -174,11 +187,18 @@ throw new CommandLine.ParameterException(commandLine, "--warm-up takes 1 or more
         }
     }
 
-    private TriadCluster start(Build build, List<String> flags, String name, boolean secured, DataDirectory data, RpcClient rpc)
+    private TriadCluster start(
+            Build build, List<String> flags, String name, boolean secured, DataDirectory data, RpcClient rpc)
             throws InterruptedException {
-JvmSpec jvm = build.jvm(heap);
+        JvmSpec jvm = build.jvm(heap);
         TriadCluster cluster = new TriadCluster(
-                3, syncFlush, secured, jvm.withArguments(Stream.concat(jvm.arguments().stream(), flags.stream()).toList()), data.path().resolve(name), rpc);
+                3,
+                syncFlush,
+                secured,
+                jvm.withArguments(
+                        Stream.concat(jvm.arguments().stream(), flags.stream()).toList()),
+                data.path().resolve(name),
+                rpc);
         data.started(cluster);
         return cluster;
     }
@@ -192,6 +212,12 @@ JvmSpec jvm = build.jvm(heap);
         if (onlyClient != Client.STOCK) {
             clients.add(build.client());
         }
-        return new Session(cluster, name, syncFlush, Duration.ZERO, clients, Effort.TURNS.withWarmUp(warmUpSeconds == null ? null : Duration.ofSeconds(warmUpSeconds)));
+        return new Session(
+                cluster,
+                name,
+                syncFlush,
+                Duration.ZERO,
+                clients,
+                Effort.TURNS.withWarmUp(warmUpSeconds == null ? null : Duration.ofSeconds(warmUpSeconds)));
     }
 }

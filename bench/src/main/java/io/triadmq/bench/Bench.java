@@ -1,12 +1,12 @@
 package io.triadmq.bench;
 
-import io.triadmq.bench.report.SavedRuns;
 import io.triadmq.bench.cluster.Cluster;
 import io.triadmq.bench.measure.Floor;
 import io.triadmq.bench.report.Chart;
 import io.triadmq.bench.report.Report;
 import io.triadmq.bench.report.ReportTable;
 import io.triadmq.bench.report.Result;
+import io.triadmq.bench.report.SavedRuns;
 import io.triadmq.bench.run.Effort;
 import io.triadmq.bench.run.LoadClient;
 import io.triadmq.bench.run.PreWarm;
@@ -62,7 +62,8 @@ public final class Bench implements Callable<Integer> {
     private @Nullable Path chart;
 
     @Option(
-            names = "--from-json", arity = "1..*",
+            names = "--from-json",
+            arity = "1..*",
             paramLabel = "FILE",
             description = "Measure nothing; merge saved runs into one table, --json and --chart.")
     private List<Path> fromJson = new ArrayList<>();
@@ -74,8 +75,8 @@ public final class Bench implements Callable<Integer> {
             names = "--peers",
             split = ",",
             paramLabel = "PEER",
-            description =
-                    "Only these of: dledger, dledger-batch-push, pair, pair-default, pair-proxy, pair-secure," + " unreplicated, kafka, single, triadmq-secure; or none.")
+            description = "Only these of: dledger, dledger-batch-push, pair, pair-default, pair-proxy, pair-secure,"
+                    + " unreplicated, kafka, single, triadmq-secure; or none.")
     private List<String> peers = new ArrayList<>();
 
     @Option(names = "--peers-only", description = "Leave TriadMQ out.")
@@ -131,8 +132,8 @@ public final class Bench implements Callable<Integer> {
         checkWritable("--json", json);
         checkWritable("--chart", chart);
         if (!fromJson.isEmpty()) {
-return listLibraries ? 0 : merge(out);
-}
+            return listLibraries ? 0 : merge(out);
+        }
         if (listLibraries) {
             plan.forEach((system, measured) -> system.libraries(measured).forEach(out::println));
             out.flush();
@@ -212,14 +213,14 @@ return listLibraries ? 0 : merge(out);
     }
 
     private int merge(PrintWriter out) {
-try {
-Report report = SavedRuns.merge(fromJson);
-out.print(ReportTable.format(report));
-out.flush();
-save(report);
-if (chart != null) {
-Chart.write(report, chart);
-}
+        try {
+            Report report = SavedRuns.merge(fromJson);
+            out.print(ReportTable.format(report));
+            out.flush();
+            save(report);
+            if (chart != null) {
+                Chart.write(report, chart);
+            }
             return 0;
         } catch (IOException e) {
             return failed(e);
@@ -307,8 +308,8 @@ Chart.write(report, chart);
             out.flush();
         };
         try (Session session = new Session(cluster, system.name(), system.isSyncFlush(), untilReady, clients, effort)) {
-// A lone row needs no mix: its own warm-up ends as soon as the JIT is quiet.
-if (!preWarm().isZero() && (wanted.size() > 1 || !targets)) {
+            // A lone row needs no mix: its own warm-up ends as soon as the JIT is quiet.
+            if (!preWarm().isZero() && (wanted.size() > 1 || !targets)) {
                 PreWarm.run(session, wanted, preWarm(), data::checkRoom, progress);
             }
             for (Row row : wanted) {

@@ -1,6 +1,5 @@
 package io.triadmq.bench;
 
-import io.triadmq.ops.load.Meter;
 import io.triadmq.bench.cluster.Cluster;
 import io.triadmq.bench.cluster.KafkaCluster;
 import io.triadmq.bench.cluster.RocketMqCluster;
@@ -10,6 +9,7 @@ import io.triadmq.bench.load.LoadGenerator;
 import io.triadmq.bench.report.Report;
 import io.triadmq.bench.run.LoadClient;
 import io.triadmq.bench.run.Row;
+import io.triadmq.ops.load.Meter;
 import io.triadmq.protocol.transport.RpcClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
     private static final String KAFKA = "kafka";
 
     /** The peers that are not RocketMQ. */
-private static final List<String> OTHER_PEERS = List.of(KAFKA, SINGLE, Report.OURS_SECURE);
+    private static final List<String> OTHER_PEERS = List.of(KAFKA, SINGLE, Report.OURS_SECURE);
 
     private static final String KAFKA_CLIENT = "io.triadmq.bench.kafka.KafkaStockClient";
 
@@ -111,9 +111,9 @@ private static final List<String> OTHER_PEERS = List.of(KAFKA, SINGLE, Report.OU
         return name.equals(Report.OURS);
     }
 
-boolean isSecure() {
-return name.equals(Report.OURS_SECURE) || peer == RocketMqSetUp.PAIR_SECURE;
-}
+    boolean isSecure() {
+        return name.equals(Report.OURS_SECURE) || peer == RocketMqSetUp.PAIR_SECURE;
+    }
 
     /** Unique within a run, fit for a directory. */
     String key() {
@@ -142,9 +142,9 @@ return name.equals(Report.OURS_SECURE) || peer == RocketMqSetUp.PAIR_SECURE;
         if (peer != null && peer.hasProxy() != row.isGrpc()) {
             return false; // only the proxy serves gRPC, and the plain pair has the other rows
         }
-if (isSecure()) {
-return row.takesTurns(); // the other rows have further clients, which get no credentials
-}
+        if (isSecure()) {
+            return row.takesTurns(); // the other rows have further clients, which get no credentials
+        }
         if (isSyncFlush) {
             return Row.SYNC_FLUSH.contains(row);
         }
@@ -163,9 +163,9 @@ return row.takesTurns(); // the other rows have further clients, which get no cr
             return new KafkaCluster(
                     heap, peerLibraries.resolveSibling(KAFKA), locationOf(LoadGenerator.class), directory);
         }
-if (name.equals(Report.OURS_SECURE)) {
-return new TriadCluster(3, isSyncFlush, true, Build.own().jvm(heap), directory, rpc);
-}
+        if (name.equals(Report.OURS_SECURE)) {
+            return new TriadCluster(3, isSyncFlush, true, Build.own().jvm(heap), directory, rpc);
+        }
         if (peer == null) {
             return TriadCluster.withGrpc(
                     isOurs() ? 3 : 1, isSyncFlush, Build.own().jvm(heap), directory, rpc);
@@ -202,7 +202,7 @@ return new TriadCluster(3, isSyncFlush, true, Build.own().jvm(heap), directory, 
                 ":",
                 locationOf(LoadGenerator.class),
                 locationOf(Meter.class),
-locationOf(Histogram.class),
+                locationOf(Histogram.class),
                 locationOf(PGSimpleDataSource.class),
                 libraries.resolve("*").toString());
     }

@@ -3,11 +3,9 @@ package io.triadmq.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.bench.run.LoadClient;
 import io.triadmq.bench.run.Row;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +18,16 @@ class BenchTest {
         Map<String, List<Row>> plan = plan("--targets");
 
         for (String system : List.of("pair", "unreplicated", "dledger-batch-push")) {
-            assertEquals(List.of(Row.ORDERED_SYNC_1K, Row.ORDERED_ASYNC_1K, Row.TX_1K, Row.SYNC_128_1K, Row.ASYNC_1K, Row.BATCH_1K, Row.E2E_500), plan.remove(system));
+            assertEquals(
+                    List.of(
+                            Row.ORDERED_SYNC_1K,
+                            Row.ORDERED_ASYNC_1K,
+                            Row.TX_1K,
+                            Row.SYNC_128_1K,
+                            Row.ASYNC_1K,
+                            Row.BATCH_1K,
+                            Row.E2E_500),
+                    plan.remove(system));
         }
         for (String system : List.of("triadmq-secure", "triadmq-secure-sync", "pair-secure-sync")) {
             assertEquals(List.of(Row.SYNC_128_1K), plan.remove(system));
@@ -46,7 +53,9 @@ class BenchTest {
     @Test
     void onlyThePeersOfTheRun_areFetched() {
         assertEquals(List.of(), run(0, "--quick").lines().toList());
-        assertEquals(List.of("grpc-sdk", "kafka", "rocketmq-proxy"), run(0, "--targets").lines().distinct().toList());
+        assertEquals(
+                List.of("grpc-sdk", "kafka", "rocketmq-proxy"),
+                run(0, "--targets").lines().distinct().toList());
         assertEquals(
                 List.of("grpc-sdk", "rocketmq-proxy"),
                 run(0, "--rows grpc-send-1k").lines().distinct().toList());

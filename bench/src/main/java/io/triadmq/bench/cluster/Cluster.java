@@ -1,10 +1,10 @@
 package io.triadmq.bench.cluster;
 
-import java.util.Optional;
 import io.triadmq.ops.security.ClientAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A running cluster of servers, whoever made them. Used by one thread. */
 public interface Cluster extends AutoCloseable {

@@ -1,8 +1,7 @@
 package io.triadmq.bench.cluster;
 
-import java.util.Optional;
-import io.triadmq.ops.security.ClientAccess;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.ops.security.ClientAccess;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,7 +47,7 @@ public final class RocketMqCluster implements Cluster {
     private final String nameServerAddress;
     private final List<ServerProcess> brokers = new ArrayList<>();
     private final BrokerTable table;
-private final @Nullable RocketMqSecurity security;
+    private final @Nullable RocketMqSecurity security;
     /** The proxy's gRPC port; its remoting port is the next one. 0 without a proxy. */
     private final int proxyPort;
 
@@ -84,7 +84,7 @@ private final @Nullable RocketMqSecurity security;
                 .toList();
         proxyPort = setUp.hasProxy() ? blocks.take(2) : 0;
         security = setUp == RocketMqSetUp.PAIR_SECURE ? new RocketMqSecurity(directory.resolve("security")) : null;
-table = new BrokerTable(security == null ? rpc : security.rpc(), nameServerAddress, GROUP);
+        table = new BrokerTable(security == null ? rpc : security.rpc(), nameServerAddress, GROUP);
         nameServer = server(
                 "namesrv",
                 "256m",
@@ -105,9 +105,9 @@ table = new BrokerTable(security == null ? rpc : security.rpc(), nameServerAddre
         settings.put("storePathRootDir", store.toString());
         settings.put("storePathCommitLog", store.resolve("commitlog").toString());
         settings.put("namesrvAddr", nameServerAddress);
-if (security != null) {
-settings.putAll(security.brokerSettings());
-}
+        if (security != null) {
+            settings.putAll(security.brokerSettings());
+        }
         List<String> main = index == 0 && setUp.hasProxy()
                 ? proxyInLocalMode()
                 : List.of("org.apache.rocketmq.broker.BrokerStartup", "-c");
@@ -144,9 +144,9 @@ settings.putAll(security.brokerSettings());
                         .toList());
         List<String> arguments = new ArrayList<>(List.of("-Xms" + heap, "-Xmx" + heap));
         arguments.addAll(JVM_FLAGS);
-if (security != null) {
-arguments.addAll(security.jvmFlags());
-}
+        if (security != null) {
+            arguments.addAll(security.jvmFlags());
+        }
         arguments.add("-Duser.home=" + home);
         arguments.add("-Djava.io.tmpdir=" + home);
         arguments.add("-cp");
@@ -228,14 +228,14 @@ arguments.addAll(security.jvmFlags());
                 },
                 patience,
                 setUp + " is not ready");
-if (security != null) {
-SecurityCheck.run(ports.get(0).address(), security.access());
-}
-}
+        if (security != null) {
+            SecurityCheck.run(ports.get(0).address(), security.access());
+        }
+    }
 
-@Override
-public Optional<ClientAccess> clientAccess() {
-return Optional.ofNullable(security).map(RocketMqSecurity::access);
+    @Override
+    public Optional<ClientAccess> clientAccess() {
+        return Optional.ofNullable(security).map(RocketMqSecurity::access);
     }
 
     /** The proxy opens its port after its broker has registered. True without a proxy. */
@@ -283,8 +283,8 @@ return Optional.ofNullable(security).map(RocketMqSecurity::access);
             broker.kill();
         }
         nameServer.kill();
-if (security != null) {
-security.close();
-}
+        if (security != null) {
+            security.close();
+        }
     }
 }

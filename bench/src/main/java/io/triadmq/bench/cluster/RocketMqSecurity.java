@@ -1,17 +1,18 @@
 package io.triadmq.bench.cluster;
 
-import io.triadmq.protocol.transport.RpcClient;
 import io.triadmq.ops.cluster.RpcClients;
-import java.util.Map;
-import io.triadmq.ops.security.ClusterSecrets;
-import io.triadmq.ops.security.ClientAccess;
+import io.triadmq.ops.deploy.OutputDirectory;
 import io.triadmq.ops.security.CertificateAuthority;
-import java.util.ArrayList;
+import io.triadmq.ops.security.CertificateSpec;
+import io.triadmq.ops.security.ClientAccess;
+import io.triadmq.ops.security.ClusterSecrets;
+import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import io.triadmq.ops.deploy.OutputDirectory;
-import io.triadmq.ops.security.CertificateSpec;
+import java.util.Map;
+
 /** Gives RocketMQ mutual TLS and ACL 2.0, with the same kind of certificates as a secure TriadMQ cluster. */
 final class RocketMqSecurity implements AutoCloseable {
     private static final String AUTH = "org.apache.rocketmq.auth.";
@@ -26,7 +27,10 @@ final class RocketMqSecurity implements AutoCloseable {
         access = ClientAccess.of(secrets, directory);
         OutputDirectory files = new OutputDirectory(directory);
         files.write(access.files(secrets, "", CertificateAuthority.DEFAULT_VALIDITY));
-        files.write(secrets.filesOf(new CertificateSpec("server", List.of(RocketMqPorts.HOST), true), directory, CertificateAuthority.DEFAULT_VALIDITY));
+        files.write(secrets.filesOf(
+                new CertificateSpec("server", List.of(RocketMqPorts.HOST), true),
+                directory,
+                CertificateAuthority.DEFAULT_VALIDITY));
         rpc = RpcClients.create(access.credentials(), access.tls());
     }
 
@@ -55,14 +59,22 @@ final class RocketMqSecurity implements AutoCloseable {
         String user = access.credentials().accessKey();
         String password = access.credentials().secretKey();
         return Map.of(
-                "authenticationEnabled", "true",
-                "authenticationMetadataProvider", AUTH + "authentication.provider.LocalAuthenticationMetadataProvider",
-                "authenticationStrategy", AUTH + "authentication.strategy.StatefulAuthenticationStrategy",
-                "authorizationEnabled", "true",
-                "authorizationMetadataProvider", AUTH + "authorization.provider.LocalAuthorizationMetadataProvider",
-                "authorizationStrategy", AUTH + "authorization.strategy.StatefulAuthorizationStrategy",
-                "initAuthenticationUser", "{\"username\":\"%s\",\"password\":\"%s\"}".formatted(user, password),
-                "innerClientAuthenticationCredentials", "{\"accessKey\":\"%s\",\"secretKey\":\"%s\"}".formatted(user, password));
+                "authenticationEnabled",
+                "true",
+                "authenticationMetadataProvider",
+                AUTH + "authentication.provider.LocalAuthenticationMetadataProvider",
+                "authenticationStrategy",
+                AUTH + "authentication.strategy.StatefulAuthenticationStrategy",
+                "authorizationEnabled",
+                "true",
+                "authorizationMetadataProvider",
+                AUTH + "authorization.provider.LocalAuthorizationMetadataProvider",
+                "authorizationStrategy",
+                AUTH + "authorization.strategy.StatefulAuthorizationStrategy",
+                "initAuthenticationUser",
+                "{\"username\":\"%s\",\"password\":\"%s\"}".formatted(user, password),
+                "innerClientAuthenticationCredentials",
+                "{\"accessKey\":\"%s\",\"secretKey\":\"%s\"}".formatted(user, password));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.triadmq.bench.cluster;
 
-import java.util.Optional;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.FlushMode;
 import io.triadmq.ops.cluster.JvmSpec;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** TriadMQ as it is released: one NameServer and one broker group. */
@@ -74,15 +74,15 @@ public final class TriadCluster implements Cluster {
         table = new BrokerTable(secureRpc == null ? rpc : secureRpc, nameServers(), GROUP);
     }
 
-@Override
-public Optional<ClientAccess> clientAccess() {
-return cluster.clientAccess();
-}
+    @Override
+    public Optional<ClientAccess> clientAccess() {
+        return cluster.clientAccess();
+    }
 
     @Override
     public String setUp() {
-        return "TriadMQ x" + nodes + (secureRpc == null ? ", default settings, " : ", mutual TLS and authentication, ") + (syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH") + ", heap "
-                + heapMiB + " MiB per broker";
+        return "TriadMQ x" + nodes + (secureRpc == null ? ", default settings, " : ", mutual TLS and authentication, ")
+                + (syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH") + ", heap " + heapMiB + " MiB per broker";
     }
 
     @Override
@@ -140,9 +140,9 @@ return cluster.clientAccess();
     @Override
     public void awaitReady(Duration patience) throws InterruptedException {
         cluster.awaitReady(patience);
-if (secureRpc != null) {
-SecurityCheck.run(requireLeader().address(), clientAccess().orElseThrow());
-}
+        if (secureRpc != null) {
+            SecurityCheck.run(requireLeader().address(), clientAccess().orElseThrow());
+        }
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.triadmq.bench.load;
 
-import io.triadmq.ops.load.Meter;
-import io.triadmq.ops.load.Workload;
-import io.triadmq.ops.load.Threads;
 import io.triadmq.ops.load.Bodies;
 import io.triadmq.ops.load.Fields;
+import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Threads;
+import io.triadmq.ops.load.Workload;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;

@@ -1,13 +1,13 @@
 package io.triadmq.bench.load;
 
-import io.triadmq.ops.load.Meter;
-import io.triadmq.ops.load.Workload;
-import io.triadmq.ops.load.Fields;
-import io.triadmq.ops.load.Bodies;
-import io.triadmq.ops.load.Threads;
 import io.triadmq.bench.wire.NumberedMessages;
 import io.triadmq.bench.wire.Requests;
 import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.ops.load.Bodies;
+import io.triadmq.ops.load.Fields;
+import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Threads;
+import io.triadmq.ops.load.Workload;
 import io.triadmq.protocol.transport.RpcClient;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;

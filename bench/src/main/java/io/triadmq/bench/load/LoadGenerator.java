@@ -1,22 +1,22 @@
 package io.triadmq.bench.load;
 
-import io.triadmq.ops.load.Schedule;
-import java.util.List;
-import io.triadmq.ops.load.Meter;
-import io.triadmq.ops.load.Workload;
-import java.util.stream.IntStream;
-import io.triadmq.ops.load.Fields;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.triadmq.ops.load.AsyncSends;
-import io.triadmq.ops.load.Consumption;
 import io.triadmq.ops.load.Bodies;
+import io.triadmq.ops.load.Consumption;
+import io.triadmq.ops.load.Fields;
+import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Schedule;
 import io.triadmq.ops.load.SyncSends;
+import io.triadmq.ops.load.Workload;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,7 +127,7 @@ public final class LoadGenerator {
         next.start();
     }
 
-    /** If {@code topics} is not 0, the sends go to {@code topic-0}, {@code topic-1}, ... in turn. */
+    /** If the command has several topics, the sends go to {@code topic-0}, {@code topic-1}, ... in turn. */
     private AsyncSends.Send asyncSend(String topic, Fields command) {
         byte[] body = Bodies.random(command.number("bytes"));
         if (command.values().containsKey("key")) {
@@ -135,18 +135,22 @@ public final class LoadGenerator {
             return (due, done) -> client.sendInOrder(topic, key, body, done);
         }
         int count = command.number("topics");
-        List<String> topics = count == 0 ? List.of(topic) : IntStream.range(0, count).mapToObj(i -> topic + "-" + i).toList();
+        List<String> topics = count == 0
+                ? List.of(topic)
+                : IntStream.range(0, count).mapToObj(i -> topic + "-" + i).toList();
         AtomicInteger next = new AtomicInteger();
-        return (due, done) -> client.sendAsync(topics.get(Math.floorMod(next.getAndIncrement(), topics.size())), body, done);
+        return (due, done) ->
+                client.sendAsync(topics.get(Math.floorMod(next.getAndIncrement(), topics.size())), body, done);
     }
 
     private Workload create(Fields command) {
         String topic = command.text("topic");
         return switch (command.text("workload")) {
             case "sync" -> {
-byte[] body = Bodies.random(command.number("bytes"));
-yield new SyncSends(due -> client.send(topic, body), meter, Schedule.unlimited(), command.number("threads"));
-}
+                byte[] body = Bodies.random(command.number("bytes"));
+                yield new SyncSends(
+                        due -> client.send(topic, body), meter, Schedule.unlimited(), command.number("threads"));
+            }
             case "paced" ->
                 new PacedSends(
                         client,
@@ -159,7 +163,8 @@ yield new SyncSends(due -> client.send(topic, body), meter, Schedule.unlimited()
                 new SearchFlood(client, meter, topic, command.number("bytes"), command.number("connections"));
             case "transactions" ->
                 new Transactions(client, meter, topic, command.number("bytes"), command.number("threads"));
-            case "async" -> new AsyncSends(asyncSend(topic, command), meter, Schedule.unlimited(), command.number("inFlight"));
+            case "async" ->
+                new AsyncSends(asyncSend(topic, command), meter, Schedule.unlimited(), command.number("inFlight"));
             case "batch" ->
                 new BatchSends(
                         client,
@@ -170,7 +175,12 @@ yield new SyncSends(due -> client.send(topic, body), meter, Schedule.unlimited()
                         command.number("batch"),
                         command.isTrue("parts"),
                         command.longNumber("limit"));
-            case "consume" -> new Consumption(sink -> command.isTrue("part") ? client.subscribeToPart(topic, command.text("group"), sink) : client.subscribe(topic, command.text("group"), sink), meter);
+            case "consume" ->
+                new Consumption(
+                        sink -> command.isTrue("part")
+                                ? client.subscribeToPart(topic, command.text("group"), sink)
+                                : client.subscribe(topic, command.text("group"), sink),
+                        meter);
             case "receive" -> new Receives(client, meter, topic, command.text("group"), command.number("members"));
             case "delayed", "retried" ->
                 new ConsumedSends(

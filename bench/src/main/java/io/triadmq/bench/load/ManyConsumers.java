@@ -1,12 +1,12 @@
 package io.triadmq.bench.load;
 
-import io.triadmq.ops.load.Meter;
-import io.triadmq.ops.load.Workload;
-import io.triadmq.ops.load.Fields;
-import io.triadmq.ops.load.Bodies;
 import io.triadmq.bench.wire.Requests;
 import io.triadmq.bench.wire.WireConnection;
 import io.triadmq.bench.wire.WireLoop;
+import io.triadmq.ops.load.Bodies;
+import io.triadmq.ops.load.Fields;
+import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Workload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

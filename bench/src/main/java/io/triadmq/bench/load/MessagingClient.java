@@ -32,7 +32,8 @@ public interface MessagingClient extends AutoCloseable {
     void sendAsync(String topic, byte[] body, Consumer<@Nullable Throwable> done) throws Exception;
 
     /** As {@link #sendAsync} to a topic with one queue, in the strictest order that the client offers. */
-    default void sendInOrder(String topic, String key, byte[] body, Consumer<@Nullable Throwable> done) throws Exception {
+    default void sendInOrder(String topic, String key, byte[] body, Consumer<@Nullable Throwable> done)
+            throws Exception {
         sendAsync(topic, body, done);
     }
 

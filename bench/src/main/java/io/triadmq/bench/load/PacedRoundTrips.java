@@ -1,14 +1,11 @@
 package io.triadmq.bench.load;
 
-import io.triadmq.ops.load.Schedule;
+import io.triadmq.ops.load.Bodies;
 import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Schedule;
+import io.triadmq.ops.load.Threads;
 import io.triadmq.ops.load.Workload;
 import java.util.OptionalLong;
-import io.triadmq.ops.load.Threads;
-import io.triadmq.ops.load.Bodies;
-import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +28,7 @@ final class PacedRoundTrips implements Workload {
         this.topic = topic;
         this.group = group;
         this.body = Bodies.random(bodyBytes);
-this.schedule = new Schedule(Long.MAX_VALUE, perSecond);
+        this.schedule = new Schedule(Long.MAX_VALUE, perSecond);
         this.threads = new Threads(meter);
     }
 
@@ -43,10 +40,10 @@ this.schedule = new Schedule(Long.MAX_VALUE, perSecond);
 
     private void sendNext() throws Exception {
         OptionalLong due = schedule.take();
-if (due.isEmpty()) {
-return;
-}
-client.sendAsync(topic, Bodies.stamped(body, due.getAsLong()), error -> {
+        if (due.isEmpty()) {
+            return;
+        }
+        client.sendAsync(topic, Bodies.stamped(body, due.getAsLong()), error -> {
             if (error != null) {
                 meter.failed(error);
             }

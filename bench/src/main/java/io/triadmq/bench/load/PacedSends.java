@@ -1,9 +1,9 @@
 package io.triadmq.bench.load;
 
-import io.triadmq.ops.load.Meter;
-import io.triadmq.ops.load.Workload;
-import io.triadmq.ops.load.Threads;
 import io.triadmq.ops.load.Bodies;
+import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Threads;
+import io.triadmq.ops.load.Workload;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 

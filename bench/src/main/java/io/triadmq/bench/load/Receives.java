@@ -1,8 +1,8 @@
 package io.triadmq.bench.load;
 
 import io.triadmq.ops.load.Meter;
-import io.triadmq.ops.load.Workload;
 import io.triadmq.ops.load.Threads;
+import io.triadmq.ops.load.Workload;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -52,7 +52,8 @@ public final class WarmUp {
         return await(pids, least, most, 1);
     }
 
-    private static Outcome await(Collection<Long> pids, Duration least, Duration most, int samples) throws InterruptedException {
+    private static Outcome await(Collection<Long> pids, Duration least, Duration most, int samples)
+            throws InterruptedException {
         long start = System.nanoTime();
         int quiet = 0;
         Map<Long, Double> before = Proc.compilerSeconds(pids);

@@ -26,13 +26,16 @@ public final class OwnClient implements MessagingClient {
     private final RpcClient rpc = RpcClients.create();
     private final Topics topics;
     private final Producer producer;
-private final Producer strict;
+    private final Producer strict;
     private @Nullable OwnTransactions transactions;
 
     public OwnClient(String nameServers) {
         this.nameServers = nameServers;
         this.topics = new Topics(rpc, nameServers);
-this.strict = Producer.builder("bench-strict").nameServers(nameServers).strictOrder().build();
+        this.strict = Producer.builder("bench-strict")
+                .nameServers(nameServers)
+                .strictOrder()
+                .build();
         this.producer =
                 Producer.builder("bench-producer").nameServers(nameServers).build();
     }
@@ -49,7 +52,7 @@ this.strict = Producer.builder("bench-strict").nameServers(nameServers).strictOr
 
     @Override
     public void sendAsync(String topic, byte[] body, Consumer<@Nullable Throwable> done) {
-        producer.sendAsync(new Message(topic, body)).handle((result, error) -> {
+        var unused = producer.sendAsync(new Message(topic, body)).handle((result, error) -> {
             done.accept(error);
             return result;
         });
@@ -57,7 +60,7 @@ this.strict = Producer.builder("bench-strict").nameServers(nameServers).strictOr
 
     @Override
     public void sendInOrder(String topic, String key, byte[] body, Consumer<@Nullable Throwable> done) {
-        strict.sendAsync(new Message(topic, body).withShardingKey(key)).handle((result, error) -> {
+        var unused = strict.sendAsync(new Message(topic, body).withShardingKey(key)).handle((result, error) -> {
             if (error != null) {
                 strict.resume(topic, key);
             }
@@ -160,8 +163,8 @@ this.strict = Producer.builder("bench-strict").nameServers(nameServers).strictOr
         if (transactions != null) {
             transactions.close();
         }
-strict.close();
-producer.close();
+        strict.close();
+        producer.close();
         rpc.close();
     }
 }

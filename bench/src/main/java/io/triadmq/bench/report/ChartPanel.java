@@ -14,7 +14,10 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
     private static final String RATE = Compared.THROUGHPUT.figure();
 
     /** These panels come first, with these titles. */
-    private static final List<Map.Entry<String, String>> FIRST = List.of(Map.entry("ordered-sync-1k", "Ordered, one send at a time, 1 KiB"), Map.entry("ordered-async-1k", "Ordered, 1,024 in flight, 1 KiB"), Map.entry("tx-1k", "Transactional, 128 threads, 1 KiB"));
+    private static final List<Map.Entry<String, String>> FIRST = List.of(
+            Map.entry("ordered-sync-1k", "Ordered, one send at a time, 1 KiB"),
+            Map.entry("ordered-async-1k", "Ordered, 1,024 in flight, 1 KiB"),
+            Map.entry("tx-1k", "Transactional, 128 threads, 1 KiB"));
 
     private static final Map<String, String> SYSTEMS = Map.of(
             Report.OURS,
@@ -42,7 +45,7 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
     /** A panel for each row whose load goes as fast as it can. */
     static List<ChartPanel> throughput(JsonNode results) {
         Map<String, List<JsonNode>> rows = new LinkedHashMap<>();
-FIRST.forEach(first -> rows.put(first.getValue(), new ArrayList<>()));
+        FIRST.forEach(first -> rows.put(first.getValue(), new ArrayList<>()));
         for (JsonNode result : results) {
             String row = result.path("row").asText();
             // Files of earlier versions do not say by which figure a row is compared.
@@ -50,26 +53,23 @@ FIRST.forEach(first -> rows.put(first.getValue(), new ArrayList<>()));
                     || !result.path("comparedBy").asText(RATE).equals(RATE);
             if (!isPaced && has(result, RATE)) {
                 String security = Report.isSecure(result.path("system").asText()) ? ", TLS and authentication" : "";
-rows.computeIfAbsent(title(row, result.path("what").asText()) + security, key -> new ArrayList<>()).add(result);
+                rows.computeIfAbsent(title(row, result.path("what").asText()) + security, key -> new ArrayList<>())
+                        .add(result);
             }
         }
         return rows.entrySet().stream()
-                .filter(row -> !row.getValue().isEmpty()).map(row -> of(
-                        row.getKey(),
-                        "messages/s, more is better",
-                        row.getValue(),
-                        RATE,
-                        "%,.0f"))
+                .filter(row -> !row.getValue().isEmpty())
+                .map(row -> of(row.getKey(), "messages/s, more is better", row.getValue(), RATE, "%,.0f"))
                 .toList();
     }
 
     /** The row's description, or its key when the description does not fit above a panel. */
     private static String title(String row, String words) {
-for (Map.Entry<String, String> first : FIRST) {
-if (first.getKey().equals(row)) {
-return first.getValue();
-}
-}
+        for (Map.Entry<String, String> first : FIRST) {
+            if (first.getKey().equals(row)) {
+                return first.getValue();
+            }
+        }
         return words.isEmpty() || words.length() > 46
                 ? row
                 : words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);

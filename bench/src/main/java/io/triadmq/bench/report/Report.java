@@ -48,13 +48,13 @@ public final class Report {
         this.conditions = new LinkedHashMap<>(conditions);
     }
 
-public static boolean isOurs(String system) {
-return system.equals(OURS) || system.equals(OURS_SECURE);
-}
+    public static boolean isOurs(String system) {
+        return system.equals(OURS) || system.equals(OURS_SECURE);
+    }
 
-static boolean isSecure(String system) {
-return system.endsWith("-secure");
-}
+    static boolean isSecure(String system) {
+        return system.endsWith("-secure");
+    }
 
     public void add(List<Result> more) {
         results.addAll(more);
@@ -90,7 +90,7 @@ return system.endsWith("-secure");
             if (isOurs(ours.system())) {
                 results.stream()
                         .filter(peer -> peer.isSyncFlush() == ours.isSyncFlush())
-.filter(peer -> isSecure(peer.system()) == isSecure(ours.system()))
+                        .filter(peer -> isSecure(peer.system()) == isSecure(ours.system()))
                         .filter(peer -> isOurs(peer.system())
                                 ? isOneByOne(peer, ours)
                                 : peer.row().equals(ours.row()))

@@ -1,11 +1,10 @@
 package io.triadmq.bench.report;
 
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.WarmUp;
+import io.triadmq.ops.load.Fields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -315,7 +315,13 @@ public final class Result {
 
     /** The reverse of {@link #toMap}. */
     static Result fromJson(JsonNode saved, JsonMapper json) {
-        Result result = new Result(saved.path("system").asText(), saved.path("setUp").asText(), saved.path("client").asText(), saved.path("row").asText(), saved.path("what").asText(), saved.path("flush").asText().equals("SYNC_FLUSH"));
+        Result result = new Result(
+                saved.path("system").asText(),
+                saved.path("setUp").asText(),
+                saved.path("client").asText(),
+                saved.path("row").asText(),
+                saved.path("what").asText(),
+                saved.path("flush").asText().equals("SYNC_FLUSH"));
         for (Compared each : Compared.values()) {
             if (each.figure().equals(saved.path("comparedBy").asText())) {
                 result.compared = each;
@@ -323,9 +329,15 @@ public final class Result {
         }
         result.error = saved.path("error").textValue();
         saved.path("kills").forEach(kill -> result.kills.add(json.convertValue(kill, Kill.class)));
-        saved.path("variants").properties().forEach(variant -> result.variants.put(variant.getKey(), variant.getValue().asDouble()));
+        saved.path("variants")
+                .properties()
+                .forEach(variant ->
+                        result.variants.put(variant.getKey(), variant.getValue().asDouble()));
         Set<String> known = result.toMap().keySet();
-        saved.properties().stream().filter(field -> !known.contains(field.getKey())).forEach(field -> result.figures.put(field.getKey(), json.convertValue(field.getValue(), Object.class)));
+        saved.properties().stream()
+                .filter(field -> !known.contains(field.getKey()))
+                .forEach(
+                        field -> result.figures.put(field.getKey(), json.convertValue(field.getValue(), Object.class)));
         return result;
     }
 

@@ -1,16 +1,17 @@
 package io.triadmq.bench.report;
 
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.bench.measure.Floor;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
-import com.fasterxml.jackson.core.JacksonException;
-import java.util.Map;
 import java.util.LinkedHashMap;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashSet;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
 /** Reads files of {@code --json} back into one report. */
 public final class SavedRuns {
     private static final JsonMapper JSON = new JsonMapper();
@@ -29,8 +30,11 @@ public final class SavedRuns {
                 for (JsonNode result : run.required("results")) {
                     results.put(IDENTITY.stream().map(result::required).toList(), Result.fromJson(result, JSON));
                 }
-                for (Map.Entry<String, JsonNode> condition : run.path("conditions").properties()) {
-                    conditions.computeIfAbsent(condition.getKey(), name -> new LinkedHashSet<>()).add(condition.getValue().asText());
+                for (Map.Entry<String, JsonNode> condition :
+                        run.path("conditions").properties()) {
+                    conditions
+                            .computeIfAbsent(condition.getKey(), name -> new LinkedHashSet<>())
+                            .add(condition.getValue().asText());
                 }
                 for (JsonNode line : run.path("floor")) {
                     Floor.Cost cost = JSON.treeToValue(line, Floor.Cost.class);

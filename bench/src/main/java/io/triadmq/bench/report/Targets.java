@@ -1,16 +1,14 @@
 package io.triadmq.bench.report;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Holds the results of a run against the project's performance targets. A target without its rows is left out. */
 public final class Targets {
     private static final String RATE = "messagesPerSecond";
     private static final String STOCK = "stock";
-private static final String OWN = "own";
+    private static final String OWN = "own";
     private static final String KAFKA = "kafka";
     private static final String PAIR = "pair";
 
@@ -41,19 +39,35 @@ private static final String OWN = "own";
 
     static List<Target> of(List<Result> results) {
         Targets all = new Targets(results);
-all.add("one ordered sender", 1, all.stock(Report.OURS, "ordered-sync-1k"), all.stock(PAIR, "ordered-sync-1k"));
-all.add("strict order, own client", 5, all.own(Report.OURS, "ordered-async-1k"), all.stock(KAFKA, "ordered-async-1k"));
-all.add("transactions, own client", 2.5, all.own(Report.OURS, "tx-1k"), all.stock(PAIR, "tx-1k"));
-all.add("batches", 1, all.stock(Report.OURS, "batch-1k"), all.stock("unreplicated", "batch-1k"));
-all.add("secure against plain, own client", 0.85, all.own(Report.OURS_SECURE, "sync-128-1k"), all.own(Report.OURS, "sync-128-1k"));
-all.add("secure with SYNC_FLUSH", 2, all.find(Report.OURS_SECURE, "sync-128-1k", STOCK, true), all.find("pair-secure", "sync-128-1k", STOCK, true));
-all.add("gRPC sends", 1.5, all.find(Report.OURS, "grpc-send-1k", "grpc", false), all.find("pair-proxy", "grpc-send-1k", "grpc", false));
-return List.copyOf(all.targets);
-}
+        all.add("one ordered sender", 1, all.stock(Report.OURS, "ordered-sync-1k"), all.stock(PAIR, "ordered-sync-1k"));
+        all.add(
+                "strict order, own client",
+                5,
+                all.own(Report.OURS, "ordered-async-1k"),
+                all.stock(KAFKA, "ordered-async-1k"));
+        all.add("transactions, own client", 2.5, all.own(Report.OURS, "tx-1k"), all.stock(PAIR, "tx-1k"));
+        all.add("batches", 1, all.stock(Report.OURS, "batch-1k"), all.stock("unreplicated", "batch-1k"));
+        all.add(
+                "secure against plain, own client",
+                0.85,
+                all.own(Report.OURS_SECURE, "sync-128-1k"),
+                all.own(Report.OURS, "sync-128-1k"));
+        all.add(
+                "secure with SYNC_FLUSH",
+                2,
+                all.find(Report.OURS_SECURE, "sync-128-1k", STOCK, true),
+                all.find("pair-secure", "sync-128-1k", STOCK, true));
+        all.add(
+                "gRPC sends",
+                1.5,
+                all.find(Report.OURS, "grpc-send-1k", "grpc", false),
+                all.find("pair-proxy", "grpc-send-1k", "grpc", false));
+        return List.copyOf(all.targets);
+    }
 
-private Optional<Result> own(String system, String row) {
-return find(system, row, OWN, false);
-}
+    private Optional<Result> own(String system, String row) {
+        return find(system, row, OWN, false);
+    }
 
     private Optional<Result> stock(String system, String row) {
         return find(system, row, STOCK, false);
@@ -78,7 +92,12 @@ return find(system, row, OWN, false);
             targets.add(new Target(
                     name,
                     ours.row(),
-                    other.system(), ratio, bar, true, ratio >= bar, ours.isWarm() && other.isWarm(),
+                    other.system(),
+                    ratio,
+                    bar,
+                    true,
+                    ratio >= bar,
+                    ours.isWarm() && other.isWarm(),
                     (long) (ours.figure("errors").orElse(0)
                             + other.figure("errors").orElse(0))));
         }

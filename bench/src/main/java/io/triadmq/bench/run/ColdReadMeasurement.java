@@ -1,11 +1,11 @@
 package io.triadmq.bench.run;
 
 import io.triadmq.bench.cluster.TriadCluster;
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.Footprint;
 import io.triadmq.bench.measure.StoreFiles;
 import io.triadmq.bench.report.Result;
+import io.triadmq.ops.load.Fields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package io.triadmq.bench.run;
 
 import io.triadmq.bench.cluster.TriadCluster;
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.Footprint;
 import io.triadmq.bench.measure.Proc;
 import io.triadmq.bench.measure.StoreFiles;
@@ -9,6 +8,7 @@ import io.triadmq.bench.report.Result;
 import io.triadmq.bench.wire.NumberedMessages;
 import io.triadmq.bench.wire.Requests;
 import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.transport.RpcClient;

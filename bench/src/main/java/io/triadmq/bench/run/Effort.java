@@ -34,7 +34,8 @@ public record Effort(
             Duration.ofSeconds(32),
             1_000_000);
     /** The first warm-up is that of a row without a {@link PreWarm}. */
-    public static final Effort TARGETS = new Effort(Duration.ofSeconds(60), Duration.ofSeconds(12), Duration.ofSeconds(5), 0, Duration.ZERO, 0);
+    public static final Effort TARGETS =
+            new Effort(Duration.ofSeconds(60), Duration.ofSeconds(12), Duration.ofSeconds(5), 0, Duration.ZERO, 0);
     /** For {@link Turns}: the shorter a turn is, the less the machine changes until the other's. */
     public static final Effort TURNS = new Effort(
             Duration.ofSeconds(150), Duration.ofSeconds(40), Duration.ofSeconds(3), 0, Duration.ZERO, 1_000_000);

@@ -1,8 +1,8 @@
 package io.triadmq.bench.run;
 
 import io.triadmq.bench.cluster.Cluster;
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.report.Result;
+import io.triadmq.ops.load.Fields;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;

@@ -1,9 +1,9 @@
 package io.triadmq.bench.run;
 
 import io.triadmq.bench.cluster.Cluster;
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.load.LoadGenerator;
 import io.triadmq.bench.own.OwnClient;
+import io.triadmq.ops.load.Fields;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

@@ -32,10 +32,10 @@ public record LoadClient(
 
     /** The same client, with the variables that let it into a secure cluster. */
     public LoadClient withAccess(ClientAccess access) {
-Map<String, String> variables = new HashMap<>(access.environment());
-if (isStock()) {
-variables.put("JDK_JAVA_OPTIONS", "\"" + String.join("\" \"", access.stockOptions()) + "\"");
-}
+        Map<String, String> variables = new HashMap<>(access.environment());
+        if (isStock()) {
+            variables.put("JDK_JAVA_OPTIONS", "\"" + String.join("\" \"", access.stockOptions()) + "\"");
+        }
         return new LoadClient(name, className, classPath, variables, variants, rows);
     }
 

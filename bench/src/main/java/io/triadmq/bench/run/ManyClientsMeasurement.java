@@ -2,12 +2,12 @@ package io.triadmq.bench.run;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.triadmq.bench.cluster.TriadCluster;
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.Footprint;
 import io.triadmq.bench.measure.Proc;
 import io.triadmq.bench.measure.WarmUp;
 import io.triadmq.bench.report.Result;
+import io.triadmq.ops.load.Fields;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

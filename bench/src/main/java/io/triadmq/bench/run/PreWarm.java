@@ -36,7 +36,9 @@ public final class PreWarm {
      */
     public static void run(Session session, List<Row> rows, Duration total, DiskGuard disk, Consumer<String> progress)
             throws IOException, InterruptedException {
-        List<Row> mix = rows.stream().filter(row -> row.takesTurns() && row != Row.CONSUME_1K && row != Row.FILTER_1K).toList();
+        List<Row> mix = rows.stream()
+                .filter(row -> row.takesTurns() && row != Row.CONSUME_1K && row != Row.FILTER_1K)
+                .toList();
         int weights = mix.stream().mapToInt(PreWarm::weight).sum();
         for (double pass : PASSES) {
             for (Row row : mix) {
@@ -45,7 +47,8 @@ public final class PreWarm {
                     Duration time = Duration.ofMillis((long) (share * total.toMillis()));
                     GeneratorProcess generator = session.generator(client);
                     try {
-                        progress.accept("pre-warm " + row.key() + ": " + load(session, generator, row, time, disk) + " messages");
+                        progress.accept("pre-warm " + row.key() + ": " + load(session, generator, row, time, disk)
+                                + " messages");
                     } catch (IllegalStateException e) {
                         progress.accept("pre-warm " + row.key() + " FAILED: " + e.getMessage());
                         Session.stopLoad(generator);

@@ -1,9 +1,9 @@
 package io.triadmq.bench.run;
 
 import io.triadmq.bench.cluster.Cluster;
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.report.Result;
+import io.triadmq.ops.load.Fields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.triadmq.bench.run;
 
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.load.MessagingClient;
 import io.triadmq.bench.report.Compared;
+import io.triadmq.ops.load.Fields;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -173,7 +173,7 @@ public enum Row {
             case SYNC_32_1K, SYNC_32_128B -> start.with("workload", "sync").with("threads", 32);
             case SYNC_1_1K, ORDERED_SYNC_1K -> start.with("workload", "sync").with("threads", 1);
             case ASYNC_1K, ASYNC_128B -> async(start, 0);
-case ORDERED_ASYNC_1K -> async(start, 0).with("key", "order-1");
+            case ORDERED_ASYNC_1K -> async(start, 0).with("key", "order-1");
             case MANY_TOPICS -> async(start, ManyTopics.TOPICS);
             case DELAY_1K -> consumed(start, "delayed", topic);
             case RETRY_1K -> consumed(start, "retried", topic);

@@ -2,12 +2,12 @@ package io.triadmq.bench.run;
 
 import io.triadmq.bench.cluster.Cluster;
 import io.triadmq.bench.cluster.TriadCluster;
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.DiskWrites;
 import io.triadmq.bench.measure.WarmUp;
 import io.triadmq.bench.report.Result;
 import io.triadmq.database.DatabaseServer;
+import io.triadmq.ops.load.Fields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class Session implements AutoCloseable {
     private final List<LoadClient> clients;
     private final DiskWrites disk;
     private final Set<Row> rowsBegun = EnumSet.noneOf(Row.class);
-private final Set<Row> preWarmed = EnumSet.noneOf(Row.class);
+    private final Set<Row> preWarmed = EnumSet.noneOf(Row.class);
     private int topics;
 
     /**
@@ -63,8 +63,10 @@ private final Set<Row> preWarmed = EnumSet.noneOf(Row.class);
         this.disk = new DiskWrites(cluster.directory());
         for (LoadClient client : clients) {
             String address = client.isGrpc() ? cluster.grpcEndpoints() : cluster.nameServers();
-            generators.add(
-                    new GeneratorProcess(cluster.clientAccess().map(client::withAccess).orElse(client), address, cluster.directory().resolve("generator-" + client.name())));
+            generators.add(new GeneratorProcess(
+                    cluster.clientAccess().map(client::withAccess).orElse(client),
+                    address,
+                    cluster.directory().resolve("generator-" + client.name())));
         }
     }
 
@@ -200,7 +202,10 @@ private final Set<Row> preWarmed = EnumSet.noneOf(Row.class);
     void startLoad(Row row, String topic, GeneratorProcess generator, Result result) throws Exception {
         generator.call(row.workload(topic));
         Duration longest = longestWarmUp(row, generator);
-result.warmUp(preWarmed.contains(row) ? WarmUp.awaitAgain(allPids(), row.runUp(), longest) : WarmUp.await(allPids(), LEAST_WARM_UP, longest));
+        result.warmUp(
+                preWarmed.contains(row)
+                        ? WarmUp.awaitAgain(allPids(), row.runUp(), longest)
+                        : WarmUp.await(allPids(), LEAST_WARM_UP, longest));
         generator.awaitMessages(row.leastBefore(), LEAST_LOAD_PATIENCE, "the load before the window");
     }
 
@@ -273,7 +278,7 @@ result.warmUp(preWarmed.contains(row) ? WarmUp.awaitAgain(allPids(), row.runUp()
             return effort.firstWarmUp(); // no other row runs this code, in the servers or in the generator
         }
         if (preWarmed.contains(row)) {
-return row.fillsDisk() ? effort.warmUp().dividedBy(3) : effort.warmUp();
+            return row.fillsDisk() ? effort.warmUp().dividedBy(3) : effort.warmUp();
         }
         if (rowsBegun.size() > 1) {
             return effort.warmUp();

@@ -1,8 +1,5 @@
 package io.triadmq.bench.stock;
 
-import org.apache.rocketmq.acl.common.SessionCredentials;
-import org.apache.rocketmq.remoting.RPCHook;
-import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import io.triadmq.bench.load.DatabaseSender;
 import io.triadmq.bench.load.MessagingClient;
 import java.util.ArrayList;
@@ -13,6 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import javax.sql.DataSource;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -29,6 +28,7 @@ import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.RPCHook;
 import org.jspecify.annotations.Nullable;
 
 /** Apache RocketMQ's own remoting client with its default settings. */
@@ -57,7 +57,9 @@ public final class StockClient implements MessagingClient {
     /** Null unless the bench has passed the credentials of a secure cluster. */
     private static @Nullable RPCHook signer() {
         String user = System.getenv("TRIAD_ACCESS_KEY");
-        return user == null ? null : new AclClientRPCHook(new SessionCredentials(user, System.getenv("TRIAD_SECRET_KEY")));
+        return user == null
+                ? null
+                : new AclClientRPCHook(new SessionCredentials(user, System.getenv("TRIAD_SECRET_KEY")));
     }
 
     @Override

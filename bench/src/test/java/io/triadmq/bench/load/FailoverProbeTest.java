@@ -1,10 +1,10 @@
 package io.triadmq.bench.load;
 
-import io.triadmq.ops.load.Meter;
-import io.triadmq.ops.load.Fields;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.ops.load.Fields;
+import io.triadmq.ops.load.Meter;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

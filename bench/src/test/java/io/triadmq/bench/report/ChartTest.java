@@ -1,6 +1,5 @@
 package io.triadmq.bench.report;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import static io.triadmq.bench.report.Results.paced;
 import static io.triadmq.bench.report.Results.rate;
 import static io.triadmq.bench.report.Results.report;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,8 +76,11 @@ class ChartTest {
     void transactions_comeFirst_andSecureSystemsGetTheirOwnPanel() {
         Report run = report(rate("pair", "async-1k", 1), rate("pair-secure", "async-1k", 1), rate("pair", "tx-1k", 1));
 
-        assertEquals(List.of("Transactional, 128 threads, 1 KiB", "Async-1k", "Async-1k, TLS and authentication"),
-            ChartPanel.throughput(new JsonMapper().valueToTree(run.toMap()).path("results")).stream().map(ChartPanel::title).toList());
+        assertEquals(
+                List.of("Transactional, 128 threads, 1 KiB", "Async-1k", "Async-1k, TLS and authentication"),
+                ChartPanel.throughput(new JsonMapper().valueToTree(run.toMap()).path("results")).stream()
+                        .map(ChartPanel::title)
+                        .toList());
     }
 
     @Test
@@ -85,7 +88,8 @@ class ChartTest {
         Path svg = directory.resolve("chart.svg");
         for (String content : List.of("", "a table", "{\"results\": [7]}")) {
             Path json = Files.writeString(directory.resolve("other.json"), content);
-            IOException refusal = assertThrows(IOException.class, () -> Chart.write(SavedRuns.merge(List.of(json)), svg));
+            IOException refusal =
+                    assertThrows(IOException.class, () -> Chart.write(SavedRuns.merge(List.of(json)), svg));
             assertTrue(String.valueOf(refusal.getMessage()).contains("other.json"), refusal.toString());
         }
         assertFalse(Files.exists(svg));

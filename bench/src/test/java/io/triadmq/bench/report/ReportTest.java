@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
+import io.triadmq.ops.load.Fields;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

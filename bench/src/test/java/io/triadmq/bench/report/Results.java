@@ -1,7 +1,7 @@
 package io.triadmq.bench.report;
 
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.measure.CpuWindow;
+import io.triadmq.ops.load.Fields;
 import java.util.List;
 import java.util.Map;
 

@@ -25,13 +25,19 @@ class TargetsTest {
                 window(new Result("triadmq-secure", "", "stock", "sync-128-1k", "", true), 60, 1, 1),
                 window(new Result("pair-secure", "", "stock", "sync-128-1k", "", true), 20, 1, 1));
 
-        assertEquals(List.of("tx-1k pair 2.00 false", "sync-128-1k triadmq 0.90 true", "sync-128-1k pair-secure 3.00 true"), verdicts(report));
+        assertEquals(
+                List.of("tx-1k pair 2.00 false", "sync-128-1k triadmq 0.90 true", "sync-128-1k pair-secure 3.00 true"),
+                verdicts(report));
         assertTrue(ReportTable.format(report).contains("2.00  >= 2.50  missed"), ReportTable.format(report));
     }
 
     @Test
     void rivalThatFailed_givesNoVerdict() {
-        assertEquals(List.of(), verdicts(report(rate("triadmq", "batch-1k", 48_000), rate("unreplicated", "batch-1k", 100).failed("broker ended"))));
+        assertEquals(
+                List.of(),
+                verdicts(report(
+                        rate("triadmq", "batch-1k", 48_000),
+                        rate("unreplicated", "batch-1k", 100).failed("broker ended"))));
     }
 
     @Test

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.load.ScriptedClient;
+import io.triadmq.ops.load.Fields;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

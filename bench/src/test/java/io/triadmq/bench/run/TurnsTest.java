@@ -3,9 +3,9 @@ package io.triadmq.bench.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.triadmq.ops.load.Fields;
 import io.triadmq.bench.report.Result;
 import io.triadmq.bench.report.Rounds;
+import io.triadmq.ops.load.Fields;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

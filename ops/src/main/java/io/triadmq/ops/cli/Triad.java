@@ -1,6 +1,5 @@
 package io.triadmq.ops.cli;
 
-import io.triadmq.ops.cli.perf.PerfCommand;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.ops.cli.access.AclCommand;
 import io.triadmq.ops.cli.access.QuotaCommand;
@@ -27,6 +26,7 @@ import io.triadmq.ops.cli.node.NodeCommands;
 import io.triadmq.ops.cli.node.UpgradeCommand;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.cli.perf.PerfCommand;
 import io.triadmq.ops.cli.store.BackupCommand;
 import io.triadmq.ops.cli.store.StoreCommand;
 import io.triadmq.ops.cli.topic.KeyValueCommand;

@@ -21,7 +21,8 @@ final class NodeCommand {
         command.add("-Xms" + heapMiB / 2 + "m");
         command.add("-Xmx" + heapMiB + "m");
         command.add("-XX:MaxDirectMemorySize=" + Math.min(2048, Math.max(64, heapMiB)) + "m");
-        command.addAll(heapMiB < 1024 ? List.of("-XX:+UseSerialGC") : List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50"));
+        command.addAll(
+                heapMiB < 1024 ? List.of("-XX:+UseSerialGC") : List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50"));
         command.add("-XX:+ExitOnOutOfMemoryError");
         command.add("-XX:+PerfDisableSharedMem");
         command.add("-XX:ReservedCodeCacheSize=96m");

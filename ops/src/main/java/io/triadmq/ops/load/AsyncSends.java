@@ -1,12 +1,9 @@
 package io.triadmq.ops.load;
 
 import java.util.OptionalLong;
-import java.util.function.Consumer;
-import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Asynchronous sends with a bounded number in flight. */
@@ -16,9 +13,9 @@ public final class AsyncSends implements Workload {
 
     private static final long DRAIN_SECONDS = 20;
 
-private final Send send;
-private final Meter meter;
-private final Schedule schedule;
+    private final Send send;
+    private final Meter meter;
+    private final Schedule schedule;
     private final int inFlight;
     private final Semaphore permits;
     private final Threads threads;
@@ -46,14 +43,14 @@ private final Schedule schedule;
         if (!permits.tryAcquire(1, TimeUnit.SECONDS)) {
             return;
         }
-try {
-OptionalLong due = schedule.take();
-if (due.isEmpty()) {
-permits.release();
-return;
-}
-long start = due.getAsLong();
-send.start(start, error -> finished(start, error));
+        try {
+            OptionalLong due = schedule.take();
+            if (due.isEmpty()) {
+                permits.release();
+                return;
+            }
+            long start = due.getAsLong();
+            send.start(start, error -> finished(start, error));
         } catch (Exception e) {
             permits.release();
             throw e;

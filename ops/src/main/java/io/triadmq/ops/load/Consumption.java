@@ -1,14 +1,14 @@
 package io.triadmq.ops.load;
 
-import java.util.function.Consumer;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Consumes a backlog as a new group and notes when the first and the last message came. */
 public final class Consumption implements Workload {
-private final Source source;
-private final Meter meter;
+    private final Source source;
+    private final Meter meter;
     private final AtomicLong firstNanos = new AtomicLong();
     private final LongAccumulator lastNanos = new LongAccumulator(Math::max, Long.MIN_VALUE);
     private @Nullable AutoCloseable subscription;

@@ -41,9 +41,9 @@ public final class Meter {
         return messages.sum();
     }
 
-public long errors() {
-return errors.sum();
-}
+    public long errors() {
+        return errors.sum();
+    }
 
     /** Starts a window. */
     public synchronized void begin() {

@@ -1,10 +1,11 @@
 package io.triadmq.ops.load;
 
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
+
 /** Limits the number and the rate of a workload's sends. Thread-safe. */
 public final class Schedule {
     /** A waiting sender notices a stop within this time. */

@@ -1,6 +1,7 @@
 package io.triadmq.ops.load;
 
 import java.util.OptionalLong;
+
 /** Threads that each send a message and wait for its acknowledgement, over and over. */
 public final class SyncSends implements Workload {
     private final Send send;
@@ -25,11 +26,11 @@ public final class SyncSends implements Workload {
     @Override
     public void start() {
         threads.start("send", count, () -> {
-OptionalLong due = schedule.take();
-if (due.isPresent()) {
-send.run(due.getAsLong());
-meter.done(System.nanoTime() - due.getAsLong(), 1);
-}
+            OptionalLong due = schedule.take();
+            if (due.isPresent()) {
+                send.run(due.getAsLong());
+                meter.done(System.nanoTime() - due.getAsLong(), 1);
+            }
         });
     }
 

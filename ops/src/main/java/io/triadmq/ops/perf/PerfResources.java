@@ -1,20 +1,21 @@
 package io.triadmq.ops.perf;
 
 import io.triadmq.client.MessageQueue;
-import java.util.List;
-import io.triadmq.client.admin.Admin;
-import io.triadmq.ops.cluster.ClusterException;
-import java.util.Map;
-import io.triadmq.client.admin.TopicSpec;
-import java.util.ArrayList;
-import java.util.Set;
-import io.triadmq.client.admin.QueueContent;
-import java.util.UUID;
-import java.util.TreeMap;
-import java.util.Objects;
-import java.util.stream.Collectors;
 import io.triadmq.client.TriadClientException;
+import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupSpec;
+import io.triadmq.client.admin.QueueContent;
+import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.ops.cluster.ClusterException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
 /** Creates the temporary topic and consumer group of a run, and deletes them. Used by one thread. */
 public final class PerfResources {
     private final String name = "triad-perf-" + UUID.randomUUID().toString().substring(24);
@@ -49,18 +50,22 @@ public final class PerfResources {
             throw new ClusterException("there is no topic " + topic() + "; leave --topic out to use a temporary one");
         }
         if (spec.test() != PerfSpec.Test.SEND) {
-            deletions.put("triad group delete " + name, () -> admin.consumerGroups().delete(name, true));
+            deletions.put(
+                    "triad group delete " + name, () -> admin.consumerGroups().delete(name, true));
             admin.consumerGroups().put(GroupSpec.of(name));
         }
     }
 
     long backlog() {
-        return admin.content(topic()).stream().mapToLong(queue -> queue.endOffset() - queue.beginOffset()).sum();
+        return admin.content(topic()).stream()
+                .mapToLong(queue -> queue.endOffset() - queue.beginOffset())
+                .sum();
     }
 
     /** Moves the run's consumer group to the end of every queue, and returns the queues. */
     Set<MessageQueue> skipBacklog() {
-        Map<MessageQueue, Long> ends = admin.content(topic()).stream().collect(Collectors.toMap(QueueContent::queue, QueueContent::endOffset));
+        Map<MessageQueue, Long> ends =
+                admin.content(topic()).stream().collect(Collectors.toMap(QueueContent::queue, QueueContent::endOffset));
         admin.setOffsets(name, ends);
         return ends.keySet();
     }

@@ -1,10 +1,11 @@
 package io.triadmq.ops.perf;
 
+import io.triadmq.ops.load.Fields;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import java.util.List;
-import io.triadmq.ops.load.Fields;
+
 /**
  * What a run measured.
  *
@@ -12,14 +13,25 @@ import io.triadmq.ops.load.Fields;
  * @param received deliveries of the whole run; null without a consumer
  * @param problem why the run counts as failed; null if it does not
  */
-public record PerfResult(Window window, Sends sends, @Nullable Long received, @Nullable String problem) {
+public record PerfResult(
+        Window window,
+        Sends sends,
+        @Nullable Long received,
+        @Nullable String problem) {
     /** The three counts add up to all sends that began. */
-    public record Sends(long acknowledged, long refused, long unknown, @Nullable String firstError) {
+    public record Sends(
+            long acknowledged,
+            long refused,
+            long unknown,
+            @Nullable String firstError) {
         static final Sends NONE = new Sends(0, 0, 0, null);
 
-        @Nullable String problem() {
-            return refused + unknown == 0 ? null : refused + " send(s) were refused, and the outcome of " + unknown + " is unknown"
-                    + (firstError == null ? "" : ". First error: " + firstError);
+        @Nullable
+        String problem() {
+            return refused + unknown == 0
+                    ? null
+                    : refused + " send(s) were refused, and the outcome of " + unknown + " is unknown"
+                            + (firstError == null ? "" : ". First error: " + firstError);
         }
     }
 
@@ -32,8 +44,13 @@ public record PerfResult(Window window, Sends sends, @Nullable Long received, @N
 
         static Window of(Fields report, int bodyBytes) {
             long messages = report.longNumber("messages");
-            return new Window(messages, report.longNumber("nanos"), bodyBytes,
-                    messages == 0 ? Map.of() : PERCENTILES.stream().collect(Collectors.toMap(name -> name, report::longNumber)));
+            return new Window(
+                    messages,
+                    report.longNumber("nanos"),
+                    bodyBytes,
+                    messages == 0
+                            ? Map.of()
+                            : PERCENTILES.stream().collect(Collectors.toMap(name -> name, report::longNumber)));
         }
 
         public double perSecond() {

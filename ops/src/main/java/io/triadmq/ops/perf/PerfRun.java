@@ -1,23 +1,23 @@
 package io.triadmq.ops.perf;
 
-import io.triadmq.client.consume.PushConsumer;
-import io.triadmq.client.OrderlyListener;
+import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.MessageQueue;
+import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.StartPosition;
-import java.util.function.BooleanSupplier;
+import io.triadmq.client.consume.PushConsumer;
+import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.ops.cluster.ClusterException;
+import io.triadmq.ops.load.Bodies;
+import io.triadmq.ops.load.Consumption;
+import io.triadmq.ops.load.Meter;
+import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.Locale;
-import io.triadmq.client.ConcurrentListener;
-import java.time.Duration;
-import java.util.Set;
-import io.triadmq.ops.load.Bodies;
-import io.triadmq.ops.load.Meter;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import io.triadmq.ops.load.Consumption;
-import io.triadmq.client.consume.PushConsumerBuilder;
 
 /** Runs one test of {@code triad perf}. Used by one thread. */
 public final class PerfRun {
@@ -32,7 +32,12 @@ public final class PerfRun {
     private final Consumer<String> progress;
 
     /** @param stopped ends the run early, with the result so far */
-    public PerfRun(String nameServers, PerfSpec spec, PerfResources resources, BooleanSupplier stopped, Consumer<String> progress) {
+    public PerfRun(
+            String nameServers,
+            PerfSpec spec,
+            PerfResources resources,
+            BooleanSupplier stopped,
+            Consumer<String> progress) {
         this.nameServers = nameServers;
         this.spec = spec;
         this.resources = resources;
@@ -55,7 +60,11 @@ public final class PerfRun {
             atWindowStart.run();
             sender.workload().start();
             try {
-                await("warming up", meter, spec.warmUp(), () -> sender.isFinished() || sender.begun() >= spec.messages() / 5);
+                await(
+                        "warming up",
+                        meter,
+                        spec.warmUp(),
+                        () -> sender.isFinished() || sender.begun() >= spec.messages() / 5);
                 // A run that ends in its warm-up reports the warm-up.
                 if (!spec.warmUp().isZero() && !sender.isFinished() && !stopped.getAsBoolean()) {
                     meter.begin();
@@ -79,7 +88,8 @@ public final class PerfRun {
         }
         Meter meter = new Meter();
         LongAdder bytes = new LongAdder();
-Consumption consumption = new Consumption(sink -> subscribe("*", sink.andThen(body -> bytes.add(body.length))), meter);
+        Consumption consumption =
+                new Consumption(sink -> subscribe("*", sink.andThen(body -> bytes.add(body.length))), meter);
         try {
             if (backlog > 0 && !stopped.getAsBoolean()) {
                 consumption.start();
@@ -92,7 +102,11 @@ Consumption consumption = new Consumption(sink -> subscribe("*", sink.andThen(bo
         }
         long received = meter.messages();
         long nanos = consumption.describe(meter.end()).longNumber("consumeNanos");
-        return result(new PerfResult.Window(received, nanos, bytes.doubleValue() / Math.max(1, received), Map.of()), sends, received, received == 0 ? backlog : 0);
+        return result(
+                new PerfResult.Window(received, nanos, bytes.doubleValue() / Math.max(1, received), Map.of()),
+                sends,
+                received,
+                received == 0 ? backlog : 0);
     }
 
     private PerfResult latency() throws Exception {
@@ -100,8 +114,13 @@ Consumption consumption = new Consumption(sink -> subscribe("*", sink.andThen(bo
         Meter meter = new Meter();
         // The tag keeps out other producers' messages, which have no time stamp of this process.
         try (PushConsumer consumer = subscribe(resources.name(), body -> meter.done(Bodies.ageNanos(body), 1))) {
-            if (!await("starting the consumer", meter, CONSUMER_TIMEOUT, () -> stopped.getAsBoolean() || consumer.assignment().containsAll(queues))) {
-                throw new ClusterException("the consumer did not get the queues of " + resources.topic() + " within " + CONSUMER_TIMEOUT.toSeconds() + " s; see triad status");
+            if (!await(
+                    "starting the consumer",
+                    meter,
+                    CONSUMER_TIMEOUT,
+                    () -> stopped.getAsBoolean() || consumer.assignment().containsAll(queues))) {
+                throw new ClusterException("the consumer did not get the queues of " + resources.topic() + " within "
+                        + CONSUMER_TIMEOUT.toSeconds() + " s; see triad status");
             }
             PerfResult.Sends sends = send(meter::begin).sends();
             await("receiving", meter, CONSUMER_TIMEOUT, () -> meter.messages() >= sends.acknowledged());
@@ -120,7 +139,10 @@ Consumption consumption = new Consumption(sink -> subscribe("*", sink.andThen(bo
     }
 
     private PushConsumer subscribe(String tags, Consumer<byte[]> sink) {
-        PushConsumerBuilder builder = PushConsumer.builder(resources.name()).nameServers(nameServers).startPosition(StartPosition.first()).subscribe(resources.topic(), tags);
+        PushConsumerBuilder builder = PushConsumer.builder(resources.name())
+                .nameServers(nameServers)
+                .startPosition(StartPosition.first())
+                .subscribe(resources.topic(), tags);
         if (spec.type() == PerfSpec.Type.ORDERED) {
             return builder.startOrderly(messages -> {
                 messages.forEach(message -> sink.accept(message.body()));
@@ -143,7 +165,13 @@ Consumption consumption = new Consumption(sink -> subscribe("*", sink.andThen(bo
             long now = System.nanoTime();
             if (now - reportedNanos >= PROGRESS_NANOS) {
                 long messages = meter.messages();
-                progress.accept(String.format(Locale.ROOT, "%s: %,.0f messages/s, %,d in all, %,d failed", step, (messages - reported) * 1e9 / (now - reportedNanos), messages, meter.errors()));
+                progress.accept(String.format(
+                        Locale.ROOT,
+                        "%s: %,.0f messages/s, %,d in all, %,d failed",
+                        step,
+                        (messages - reported) * 1e9 / (now - reportedNanos),
+                        messages,
+                        meter.errors()));
                 reported = messages;
                 reportedNanos = now;
             }

@@ -1,24 +1,24 @@
 package io.triadmq.ops.perf;
 
-import io.triadmq.ops.load.SyncSends;
-import io.triadmq.ops.load.AsyncSends;
-import io.triadmq.ops.load.Workload;
-import java.util.concurrent.atomic.AtomicReference;
+import io.triadmq.client.Message;
+import io.triadmq.client.SendRefusedException;
+import io.triadmq.client.SendUnknownException;
+import io.triadmq.client.produce.Producer;
+import io.triadmq.client.produce.ProducerBuilder;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
-import io.triadmq.client.produce.Producer;
-import java.util.concurrent.atomic.LongAdder;
-import io.triadmq.client.SendUnknownException;
-import java.util.Objects;
-import io.triadmq.ops.load.Schedule;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.atomic.AtomicLong;
+import io.triadmq.ops.load.AsyncSends;
 import io.triadmq.ops.load.Bodies;
 import io.triadmq.ops.load.Meter;
+import io.triadmq.ops.load.Schedule;
+import io.triadmq.ops.load.SyncSends;
+import io.triadmq.ops.load.Workload;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import io.triadmq.client.SendRefusedException;
-import io.triadmq.client.Message;
-import io.triadmq.client.produce.ProducerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the messages of a run with the producer of their type, and counts the outcomes. */
 final class PerfSender implements AutoCloseable {
@@ -40,7 +40,10 @@ final class PerfSender implements AutoCloseable {
         schedule = new Schedule(spec.messages(), spec.perSecond());
         if (spec.type() == PerfSpec.Type.TRANSACTIONAL) {
             // Brokers check only transactions that the run has counted as unknown.
-            TransactionProducer producer = TransactionProducer.builder(resources.name()).nameServers(nameServers).check((message, id) -> Resolution.ROLLBACK).build();
+            TransactionProducer producer = TransactionProducer.builder(resources.name())
+                    .nameServers(nameServers)
+                    .check((message, id) -> Resolution.ROLLBACK)
+                    .build();
             closeProducer = producer::close;
             workload = new SyncSends(due -> transact(producer, due), meter, schedule, spec.inFlight());
         } else {
@@ -55,12 +58,14 @@ final class PerfSender implements AutoCloseable {
         Message message = spec.test() == PerfSpec.Test.LATENCY
                 ? new Message(resources.topic(), Bodies.stamped(body, dueNanos)).withTag(resources.name())
                 : new Message(resources.topic(), body);
-        return spec.type() == PerfSpec.Type.ORDERED ? message.withShardingKey("key-" + nextKey.getAndIncrement() % spec.keys()) : message;
+        return spec.type() == PerfSpec.Type.ORDERED
+                ? message.withShardingKey("key-" + nextKey.getAndIncrement() % spec.keys())
+                : message;
     }
 
     private void send(Producer producer, long dueNanos, Consumer<@Nullable Throwable> done) {
         try {
-            producer.sendAsync(message(dueNanos)).handle((result, error) -> {
+            var unused = producer.sendAsync(message(dueNanos)).handle((result, error) -> {
                 if (error != null) {
                     failed(error);
                     producer.resumeAll();
@@ -76,7 +81,9 @@ final class PerfSender implements AutoCloseable {
 
     private void transact(TransactionProducer producer, long dueNanos) {
         try {
-            if (producer.send(message(dueNanos), (message, id) -> Resolution.COMMIT).confirmed() != Resolution.COMMIT) {
+            if (producer.send(message(dueNanos), (message, id) -> Resolution.COMMIT)
+                            .confirmed()
+                    != Resolution.COMMIT) {
                 throw new SendUnknownException("the brokers did not confirm a commit");
             }
         } catch (RuntimeException e) {

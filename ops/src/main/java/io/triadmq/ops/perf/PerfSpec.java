@@ -1,7 +1,8 @@
 package io.triadmq.ops.perf;
 
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What {@code triad perf} measures.
  *
@@ -9,8 +10,27 @@ import java.time.Duration;
  * @param messages the most that the run sends, the warm-up included
  * @param perSecond 0: as fast as possible
  */
-public record PerfSpec(Test test, Type type, @Nullable String topic, int queues, int bodyBytes, long messages, int perSecond, int inFlight, int keys, Duration warmUp, Duration window) {
-    public enum Test { SEND, CONSUME, LATENCY }
+public record PerfSpec(
+        Test test,
+        Type type,
+        @Nullable String topic,
+        int queues,
+        int bodyBytes,
+        long messages,
+        int perSecond,
+        int inFlight,
+        int keys,
+        Duration warmUp,
+        Duration window) {
+    public enum Test {
+        SEND,
+        CONSUME,
+        LATENCY
+    }
 
-    public enum Type { PLAIN, ORDERED, TRANSACTIONAL }
+    public enum Type {
+        PLAIN,
+        ORDERED,
+        TRANSACTIONAL
+    }
 }

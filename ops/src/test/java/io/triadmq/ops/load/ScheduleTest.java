@@ -1,10 +1,12 @@
 package io.triadmq.ops.load;
 
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.util.ArrayList;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
 class ScheduleTest {
     @Test
     void lateSender_getsTheTimesWhenItsSendsWereDue_upToTheLimit() throws InterruptedException {
@@ -14,7 +16,9 @@ class ScheduleTest {
             schedule.take().ifPresent(due::add);
         }
 
-        assertEquals(List.of(0L, 10L, 20L), due.stream().map(nanos -> nanos - due.get(0)).toList());
+        assertEquals(
+                List.of(0L, 10L, 20L),
+                due.stream().map(nanos -> nanos - due.get(0)).toList());
         assertTrue(schedule.take().isEmpty());
         assertEquals(3, schedule.taken());
     }

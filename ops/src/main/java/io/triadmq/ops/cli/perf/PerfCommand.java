@@ -1,39 +1,43 @@
 package io.triadmq.ops.cli.perf;
 
-import picocli.CommandLine.Option;
-import io.triadmq.ops.perf.PerfSpec;
-import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import io.triadmq.ops.cli.output.Terminal;
-import picocli.CommandLine.Model.CommandSpec;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
-import java.util.concurrent.TimeUnit;
-import io.triadmq.ops.cli.output.CommandFailure;
-import java.util.Locale;
-import io.triadmq.ops.cli.output.Details;
-import java.time.Duration;
-import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cli.input.NameServerOption;
-import io.triadmq.ops.perf.PerfResult;
-import picocli.CommandLine.Mixin;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Spec;
-import java.util.concurrent.Callable;
-import io.triadmq.ops.perf.PerfRun;
-import io.triadmq.ops.perf.PerfResources;
-import picocli.CommandLine.Parameters;
-import io.triadmq.ops.cli.output.Listing;
+import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.Details;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.cli.output.Listing;
+import io.triadmq.ops.cli.output.OutputOption;
+import io.triadmq.ops.cli.output.Terminal;
+import io.triadmq.ops.perf.PerfResources;
+import io.triadmq.ops.perf.PerfResult;
+import io.triadmq.ops.perf.PerfRun;
+import io.triadmq.ops.perf.PerfSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Measures a running cluster. */
-@Command(name = "perf", description = {"Measure a cluster's throughput and latency.",
-    "The command uses a temporary topic and consumer group, and deletes them at the end.",
-    "It stops at --seconds or --messages, whichever comes first. Ctrl-C ends the load and still reports."},
-    footer = {"triad perf send", "triad perf latency --type ordered --rate 1000", "triad perf consume -o json"},
-    mixinStandardHelpOptions = true)
+@Command(
+        name = "perf",
+        description = {
+            "Measure a cluster's throughput and latency.",
+            "The command uses a temporary topic and consumer group, and deletes them at the end.",
+            "It stops at --seconds or --messages, whichever comes first. Ctrl-C ends the load and still reports."
+        },
+        footer = {"triad perf send", "triad perf latency --type ordered --rate 1000", "triad perf consume -o json"},
+        mixinStandardHelpOptions = true)
 public final class PerfCommand implements Callable<Integer> {
     /** Deleting a topic frees no disk space, so a run is limited to about this much log by default. */
     private static final long DEFAULT_LOG_BYTES = 1L << 30;
@@ -53,16 +57,25 @@ public final class PerfCommand implements Callable<Integer> {
     @Mixin
     private OutputOption output;
 
-    @Parameters(paramLabel = "TEST", arity = "0..1", description = "send, consume, or latency from send to delivery. Default: send.")
+    @Parameters(
+            paramLabel = "TEST",
+            arity = "0..1",
+            description = "send, consume, or latency from send to delivery. Default: send.")
     private PerfSpec.Test test = PerfSpec.Test.SEND;
 
     @Option(names = "--type", paramLabel = "TYPE", description = "plain, ordered or transactional. Default: plain.")
     private PerfSpec.Type type = PerfSpec.Type.PLAIN;
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "Use this existing topic. Its consumers get the test messages; consume only reads it.")
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "Use this existing topic. Its consumers get the test messages; consume only reads it.")
     private @Nullable String topic;
 
-    @Option(names = "--queues", paramLabel = "N", description = "Queues of the temporary topic in each broker group. Default: 8.")
+    @Option(
+            names = "--queues",
+            paramLabel = "N",
+            description = "Queues of the temporary topic in each broker group. Default: 8.")
     private @Nullable Integer queues;
 
     @Option(names = "--size", paramLabel = "BYTES", description = "Size of a body. Default: 1024.")
@@ -71,21 +84,32 @@ public final class PerfCommand implements Callable<Integer> {
     @Option(names = "--seconds", paramLabel = "N", description = "Longest measurement. Default: 30.")
     private int seconds = 30;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Unmeasured sends first, at most a fifth of --messages. Default: 5.")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description = "Unmeasured sends first, at most a fifth of --messages. Default: 5.")
     private int warmUp = 5;
 
-    @Option(names = "--messages", paramLabel = "N", description = "Most messages. Default: as many as fill about 1 GiB of log.")
+    @Option(
+            names = "--messages",
+            paramLabel = "N",
+            description = "Most messages. Default: as many as fill about 1 GiB of log.")
     private @Nullable Long messages;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Sends per second; 0 is unlimited. Default: 500 for latency, otherwise 0.")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Sends per second; 0 is unlimited. Default: 500 for latency, otherwise 0.")
     private @Nullable Integer rate;
 
-    @Option(names = "--in-flight", paramLabel = "N", description = "Most sends in flight. Default: 1024, or 128 transactions.")
+    @Option(
+            names = "--in-flight",
+            paramLabel = "N",
+            description = "Most sends in flight. Default: 1024, or 128 transactions.")
     private @Nullable Integer inFlight;
 
     @Option(names = "--keys", paramLabel = "N", description = "Sharding keys of ordered messages. Default: 1000.")
     private @Nullable Integer keys;
-
 
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean stopped;
@@ -100,7 +124,8 @@ public final class PerfCommand implements Callable<Integer> {
             try {
                 resources.create();
                 inform("Measuring on topic " + resources.topic() + ". Ctrl-C ends the run early.");
-                PerfResult result = new PerfRun(nameServers.addresses(), spec, resources, () -> stopped, this::inform).run();
+                PerfResult result =
+                        new PerfRun(nameServers.addresses(), spec, resources, () -> stopped, this::inform).run();
                 output.show(details(spec, resources.topic(), result));
                 if (result.problem() != null) {
                     throw new CommandFailure(result.problem());
@@ -139,12 +164,21 @@ public final class PerfCommand implements Callable<Integer> {
         }
         boolean isLatency = test == PerfSpec.Test.LATENCY;
         boolean needsThreads = type == PerfSpec.Type.TRANSACTIONAL;
-        return new PerfSpec(test, type, topic,
+        return new PerfSpec(
+                test,
+                type,
+                topic,
                 within("--queues", Objects.requireNonNullElse(queues, TopicSpec.DEFAULT_QUEUES), 1, 1024),
                 within("--size", size, isLatency ? Long.BYTES : 1, MAX_BODY_BYTES),
-                messages == null ? DEFAULT_LOG_BYTES / (size + RECORD_OVERHEAD_BYTES) : within("--messages", messages, 1, 1_000_000_000_000L),
+                messages == null
+                        ? DEFAULT_LOG_BYTES / (size + RECORD_OVERHEAD_BYTES)
+                        : within("--messages", messages, 1, 1_000_000_000_000L),
                 within("--rate", Objects.requireNonNullElse(rate, isLatency ? 500 : 0), 0, 100_000_000),
-                within("--in-flight", Objects.requireNonNullElse(inFlight, needsThreads ? 128 : 1024), 1, needsThreads ? 1024 : 65_536),
+                within(
+                        "--in-flight",
+                        Objects.requireNonNullElse(inFlight, needsThreads ? 128 : 1024),
+                        1,
+                        needsThreads ? 1024 : 65_536),
                 within("--keys", Objects.requireNonNullElse(keys, 1000), 1, 1_000_000),
                 Duration.ofSeconds(within("--warm-up", warmUp, 0, MAX_SECONDS)),
                 Duration.ofSeconds(within("--seconds", seconds, 1, MAX_SECONDS)));

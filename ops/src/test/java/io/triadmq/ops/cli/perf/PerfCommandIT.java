@@ -1,23 +1,23 @@
 package io.triadmq.ops.cli.perf;
 
-import org.junit.jupiter.api.Test;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Set;
-import org.junit.jupiter.api.Tag;
-import java.util.Map;
-import io.triadmq.ops.cli.OneBrokerFixture;
-import io.triadmq.ops.cli.output.ExitCode;
-import io.triadmq.client.admin.QueueProgress;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
-import java.util.stream.Stream;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.triadmq.client.Message;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.client.admin.QueueProgress;
+import io.triadmq.ops.cli.OneBrokerFixture;
+import io.triadmq.ops.cli.output.ExitCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code triad perf} against a real broker. */
 final class PerfCommandIT extends OneBrokerFixture {
@@ -36,7 +36,10 @@ final class PerfCommandIT extends OneBrokerFixture {
         assertEquals(50, result.path("measuredMessages").asInt());
         assertEquals(test.equals("send") ? 0 : 50, result.path("received").asInt());
         assertEquals(!test.equals("consume"), result.path("p99Millis").asDouble() > 0);
-        assertFalse(admin.topicSettings(admin.groups().get(0).brokerName()).keySet().toString().contains("triad-perf-"));
+        assertFalse(admin.topicSettings(admin.groups().get(0).brokerName())
+                .keySet()
+                .toString()
+                .contains("triad-perf-"));
         done("group", "list");
         assertFalse(cluster.out().contains("triad-perf-"), cluster.out());
     }
@@ -52,9 +55,17 @@ final class PerfCommandIT extends OneBrokerFixture {
         admin.setOffsets("billing", Map.of(producer.queues("Used").get(0), 1L));
         List<QueueProgress> before = admin.progress("billing", "Used");
 
-        assertEquals(3, perf(ExitCode.OK, "consume --topic Used --type ordered").path("received").asInt());
+        assertEquals(
+                3,
+                perf(ExitCode.OK, "consume --topic Used --type ordered")
+                        .path("received")
+                        .asInt());
         assertEquals(before, admin.progress("billing", "Used"));
-        assertEquals(5, perf(ExitCode.OK, "latency --topic Used --messages 5").path("received").asInt());
+        assertEquals(
+                5,
+                perf(ExitCode.OK, "latency --topic Used --messages 5")
+                        .path("received")
+                        .asInt());
         assertEquals(8, browse("Used").size());
         assertEquals(Set.of("billing"), admin.consumersOf("Used"));
     }
@@ -71,10 +82,11 @@ final class PerfCommandIT extends OneBrokerFixture {
 
     @Test
     void wrongArguments_areNamed() {
-        Map.of("latency --size 7", "--size takes 8", "--messages 0", "--messages takes 1", "--keys 2", "--type ordered").forEach((arguments, expected) -> {
-            assertEquals(ExitCode.USAGE, cluster.run(("perf " + arguments).split(" ", -1)));
-            assertTrue(cluster.err().contains(expected), cluster.err());
-        });
+        Map.of("latency --size 7", "--size takes 8", "--messages 0", "--messages takes 1", "--keys 2", "--type ordered")
+                .forEach((arguments, expected) -> {
+                    assertEquals(ExitCode.USAGE, cluster.run(("perf " + arguments).split(" ", -1)));
+                    assertTrue(cluster.err().contains(expected), cluster.err());
+                });
         assertEquals(ExitCode.FAILED, cluster.run("perf", "--topic", "Missing"));
         assertTrue(cluster.err().contains("there is no topic Missing"), cluster.err());
     }
@@ -85,6 +97,8 @@ final class PerfCommandIT extends OneBrokerFixture {
     }
 
     private static List<Integer> outcomes(JsonNode result) {
-        return Stream.of("acknowledged", "refused", "unknown").map(name -> result.required(name).asInt()).toList();
+        return Stream.of("acknowledged", "refused", "unknown")
+                .map(name -> result.required(name).asInt())
+                .toList();
     }
 }
