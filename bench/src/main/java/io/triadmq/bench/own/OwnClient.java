@@ -60,13 +60,14 @@ public final class OwnClient implements MessagingClient {
 
     @Override
     public void sendInOrder(String topic, String key, byte[] body, Consumer<@Nullable Throwable> done) {
-        var unused = strict.sendAsync(new Message(topic, body).withShardingKey(key)).handle((result, error) -> {
-            if (error != null) {
-                strict.resume(topic, key);
-            }
-            done.accept(error);
-            return result;
-        });
+        var unused = strict.sendAsync(new Message(topic, body).withShardingKey(key))
+                .handle((result, error) -> {
+                    if (error != null) {
+                        strict.resume(topic, key);
+                    }
+                    done.accept(error);
+                    return result;
+                });
     }
 
     /** The client puts messages of a queue that wait together into one request by itself. */
