@@ -1,13 +1,13 @@
 package io.triadmq.bench.run;
 
 import io.triadmq.bench.cluster.TriadCluster;
-import io.triadmq.bench.load.Fields;
 import io.triadmq.bench.measure.StoreFiles;
 import io.triadmq.bench.wire.NumberedMessages;
 import io.triadmq.bench.wire.Requests;
 import io.triadmq.ops.cluster.DirectoryTree;
 import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.ops.load.Fields;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
