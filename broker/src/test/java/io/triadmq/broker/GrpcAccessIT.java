@@ -101,6 +101,22 @@ final class GrpcAccessIT {
     }
 
     @Test
+    void call_isForwardedOnlyToABrokerGroupThatHoldsTheNodeCredentials(@TempDir Path root) throws Exception {
+        try (GrpcCluster own = new GrpcCluster(root, 1, GrpcCluster.SECURE)) {
+            own.addGroup(1, GrpcCluster.SECURE).createTopic("ours", 1, "");
+            own.addGroup(1, Map.of("brokerClusterName", "Strangers")).createTopic("theirs", 1, "");
+            GrpcClient client = own.client(0, "root");
+
+            GrpcSends.sendOk(client, GrpcSends.message("ours", "x"));
+            Status refusal =
+                    GrpcSends.send(client, GrpcSends.message("theirs", "x")).getStatus();
+
+            assertEquals(List.of(), GrpcSends.stored(own, 2, "theirs", 1));
+            assertTrue(refusal.getMessage().contains("innerClientAuthenticationCredentials"), refusal.getMessage());
+        }
+    }
+
+    @Test
     void telemetryWithoutCredentials_isEnded() throws Exception {
         GrpcClient anonymous = cluster.client(follower);
         assertEquals(

@@ -1,6 +1,7 @@
 package io.triadmq.broker.wiring;
 
 import io.triadmq.broker.cluster.groups.NamespaceSwitch;
+import io.triadmq.broker.cluster.peer.StatusProof;
 import io.triadmq.broker.config.AccessConfig;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.GrpcConfig;
@@ -31,6 +32,7 @@ import io.triadmq.broker.metrics.GrpcReadings;
 import io.triadmq.broker.service.access.Logins;
 import io.triadmq.broker.service.condition.LimitCondition;
 import io.triadmq.broker.state.Leadership;
+import io.triadmq.broker.store.model.Feature;
 import io.triadmq.metrics.Readings;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.GrpcMember;
@@ -70,6 +72,9 @@ final class GrpcLayer {
     private final OwnMembers members;
     private final TopicRoutes topicRoutes;
     private final OtherGroups otherGroups;
+    /** Those that get forwarded calls, which carry the signatures of the client and of this node. */
+    private final OtherGroups provenGroups;
+
     private final PeerChannels channels;
     private final LeaderForwarder forwarder;
     private final GrpcSessions sessions;
@@ -119,7 +124,11 @@ final class GrpcLayer {
                 services.topics.remote()::groupsOf);
         otherGroups = new OtherGroups(topicRoutes, address -> statusAt(cluster.unsignedRpc, address));
         Routes routes = new Routes(group, topicRoutes, members, otherGroups);
-        LeaderLocator locator = new LeaderLocator(group, node.leadership(), cluster.toLeader(), members, otherGroups);
+        StatusProof proof = new StatusProof(login);
+        provenGroups = access.authenticate()
+                ? new OtherGroups(topicRoutes, address -> provenStatusAt(cluster.unsignedRpc, address, proof))
+                : otherGroups;
+        LeaderLocator locator = new LeaderLocator(group, node.leadership(), cluster.toLeader(), members, provenGroups);
         channels = new PeerChannels(transport, login == null ? null : login.secret());
         forwarder = new LeaderForwarder(locator, channels, cluster.requestForwarder::holdTime, timer);
         forwarder.refuseWhile(groups.catalog::mayKnowDeletedUsers);
@@ -233,6 +242,7 @@ final class GrpcLayer {
         sessions.expire();
         topicRoutes.expire();
         otherGroups.expire();
+        provenGroups.expire();
         channels.expire();
         if (gate.isRefusing()) {
             transport.disconnectClients(); // an SDK leaves an address only when its connection breaks
@@ -260,7 +270,22 @@ final class GrpcLayer {
 
     private static CompletableFuture<NodeStatus> statusAt(RpcClient rpc, String address) {
         return rpc.invoke(address, Command.request(TriadCode.NODE_STATUS), STATUS_TIMEOUT)
-                .thenApply(answer -> NodeStatus.fromJson(Objects.requireNonNull(answer.body(), answer.remark())));
+                .thenApply(GrpcLayer::statusIn);
+    }
+
+    /** Until the upgrade is finalized, another broker group may run a release that gives no proof. */
+    private CompletableFuture<NodeStatus> provenStatusAt(RpcClient rpc, String address, StatusProof proof) {
+        Command request = proof.newRequest();
+        return rpc.invoke(address, request, STATUS_TIMEOUT).thenApply(answer -> {
+            if (!proof.isProven(request, answer) && node.state().featureLevel().allows(Feature.CATALOG)) {
+                throw new IllegalStateException(address + " does not hold the node credentials");
+            }
+            return statusIn(answer);
+        });
+    }
+
+    private static NodeStatus statusIn(Command answer) {
+        return NodeStatus.fromJson(Objects.requireNonNull(answer.body(), answer.remark()));
     }
 
     NodeStatus describe(NodeStatus status) {

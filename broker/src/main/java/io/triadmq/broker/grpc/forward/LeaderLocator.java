@@ -48,7 +48,8 @@ public final class LeaderLocator {
                     .contact();
             return contact == null
                     ? new NextHop.Nowhere("no node of broker group " + brokerGroup
-                            + " that serves gRPC answers; start its nodes, or set their grpcPort")
+                            + " that serves gRPC answers; start its nodes, or set their grpcPort. With authentication on,"
+                            + " they also need release 0.3.0 and this node's innerClientAuthenticationCredentials")
                     : node(brokerGroup, contact.host(), contact, Hop.GROUP);
         });
     }

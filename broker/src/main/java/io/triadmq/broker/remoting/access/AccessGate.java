@@ -1,5 +1,6 @@
 package io.triadmq.broker.remoting.access;
 
+import io.triadmq.broker.cluster.peer.StatusProof;
 import io.triadmq.broker.config.AccessConfig;
 import io.triadmq.broker.remoting.access.AccessRule.Senders;
 import io.triadmq.broker.service.access.Accounts;
@@ -33,6 +34,7 @@ public final class AccessGate implements RequestHandler {
     private final IntFunction<AccessRule> rules;
     private final MessageGuard messages;
     private final SuperUserGuard superUsers;
+    private final StatusProof statusProof;
     private final RequestHandler next;
 
     /**
@@ -55,11 +57,13 @@ public final class AccessGate implements RequestHandler {
         this.rules = rules;
         this.messages = new MessageGuard(cluster, halves, next);
         this.superUsers = new SuperUserGuard(accounts, next);
+        this.statusProof = new StatusProof(config.node());
         this.next = next;
     }
 
     @Override
-    public void handle(Connection connection, Command request, Responder responder) {
+    public void handle(Connection connection, Command request, Responder plain) {
+        Responder responder = statusProof.proving(request, plain);
         if (!config.authenticate()) {
             next.handle(connection, request, responder);
             return;
