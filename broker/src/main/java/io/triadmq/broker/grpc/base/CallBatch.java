@@ -5,12 +5,17 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Drainable;
 import io.grpc.InternalMetadata;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +79,8 @@ public record CallBatch(String method, Status status, List<Entry> entries) {
         if (bytes.length == 0) {
             return EMPTY;
         }
-        CodedInputStream in = CodedInputStream.newInstance(bytes);
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+        in.enableAliasing(true);
         String method = in.readString();
         Status status = Status.parseFrom(in.readBytes());
         List<Entry> entries = new ArrayList<>();
@@ -92,11 +98,32 @@ public record CallBatch(String method, Status status, List<Entry> entries) {
         return new CallBatch(method, status, entries);
     }
 
+    private static byte[] readAll(InputStream in) throws IOException {
+        if (!(in instanceof KnownLength)) {
+            return in.readAllBytes();
+        }
+        byte[] bytes = new byte[in.available()];
+        new DataInputStream(in).readFully(bytes);
+        return bytes;
+    }
+
+    /** gRPC copies other streams through a buffer of its own. */
+    private static final class Encoded extends ByteArrayInputStream implements Drainable {
+        Encoded(byte[] bytes) {
+            super(bytes);
+        }
+
+        @Override
+        public int drainTo(OutputStream target) throws IOException {
+            return (int) transferTo(target);
+        }
+    }
+
     private static final class Codec implements MethodDescriptor.Marshaller<CallBatch> {
         @Override
         public InputStream stream(CallBatch batch) {
             try {
-                return new ByteArrayInputStream(batch.encode());
+                return new Encoded(batch.encode());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -105,7 +132,7 @@ public record CallBatch(String method, Status status, List<Entry> entries) {
         @Override
         public CallBatch parse(InputStream bytes) {
             try {
-                return decode(bytes.readAllBytes());
+                return decode(readAll(bytes));
             } catch (IOException e) {
                 throw io.grpc.Status.INTERNAL
                         .withDescription("the batch is malformed")

@@ -20,6 +20,9 @@ public final class Signatures {
     private static final Pattern TIME = Pattern.compile(
             "\\d{8}T\\d{6}Z" + "|\\d{4}-\\d\\d-\\d\\d[Tt]\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?([Zz]|[+-]\\d\\d:\\d\\d)");
 
+    private static final ThreadLocal<Mac> SDK_MAC = ThreadLocal.withInitial(() -> newMac("HmacSHA1"));
+    private static final ThreadLocal<Mac> NODE_MAC = ThreadLocal.withInitial(() -> newMac("HmacSHA256"));
+
     private Signatures() {}
 
     /** Remoting signs with the same key and algorithm, so a signature of any other text must not count as a login. */
@@ -40,7 +43,7 @@ public final class Signatures {
         return time != null
                 && isTime(time)
                 && !password.isEmpty()
-                && matches(hmac("HmacSHA1", password, time), field(origin.authorization(), "Signature="));
+                && matches(hmac(SDK_MAC.get(), password, time), field(origin.authorization(), "Signature="));
     }
 
     /** Proves that a node has set the forwarding headers, and binds them to the client's own signature. */
@@ -57,7 +60,7 @@ public final class Signatures {
         for (Metadata.Key<String> header : SIGNED_BY_NODE) {
             text.append(headers.get(header)).append('\n');
         }
-        return hmac("HmacSHA256", nodeSecret, text.toString());
+        return hmac(NODE_MAC.get(), nodeSecret, text.toString());
     }
 
     private static boolean matches(byte[] expected, @Nullable String hex) {
@@ -78,11 +81,18 @@ public final class Signatures {
                 .trim();
     }
 
-    private static byte[] hmac(String algorithm, String key, String text) {
+    private static byte[] hmac(Mac mac, String key, String text) {
         try {
-            Mac mac = Mac.getInstance(algorithm);
-            mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), algorithm));
+            mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), mac.getAlgorithm()));
             return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("an HMAC takes any key but an empty one", e);
+        }
+    }
+
+    private static Mac newMac(String algorithm) {
+        try {
+            return Mac.getInstance(algorithm);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has " + algorithm, e);
         }

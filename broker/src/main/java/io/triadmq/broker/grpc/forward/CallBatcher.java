@@ -9,15 +9,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Forwards concurrent calls of one method to the leader as a {@link CallBatch}, so that both nodes pay for one gRPC call. A call
- * waits only while earlier ones are in flight, so a lightly loaded node sends each call at once and alone. Thread-safe; never
- * blocks.
+ * waits only while earlier ones are in flight, or while its event loop reads the calls that arrived with it. Thread-safe;
+ * never blocks.
  */
 final class CallBatcher {
     /** Further calls wait for an answer, unless they fill a batch. */
@@ -28,7 +27,7 @@ final class CallBatcher {
 
     private final PeerChannels channels;
 
-    /** Guarded by this. Has only the queues with a call in flight. */
+    /** Guarded by this. Has only the queues with a call that waits or is in flight. */
     private final Map<Key, Queue> queues = new HashMap<>();
 
     private volatile long unsupportedUntilNanos = System.nanoTime();
@@ -58,28 +57,34 @@ final class CallBatcher {
 
     void add(NextHop.Node node, Rpc<?, ?> rpc, BatchedAttempt<?, ?> attempt) {
         Key key = new Key(node, rpc.method().getFullMethodName());
-        List<BatchedAttempt<?, ?>> due;
+        List<BatchedAttempt<?, ?>> full;
+        boolean first;
         synchronized (this) {
             Queue queue = queues.computeIfAbsent(key, absent -> new Queue());
+            first = queue.waiting.isEmpty() && queue.inFlight < MAX_IN_FLIGHT;
             queue.waiting.add(attempt);
-            if (queue.inFlight >= MAX_IN_FLIGHT && queue.waiting.size() < CallBatch.MAX_ENTRIES) {
-                return;
-            }
-            due = queue.take();
+            full = queue.waiting.size() == CallBatch.MAX_ENTRIES ? queue.take() : null;
         }
-        send(key, due);
+        if (full != null) {
+            send(key, full);
+        } else if (first) {
+            channels.afterReads(() -> sendNext(key, 0));
+        }
     }
 
     private void send(Key key, List<BatchedAttempt<?, ?>> attempts) {
         CompletableFuture<?> answered = attempts.size() == 1 ? attempts.get(0).sendAlone() : sendBatch(key, attempts);
-        var unused = answered.whenComplete((answer, failure) -> sendNext(key));
+        var unused = answered.whenComplete((answer, failure) -> sendNext(key, 1));
     }
 
-    private void sendNext(Key key) {
+    private void sendNext(Key key, int answered) {
         List<BatchedAttempt<?, ?>> due;
         synchronized (this) {
-            Queue queue = Objects.requireNonNull(queues.get(key));
-            queue.inFlight--;
+            Queue queue = queues.get(key);
+            if (queue == null) {
+                return;
+            }
+            queue.inFlight -= answered;
             if (queue.inFlight == 0 && queue.waiting.isEmpty()) {
                 queues.remove(key);
             }

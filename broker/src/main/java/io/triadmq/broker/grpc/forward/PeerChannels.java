@@ -67,6 +67,10 @@ public final class PeerChannels implements AutoCloseable {
         }
     }
 
+    void afterReads(Runnable task) {
+        transport.afterReads(task);
+    }
+
     Metadata headers(NextHop.Node node, Origin origin) {
         return Headers.forwarding(origin, node.hop(), node.brokerGroup(), nodeSecret);
     }

@@ -3,6 +3,7 @@ package io.triadmq.broker.grpc.namespace;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.DeadLetterQueue;
 import apache.rocketmq.v2.Resource;
+import apache.rocketmq.v2.SendMessageRequest;
 import io.grpc.Metadata;
 import io.triadmq.broker.config.GrpcConfig;
 import io.triadmq.broker.grpc.base.CallHandler;
@@ -64,7 +65,11 @@ public final class Namespaces {
         }
         TreeSet<String> named = new TreeSet<>();
         note(Objects.requireNonNullElse(headers.get(Headers.NAMESPACE), ""), named);
-        resources.forEach(request, resource -> note(resource.getResourceNamespace(), named));
+        if (request instanceof SendMessageRequest send) { // the most frequent call avoids reflection
+            send.getMessagesList().forEach(message -> note(message.getTopic().getResourceNamespace(), named));
+        } else {
+            resources.forEach(request, resource -> note(resource.getResourceNamespace(), named));
+        }
         if (named.isEmpty()) {
             return Translation.NONE;
         }

@@ -89,6 +89,7 @@ final class ClientNegotiator implements InternalProtocolNegotiator.ProtocolNegot
                     host,
                     port,
                     () -> {
+                        context.pipeline().addBefore(context.name(), null, new EmptyFlushFilter());
                         context.pipeline().replace(context.name(), null, next);
                         context.fireUserEventTriggered(Objects.requireNonNull(negotiation));
                     },

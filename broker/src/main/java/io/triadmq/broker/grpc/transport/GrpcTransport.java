@@ -48,6 +48,9 @@ public final class GrpcTransport implements AutoCloseable {
     /** The least that gRPC accepts. */
     private static final long NODE_PING_SECONDS = 10;
 
+    /** A fixed window saves the pings with which gRPC would tune it. It carries 40 MiB/s at a round trip of 50 ms. */
+    private static final int WINDOW_BYTES = 2 << 20;
+
     private static final int CONNECT_MILLIS = 1000;
 
     /** A received batch has up to 32 messages, and the other node limits it. */
@@ -80,6 +83,7 @@ public final class GrpcTransport implements AutoCloseable {
                 .withOption(ChannelOption.SO_REUSEADDR, true)
                 .protocolNegotiator(negotiator)
                 .directExecutor()
+                .flowControlWindow(WINDOW_BYTES)
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTime(CLIENT_PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(CLIENT_PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -104,6 +108,7 @@ public final class GrpcTransport implements AutoCloseable {
                 .channelType(EventLoops.clientChannel())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .directExecutor()
+                .flowControlWindow(WINDOW_BYTES)
                 .disableRetry()
                 .disableServiceConfigLookUp()
                 .proxyDetector(target -> null)
@@ -121,6 +126,17 @@ public final class GrpcTransport implements AutoCloseable {
             }
         }
         throw new IllegalStateException(Thread.currentThread().getName() + " is no event loop of the gRPC port");
+    }
+
+    /** Runs the task when the calling event loop has read its ready connections. On another thread it runs at once. */
+    public void afterReads(Runnable task) {
+        for (EventExecutor loop : loops) {
+            if (loop.inEventLoop() && !loop.isShuttingDown()) {
+                loop.execute(task);
+                return;
+            }
+        }
+        task.run();
     }
 
     private static void runOn(EventExecutor loop, Runnable task) {

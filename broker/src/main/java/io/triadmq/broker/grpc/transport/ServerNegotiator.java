@@ -111,6 +111,7 @@ final class ServerNegotiator implements InternalProtocolNegotiator.ProtocolNegot
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
+            context.pipeline().addBefore(context.name(), null, new EmptyFlushFilter());
             context.pipeline().replace(context.name(), null, next);
             context.fireUserEventTriggered(Objects.requireNonNull(negotiation));
             context.fireChannelRead(bytes);

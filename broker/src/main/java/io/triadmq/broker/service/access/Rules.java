@@ -42,13 +42,17 @@ public final class Rules {
                 continue;
             }
             for (AclInfo.Entry entry : policy.entries()) {
-                boolean applies = String.valueOf(entry.resource()).startsWith(prefix) && speaksOf(entry, need, address);
-                int closeness = applies ? closeness(entry.resource(), need.resource()) : -1;
+                int closeness = closeness(entry.resource(), need.resource());
+                if (closeness < 0
+                        || !String.valueOf(entry.resource()).startsWith(prefix)
+                        || !speaksOf(entry, need, address)) {
+                    continue;
+                }
                 boolean allows = "Allow".equalsIgnoreCase(entry.decision());
                 if (closeness > closest) {
                     closest = closeness;
                     allowed = allows;
-                } else if (closeness == closest && closeness >= 0) {
+                } else if (closeness == closest) {
                     allowed &= allows;
                 }
             }
@@ -57,9 +61,11 @@ public final class Rules {
     }
 
     private static boolean speaksOf(AclInfo.Entry entry, Need need, String address) {
-        boolean action = entry.actions().stream()
-                .anyMatch(each -> each.equalsIgnoreCase(ALL)
-                        || each.equalsIgnoreCase(need.action().name()));
+        boolean action = false;
+        for (String each : entry.actions()) {
+            action |= each.equalsIgnoreCase(ALL)
+                    || each.equalsIgnoreCase(need.action().name());
+        }
         return action
                 && (entry.sourceIps().isEmpty()
                         || entry.sourceIps().stream().anyMatch(source -> Networks.contains(source, address)));
@@ -71,8 +77,8 @@ public final class Rules {
             return -1;
         }
         if (pattern.endsWith("*")) {
-            String prefix = pattern.substring(0, pattern.length() - 1);
-            return resource.startsWith(prefix) ? prefix.length() : -1;
+            int length = pattern.length() - 1;
+            return resource.regionMatches(0, pattern, 0, length) ? length : -1;
         }
         return resource.equals(pattern) ? Integer.MAX_VALUE : -1;
     }
