@@ -24,6 +24,9 @@ public record PeerSecurity(Mode mode, Supplier<SSLContext> context) {
 
         /** Called on an event loop, so it must not block. */
         void handshakeFailed(boolean client, String host, Throwable failure);
+
+        /** Called on an event loop, so it must not block. */
+        void handshakeSucceeded(boolean client, String host, SSLEngine engine);
     }
 
     /** Nodes in neighbouring modes work together, so a running group can go through them node by node. */

@@ -30,6 +30,11 @@ final class RaftEngines implements PeerSecurity.Engines {
     }
 
     @Override
+    public void handshakeSucceeded(boolean client, String host, SSLEngine engine) {
+        (client ? outbound : inbound).handshakeSucceeded(host, engine);
+    }
+
+    @Override
     public void handshakeFailed(boolean client, String host, Throwable failure) {
         (client ? outbound : inbound).handshakeFailed(host, failure);
     }

@@ -10,8 +10,8 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCounted;
 import io.triadmq.protocol.tls.ReloadingSslContext.Loaded;
 import java.security.PublicKey;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
 import java.security.interfaces.RSAKey;
 import java.util.Objects;
@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /** Configures the bundled BoringSSL, and knows what it cannot do. {@link PeerTrust} still verifies every certificate. */
 final class BoringSsl {
@@ -37,6 +38,8 @@ final class BoringSsl {
             + "(HANDSHAKE_FAILURE|PEER_DID_NOT_RETURN|NO_SHARED|NO_COMMON|WRONG_SIGNATURE|WRONG_CURVE|UNSUPPORTED_ALG"
             + "|CANNOT_PARSE_LEAF|DECODE_ERROR|ALERT_INTERNAL_ERROR)");
 
+    private static final Pattern NO_CERTIFICATE = Pattern.compile("PEER_DID_NOT_RETURN");
+
     private BoringSsl() {}
 
     /** Why BoringSSL cannot serve these files; empty if it can. The first call loads the library. */
@@ -49,7 +52,7 @@ final class BoringSsl {
     }
 
     /** BoringSSL offers neither EdDSA nor P-521 to its peer, and Netty has no setting for that. */
-    private static boolean isSupported(X509Certificate certificate) {
+    private static boolean isSupported(Certificate certificate) {
         PublicKey key = certificate.getPublicKey();
         if (key instanceof ECKey ec) {
             return ec.getParams().getOrder().bitLength() <= MAX_CURVE_BITS;
@@ -91,8 +94,25 @@ final class BoringSsl {
 
     /** Whether a handshake may have failed only because BoringSSL lacks an algorithm that the peer needs. */
     static boolean mayLackAlgorithm(Throwable failure) {
+        return mentions(failure, UNSUPPORTED_PEER);
+    }
+
+    static boolean isMissingCertificate(Throwable failure) {
+        return mentions(failure, NO_CERTIFICATE);
+    }
+
+    /** Whether BoringSSL could have verified the peer of this finished handshake. */
+    static boolean supportsPeerOf(SSLEngine engine) {
+        try {
+            return Stream.of(engine.getSession().getPeerCertificates()).allMatch(BoringSsl::isSupported);
+        } catch (SSLPeerUnverifiedException noCertificate) {
+            return true;
+        }
+    }
+
+    private static boolean mentions(Throwable failure, Pattern pattern) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (UNSUPPORTED_PEER.matcher(String.valueOf(cause.getMessage())).find()) {
+            if (pattern.matcher(String.valueOf(cause.getMessage())).find()) {
                 return true;
             }
         }

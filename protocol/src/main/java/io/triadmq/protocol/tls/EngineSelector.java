@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.triadmq.protocol.tls.ReloadingSslContext.Loaded;
 import io.triadmq.protocol.tls.ServerTls.ClientAuth;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -31,8 +31,11 @@ public final class EngineSelector {
     private final boolean checksHostName;
     private final boolean http2;
 
-    /** Has its own lock, because event loops write it. */
-    private final Set<String> jdkHosts = new LinkedHashSet<>();
+    /**
+     * The value is false while only a missing certificate speaks for the JDK, which a health probe causes too. Has its own lock,
+     * because event loops write it.
+     */
+    private final Map<String, Boolean> jdkHosts = new LinkedHashMap<>();
 
     // Guarded by this.
     private @Nullable Loaded files;
@@ -80,16 +83,25 @@ public final class EngineSelector {
             return false;
         }
         synchronized (jdkHosts) {
-            if (jdkHosts.add(host) && jdkHosts.size() > MAX_JDK_HOSTS) {
-                jdkHosts.remove(jdkHosts.iterator().next());
+            jdkHosts.merge(host, !BoringSsl.isMissingCertificate(failure), Boolean::logicalOr);
+            if (jdkHosts.size() > MAX_JDK_HOSTS) {
+                jdkHosts.remove(jdkHosts.keySet().iterator().next());
             }
         }
         return true;
     }
 
+    /** Learns whether a host that once presented no certificate really needs the JDK. Does not block. */
+    public void handshakeSucceeded(String host, SSLEngine engine) {
+        synchronized (jdkHosts) {
+            jdkHosts.computeIfPresent(
+                    host, (same, certain) -> (certain || !BoringSsl.supportsPeerOf(engine)) ? true : null);
+        }
+    }
+
     private boolean needsJdk(String host) {
         synchronized (jdkHosts) {
-            return jdkHosts.contains(host);
+            return jdkHosts.containsKey(host);
         }
     }
 

@@ -53,7 +53,7 @@ public final class HandshakePool implements AutoCloseable {
         installHandler(context, () -> handler(engines.call()), installed, failed);
     }
 
-    /** The same with an engine of {@link EngineSelector#newEngine}. The selector learns of a failed handshake. */
+    /** The same with an engine of {@link EngineSelector#newEngine}. The selector learns how the handshake ends. */
     public void install(
             ChannelHandlerContext context,
             Callable<EngineSelector> engines,
@@ -96,7 +96,9 @@ public final class HandshakePool implements AutoCloseable {
     private SslHandler handler(EngineSelector engines, String host, int port) {
         SslHandler handler = handler(engines.newEngine(host, port));
         var unused = handler.handshakeFuture().addListener(done -> {
-            if (!done.isSuccess()) {
+            if (done.isSuccess()) {
+                engines.handshakeSucceeded(host, handler.engine());
+            } else {
                 engines.handshakeFailed(host, done.cause());
             }
         });

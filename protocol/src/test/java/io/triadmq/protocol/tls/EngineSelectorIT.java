@@ -2,6 +2,7 @@ package io.triadmq.protocol.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -135,15 +136,13 @@ final class EngineSelectorIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"p521", "ed25519", "belowEd"})
-    @Timeout(60)
     void clientKeyThatBoringSslLacks_movesOnlyItsHostToTheJdk(String key) throws Exception {
         serve("p256");
 
         assertRefused("TLS handshake", HOST, files(key));
-        while (isNative(engines.selector(false), HOST)
-                && !Thread.currentThread().isInterrupted()) {
-            Thread.onSpinWait();
-        }
+        awaitJdk();
+        call(HOST, files(key));
+        call(HOST, files("rsa"));
         call(HOST, files(key));
 
         assertTrue(isNative(engines.selector(false), "127.0.0.2"));
@@ -162,6 +161,29 @@ final class EngineSelectorIT {
                 "requires a client certificate",
                 HOST,
                 new TlsFiles(null, null, null, files(key).trusted()));
+    }
+
+    @Test
+    void missingCertificate_keepsItsHostOnTheJdkOnlyUntilAUsualKeyArrives() throws Exception {
+        serve("p256");
+        assertRefused(
+                "requires a client certificate",
+                HOST,
+                new TlsFiles(null, null, null, files("ca").trusted()));
+        awaitJdk();
+
+        call(HOST, files("rsa"));
+
+        assertTrue(isNative(engines.selector(false), HOST));
+    }
+
+    /** The client may see the failure before the server has handled it. */
+    private void awaitJdk() {
+        assertTimeoutPreemptively(TIMEOUT, () -> {
+            while (isNative(engines.selector(false), HOST) && !Thread.interrupted()) {
+                Thread.onSpinWait();
+            }
+        });
     }
 
     @Test

@@ -22,7 +22,9 @@ final class PeerTls {
         }
         SslHandler handler = handler(engines.newEngine(client, host), client, handshakes);
         var unused = handler.handshakeFuture().addListener(done -> {
-            if (!done.isSuccess()) {
+            if (done.isSuccess()) {
+                engines.handshakeSucceeded(client, host, handler.engine());
+            } else {
                 engines.handshakeFailed(client, host, done.cause());
             }
         });
