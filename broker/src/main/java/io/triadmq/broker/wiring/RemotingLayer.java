@@ -168,7 +168,10 @@ final class RemotingLayer implements ConnectionListener {
                 new SendHandlers(
                         in.produce, in.restrictions, in.retries, in.recalls, in.transactions, replies, leadership));
         on.register(router, TransactionHandlers.TYPES, new TransactionHandlers(in.operations));
-        on.register(router, PullHandlers.TYPES, new PullHandlers(out.pulls, clients, on));
+        on.register(
+                router,
+                PullHandlers.TYPES,
+                new PullHandlers(out.pulls, clients, on, node.identity().nodeId()));
         on.register(router, PopHandlers.TYPES, new PopHandlers(out.pops, out.assignments, clients, leadership, on));
         on.register(
                 router,

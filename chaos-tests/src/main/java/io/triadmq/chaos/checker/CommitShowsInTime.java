@@ -12,9 +12,12 @@ import java.time.Duration;
  * count: without a leader nobody can commit.
  */
 public final class CommitShowsInTime implements Checker {
+    /** Operation of the nemesis: the limit in milliseconds, where the harness has not set the brokers' check interval. */
+    public static final String ALLOWED = "commit-limit";
+
     private final QueueFacts facts;
     private final CalmTime calm;
-    private final Duration allowed;
+    private Duration allowed;
     private final Findings findings = new Findings(this);
     private long longest;
 
@@ -38,6 +41,9 @@ public final class CommitShowsInTime implements Checker {
 
     @Override
     public void see(Operation operation) {
+        if (operation.isNemesis() && operation.f().equals(ALLOWED) && operation.value() instanceof Long millis) {
+            allowed = Duration.ofMillis(millis);
+        }
         if (operation.isNemesis() || operation.type() != OpType.OK || operation.text(LogFacts.NODE) != null) {
             return;
         }

@@ -22,6 +22,9 @@ public final class LogFacts implements Consumer<Operation> {
     /** Extra of a poll: the node whose own copy it read; of an assignment: the node that is to show these queues. */
     public static final String NODE = "node";
 
+    /** Operation of the nemesis: the node that the value names could not be read to the end, so its copy is unknown. */
+    public static final String UNREAD = "unread";
+
     /** Two readings of one offset. */
     record Conflict(String reader, long key, long offset, long before, long after) {}
 
@@ -36,6 +39,9 @@ public final class LogFacts implements Consumer<Operation> {
     public void accept(Operation operation) {
         if (operation.isNemesis()) {
             tail.accept(operation);
+            if (operation.f().equals(UNREAD)) {
+                copyOf(String.valueOf(operation.value())).assigned().clear();
+            }
             return;
         }
         String node = operation.text(NODE);

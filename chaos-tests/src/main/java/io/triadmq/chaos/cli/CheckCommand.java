@@ -5,11 +5,13 @@ import io.triadmq.chaos.run.Profile;
 import io.triadmq.chaos.run.Profiles;
 import io.triadmq.chaos.run.RunDiary;
 import io.triadmq.chaos.run.RunSpec;
+import io.triadmq.chaos.run.RunningCluster;
 import io.triadmq.chaos.run.Verdict;
 import io.triadmq.chaos.scenario.Scenario;
 import io.triadmq.chaos.scenario.Scenarios;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,7 +39,9 @@ final class CheckCommand implements Callable<Integer> {
         RunSpec spec = RunSpec.read(directory);
         Profile profile = Scenarios.keptIn(directory, spec.profile())
                 .map(Scenario::profile)
-                .or(() -> Profiles.named(spec.profile()))
+                .or(() -> spec.isOfRunningCluster()
+                        ? Optional.of(RunningCluster.PROFILE)
+                        : Profiles.named(spec.profile()))
                 .orElseThrow(() -> new ParameterException(
                         command.commandLine(),
                         directory + " was made with the profile '" + spec.profile() + "', which no longer exists"));

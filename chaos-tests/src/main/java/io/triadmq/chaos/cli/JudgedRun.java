@@ -14,6 +14,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,6 +46,12 @@ record JudgedRun(CommandLine command, RunSpec spec, Profile profile, List<Worklo
             Stores.delete(directory);
         }
         return report;
+    }
+
+    /** The default directory of a run, named by the time and a suffix. */
+    static Path freshDirectory(String suffix) {
+        String time = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(LocalDateTime.now(ZoneId.systemDefault()));
+        return Path.of("chaos-runs", time + "-" + suffix).toAbsolutePath();
     }
 
     /** @throws ParameterException if a run would write over another one */

@@ -6,8 +6,6 @@ import io.triadmq.chaos.scenario.ScenarioException;
 import io.triadmq.chaos.scenario.Scenarios;
 import io.triadmq.ops.cluster.JvmSpec;
 import java.nio.file.Path;
-import java.time.LocalDateTime;
-import java.time.format.DateTimeFormatter;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,7 +44,9 @@ final class ReplayCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Scenario scenario = scenario();
-        Path target = directory == null ? freshDirectory() : directory.toAbsolutePath();
+        Path target = directory == null
+                ? JudgedRun.freshDirectory(String.valueOf(Path.of(nameOrFile).getFileName()))
+                : directory.toAbsolutePath();
         JudgedRun.requireWritable(target);
         if (!RunSpec.isIn(target)) {
             Scenarios.keep(scenario, target);
@@ -65,11 +65,5 @@ final class ReplayCommand implements Callable<Integer> {
         } catch (ScenarioException e) {
             throw new ParameterException(command.commandLine(), String.valueOf(e.getMessage()), e);
         }
-    }
-
-    private Path freshDirectory() {
-        String name = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(LocalDateTime.now()) + "-"
-                + Path.of(nameOrFile).getFileName();
-        return Path.of("chaos-runs", name).toAbsolutePath();
     }
 }

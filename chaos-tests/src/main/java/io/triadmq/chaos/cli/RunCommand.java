@@ -21,8 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -208,7 +206,9 @@ final class RunCommand implements Callable<Integer> {
             });
         }
         long firstSeed = seed == null ? new SecureRandom().nextInt(SEEDS) : seed;
-        Path target = directory == null ? freshDirectory(firstSeed) : directory.toAbsolutePath();
+        Path target = directory == null
+                ? JudgedRun.freshDirectory(profileName + "-" + firstSeed)
+                : directory.toAbsolutePath();
         StoredBytes.whyNot(spec(firstSeed, chosen, network), chosen, keep ? runs : 1, target)
                 .ifPresent(why -> {
                     throw new ParameterException(command.commandLine(), why);
@@ -304,11 +304,5 @@ final class RunCommand implements Callable<Integer> {
                 + settings.checked().entrySet().stream()
                         .map(setting -> ShellWords.option("--set", setting.getKey() + "=" + setting.getValue()))
                         .collect(Collectors.joining());
-    }
-
-    private Path freshDirectory(long chosenSeed) {
-        String name = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(LocalDateTime.now()) + "-" + profileName
-                + "-" + chosenSeed;
-        return Path.of("chaos-runs", name).toAbsolutePath();
     }
 }

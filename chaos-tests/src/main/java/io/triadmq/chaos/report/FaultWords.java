@@ -41,6 +41,8 @@ final class FaultWords {
             Map.entry("add-two", "a broker group grows from three members to five"),
             Map.entry("start-groups", "two new broker groups join the cluster"),
             Map.entry("drain-group", "the second broker group is drained, and then switched off for good"),
+            Map.entry("observed-failover", "a broker group lost or changed its leader"),
+            Map.entry("observed-outage", "a broker restarted, did not answer or lost contact with its leader"),
             Map.entry("halves", "the network is partitioned into two halves"),
             Map.entry("bridge", "two brokers no longer reach each other, the third one reaches both"),
             Map.entry("one-way-from-leader", "packets from the leader to the other brokers are dropped"),
@@ -62,6 +64,9 @@ final class FaultWords {
             Map.entry("restart-consumer", "kill -9 and immediate restart of a consumer"));
 
     static {
+        DEEDS.put("user-stop-", "the faults file's stop command, on %s");
+        DEEDS.put("user-isolate-", "the faults file's isolate command, on %s");
+        DEEDS.put("user-pause-", "the faults file's pause command, on %s");
         DEEDS.put("kill-recovering-", "kill -9 of %s, and twice more during the recovery");
         DEEDS.put("kill-", "kill -9 of %s");
         DEEDS.put("stop-", "graceful stop of %s");

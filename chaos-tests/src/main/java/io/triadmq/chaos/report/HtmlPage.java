@@ -37,8 +37,8 @@ final class HtmlPage {
     }
 
     private void head() {
-        page.append("<h1>TriadMQ chaos run</h1><p class='small'>The harness injected faults into real brokers"
-                + " under load, then compared every node's data with the responses that clients"
+        page.append("<h1>TriadMQ chaos run</h1><p class='small'>The harness put load on real brokers"
+                + " during faults, then compared every node's data with the responses that clients"
                 + " received. Profile <b>");
         page.append(Html.escaped(report.spec().profile())).append("</b>: ");
         page.append(Html.escaped(report.profile().description())).append(".</p>\n<div class='verdict ");
@@ -129,7 +129,8 @@ final class HtmlPage {
         page.append("<h2>Repeat this run</h2>\n<p>The same seed gives the same schedule of faults: <code>");
         page.append(Html.escaped(report.spec().command())).append("</code></p>\n<p class='small'>");
         page.append("This page's directory holds the histories of every operation (<code>*/history.edn</code>)"
-                + " and the logs of all nodes (<code>nodes/</code>).</p>\n");
+                + (report.spec().isOfRunningCluster() ? "" : " and the logs of all nodes (<code>nodes/</code>)")
+                + ".</p>\n");
     }
 
     private String minutes() {

@@ -87,7 +87,9 @@ public record Report(
             }
         }
         Leaders leaders = new Leaders();
-        Path terms = directory.resolve(TERMS).resolve(HISTORY);
+        Path terms = directory
+                .resolve(spec.isOfRunningCluster() ? Judgement.CLUSTER : TERMS)
+                .resolve(HISTORY);
         if (Files.exists(terms)) {
             HistoryFile.read(terms, leaders);
         }

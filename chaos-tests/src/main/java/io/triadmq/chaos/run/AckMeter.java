@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Watches the acknowledgements of all loads that get any. Thread-safe. */
-final class AckMeter {
+public final class AckMeter {
     private static final long PAUSE_MILLIS = 50;
 
     private final Map<String, Workload.Load> loads;
@@ -19,12 +19,12 @@ final class AckMeter {
     private long lastChange = System.nanoTime();
 
     /** @param loads by name */
-    AckMeter(Map<String, Workload.Load> loads) {
+    public AckMeter(Map<String, Workload.Load> loads) {
         this.loads = new LinkedHashMap<>(loads);
     }
 
     /** Acknowledgements of all loads together. */
-    synchronized long now() {
+    public synchronized long now() {
         long sum =
                 loads.values().stream().mapToLong(Workload.Load::acknowledged).sum();
         if (sum != last) {
@@ -34,7 +34,7 @@ final class AckMeter {
         return sum;
     }
 
-    synchronized Duration sinceLastAck() {
+    public synchronized Duration sinceLastAck() {
         now();
         return Duration.ofNanos(System.nanoTime() - lastChange);
     }
@@ -51,7 +51,7 @@ final class AckMeter {
      *
      * @return what was not acknowledged within {@code patience}, in words; nothing when enough was
      */
-    String awaitFirst(long enough, Duration patience) throws InterruptedException {
+    public String awaitFirst(long enough, Duration patience) throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
         while (now() < enough || each().containsValue(0L)) {
             if (System.nanoTime() - deadline >= 0) {
@@ -68,7 +68,7 @@ final class AckMeter {
      *
      * @return names of the loads that still wait after {@code patience}; empty when there is none
      */
-    List<String> awaitMore(long more, Duration patience) throws InterruptedException {
+    public List<String> awaitMore(long more, Duration patience) throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
         Map<String, Long> before = each();
         while (true) {

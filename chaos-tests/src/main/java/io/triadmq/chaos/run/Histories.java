@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The histories of a run, one for each workload, all with the same clock; the faults stand in every one. Thread-safe.
  */
-final class Histories implements FaultLog.Listener, AutoCloseable {
+public final class Histories implements FaultLog.Listener, AutoCloseable {
     static final String FILE = "history.edn";
 
     private final Path directory;
@@ -29,7 +29,7 @@ final class Histories implements FaultLog.Listener, AutoCloseable {
     /** Whether each group has a majority in spite of them. */
     private boolean majority = true;
 
-    Histories(Path directory) {
+    public Histories(Path directory) {
         this.directory = directory;
         this.logs = new NodeLogs(directory.resolve(Judgement.NODES));
     }
@@ -38,14 +38,14 @@ final class Histories implements FaultLog.Listener, AutoCloseable {
         return runDirectory.resolve(workload).resolve(FILE);
     }
 
-    HistoryWriter open(String workload) throws IOException {
+    public HistoryWriter open(String workload) throws IOException {
         HistoryWriter writer = new HistoryWriter(fileOf(directory, workload), originNanos);
         writers.put(workload, writer);
         return writer;
     }
 
     /** Nanoseconds since the begin of the run: the clock of all its histories. */
-    long now() {
+    public long now() {
         return System.nanoTime() - originNanos;
     }
 
@@ -100,7 +100,7 @@ final class Histories implements FaultLog.Listener, AutoCloseable {
     }
 
     /** Notes something in every history. */
-    void nemesis(String f, Object value, Map<String, Object> extras) {
+    public void nemesis(String f, Object value, Map<String, Object> extras) {
         noteLogLengths();
         writers.values().forEach(writer -> writer.nemesis(f, value, extras));
     }

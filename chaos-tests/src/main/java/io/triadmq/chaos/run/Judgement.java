@@ -58,15 +58,22 @@ public record Judgement(Map<String, List<Result>> results) {
         Path history = Histories.fileOf(directory, CLUSTER);
         NodeLogs logs = new NodeLogs(directory.resolve(NODES));
         Damages damages = new Damages();
-        List<Checker> checkers = List.of(
-                new WellFormed(),
-                new Recovers(),
-                new ReplicasIdentical(),
-                new RouteTermsNeverFall(directory.resolve(NODES)),
-                new DamageNoticed(damages, logs),
-                new NodeLogsClean(logs, ExpectedLogErrors.of(directory)));
+        // The files of a running cluster are out of reach.
+        List<Checker> checkers = spec.isOfRunningCluster()
+                ? List.of(new WellFormed(), new Recovers())
+                : List.of(
+                        new WellFormed(),
+                        new Recovers(),
+                        new ReplicasIdentical(),
+                        new RouteTermsNeverFall(directory.resolve(NODES)),
+                        new DamageNoticed(damages, logs),
+                        new NodeLogsClean(logs, ExpectedLogErrors.of(directory)));
         Panel panel = new Panel(List.of(damages), checkers);
         results.put(CLUSTER, Files.exists(history) ? panel.judge(history) : panel.results());
+        if (spec.isOfRunningCluster()) {
+            RunDiary diary = RunDiary.of(directory);
+            results.replaceAll((workload, judged) -> RunningCluster.limit(judged, diary));
+        }
         return new Judgement(results);
     }
 

@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Finds the commit that a run tests. */
-final class Origin {
+public final class Origin {
     static final String UNKNOWN = "unknown";
 
     private Origin() {}
 
     /** The commit of the checkout that the triad script belongs to; without the script, of the working directory. */
-    static String commit() throws InterruptedException {
+    public static String commit() throws InterruptedException {
         return commitOf(Path.of(System.getProperty("triad.home", "")).toAbsolutePath());
     }
 

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.Map;
 
 /** Has every workload read back what it left in the cluster, all at the same time. */
-final class ReadingBack {
+public final class ReadingBack {
     private final Map<Workload, Workload.Load> loads;
     private final Histories histories;
 
     /** @param loads that have ended */
-    ReadingBack(Map<Workload, Workload.Load> loads, Histories histories) {
+    public ReadingBack(Map<Workload, Workload.Load> loads, Histories histories) {
         this.loads = loads;
         this.histories = histories;
     }
@@ -26,7 +26,7 @@ final class ReadingBack {
      * @param word the nemesis' operation for it
      * @throws Exception what went wrong in the harness itself, as when the history cannot be written
      */
-    void run(Duration patience, String word) throws Exception {
+    public void run(Duration patience, String word) throws Exception {
         Together.each(loads.entrySet(), load -> {
             String name = load.getKey().name();
             try {

@@ -21,30 +21,30 @@ public final class RunDiary implements Consumer<Operation> {
     /** The nemesis' operation for a fault that was not inflicted; value: name and reason. */
     static final String SKIPPED = "skipped";
     /** Likewise for something that went wrong in the harness itself. */
-    static final String TROUBLE = "trouble";
+    public static final String TROUBLE = "trouble";
     /** Likewise, at the end: messages acknowledged over all workloads. */
-    static final String ACKED = "acknowledged";
+    public static final String ACKED = "acknowledged";
 
     /** Likewise, at the begin: what stands around the nodes; value: a line each. */
-    static final String STAGE = "stage";
+    public static final String STAGE = "stage";
 
     /** Likewise, when another part of the run begins; value: which. */
-    static final String PHASE = "phase";
+    public static final String PHASE = "phase";
 
     /** Likewise, at the begin; value: the time of day in UTC, as ISO 8601. */
-    static final String STARTED = "started";
+    public static final String STARTED = "started";
 
     /** Likewise; value: the commit under test. */
-    static final String COMMIT = "commit";
+    public static final String COMMIT = "commit";
 
     /** The part in which clients begin no more operations. */
-    static final String LOAD_ENDS = "end of the load";
+    public static final String LOAD_ENDS = "end of the load";
 
     /** The part before which nodes miss each other, since not all have started. */
-    static final String ALL_UP = "start of the load";
+    public static final String ALL_UP = "start of the load";
 
     /** The part in which they do since they are ended, one after the other. */
-    static final String ENDING = "end of the nodes";
+    public static final String ENDING = "end of the nodes";
 
     private final FaultWindows faults = new FaultWindows();
     private final Damages damaged = new Damages();
@@ -58,6 +58,8 @@ public final class RunDiary implements Consumer<Operation> {
     private String started = Origin.UNKNOWN;
     private String commit = Origin.UNKNOWN;
     private int withoutEffect;
+    private boolean incomplete;
+    private boolean leaderless;
     private long acknowledged;
     private long endNanos;
 
@@ -89,6 +91,14 @@ public final class RunDiary implements Consumer<Operation> {
                 }
             }
             case TROUBLE -> troubles.add(String.valueOf(operation.value()));
+            case RunningCluster.INCOMPLETE -> {
+                incomplete = true;
+                troubles.add(String.valueOf(operation.value()));
+            }
+            case RunningCluster.LEADERLESS -> {
+                leaderless = true;
+                troubles.add(String.valueOf(operation.value()));
+            }
             case ACKED -> acknowledged = operation.value() instanceof Long count ? count : 0;
             case PHASE -> phases.put(String.valueOf(operation.value()), operation.time());
             case STARTED -> started = String.valueOf(operation.value());
@@ -136,6 +146,14 @@ public final class RunDiary implements Consumer<Operation> {
     /** What went wrong in the harness itself. */
     public List<String> troubles() {
         return troubles;
+    }
+
+    boolean isIncomplete() {
+        return incomplete;
+    }
+
+    boolean endedLeaderless() {
+        return leaderless;
     }
 
     public long acknowledged() {

@@ -47,8 +47,17 @@ public record RunSpec(
         this(profile, length, seed, load, flush, groups, "");
     }
 
+    /** Whether {@code triad chaos verify} made this run. */
+    public boolean isOfRunningCluster() {
+        return profile.equals(RunningCluster.PROFILE.name());
+    }
+
     /** The command that repeats this run, without the path of the triad script. */
     public String command() {
+        if (isOfRunningCluster()) {
+            return "triad chaos verify --seconds " + length.toSeconds() + " --seed " + seed + " --rate "
+                    + load.perSecond() + choices;
+        }
         if (Profiles.named(profile).isEmpty()) {
             return "triad chaos replay " + profile;
         }

@@ -54,7 +54,9 @@ public enum Verdict {
         List<String> weaknesses = new ArrayList<>(diary.troubles());
         int faults = profile.leastFaultsIn(spec.length());
         int inflicted = diary.faults().size() - diary.withoutEffect();
-        if (inflicted < faults) {
+        if (inflicted < faults && spec.isOfRunningCluster()) {
+            weaknesses.add("the run saw no fault: stop or isolate a broker while it runs, or give --faults");
+        } else if (inflicted < faults) {
             weaknesses.add(inflicted + " faults were injected, at least " + faults + " are needed"
                     + (diary.withoutEffect() == 0 ? "" : "; " + diary.withoutEffect() + " more had no effect"));
         }

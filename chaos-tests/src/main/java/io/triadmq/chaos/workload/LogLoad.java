@@ -13,13 +13,11 @@ import java.util.Map;
 
 /** The running {@link LogWorkload}. */
 final class LogLoad implements Workload.Load {
-    private static final String TOPIC = "chaos-log";
     private static final int QUEUES_OF_EACH_GROUP = 4;
     private static final int PRODUCERS = 4;
     /** Clients that send to the same queues and know nothing of each other, so that a new leader orders them anew. */
     private static final int SENDERS = 2;
 
-    private static final String READERS = "chaos-log-readers";
     private static final int CONSUMERS = 2;
 
     private final List<MessageSender> senders = new ArrayList<>();
@@ -28,15 +26,17 @@ final class LogLoad implements Workload.Load {
     private final LargeSends large;
 
     LogLoad(Target target, LoadSpec spec, HistoryWriter history) throws InterruptedException, IOException {
-        List<MessageQueue> queues = Topics.create(target, spec, TOPIC, QUEUES_OF_EACH_GROUP);
+        String group = target.deployment().consumerGroup("log-readers");
+        String topic = target.deployment().topic("log");
+        List<MessageQueue> queues = Topics.create(target, spec, topic, QUEUES_OF_EACH_GROUP);
         for (int i = 0; i < SENDERS; i++) {
             senders.add(Senders.toQueues(target, spec, "log-" + i, queues));
         }
         List<MessageReader> readers = new ArrayList<>();
         for (int i = 0; i < CONSUMERS; i++) {
-            readers.add(Readers.open(target, spec, READERS, i));
+            readers.add(Readers.open(target, spec, group, i));
         }
-        this.reading = new LogReading(target, READERS, readers, queues, history, value -> {});
+        this.reading = new LogReading(target, group, readers, queues, history, value -> {});
         List<SendLoop> sends = new ArrayList<>();
         for (int i = 0; i < PRODUCERS; i++) {
             sends.add(new SendLoop(

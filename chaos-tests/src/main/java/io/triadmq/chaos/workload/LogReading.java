@@ -65,13 +65,13 @@ final class LogReading implements AutoCloseable {
     void finish(Duration patience) throws Exception {
         Map<Integer, Long> ends = ends(patience);
         consumers.forEach(consumer -> consumer.endAt(ends));
-        try (RpcClient rpc =
-                RpcClients.create(NodeCopies.credentialsOf(target.brokers().get(0)))) {
-            NodeCopies copies = new NodeCopies(rpc, group);
-            Together.each(target.brokers(), node -> copies.read(node, queues, ends, history, patience));
-        }
-        for (PollLoop consumer : consumers) {
-            consumer.awaitEnd(patience);
+        try (RpcClient rpc = RpcClients.create()) {
+            NodeCopies copies = new NodeCopies(rpc, group, !(target.deployment() instanceof Deployment.Local));
+            Together.each(target.deployment().replicas(), node -> copies.read(node, queues, ends, history, patience));
+        } finally {
+            for (PollLoop consumer : consumers) {
+                consumer.awaitEnd(patience);
+            }
         }
     }
 

@@ -1,7 +1,5 @@
 package io.triadmq.chaos.workload;
 
-import io.triadmq.broker.config.AccessConfig;
-import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.chaos.checker.BytesIntact;
 import io.triadmq.chaos.checker.LogFacts;
 import io.triadmq.chaos.checker.ReplicasIdentical;
@@ -10,15 +8,13 @@ import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.history.Keyword;
 import io.triadmq.chaos.history.MicroOp;
 import io.triadmq.chaos.history.TestBody;
-import io.triadmq.client.Credentials;
 import io.triadmq.client.MessageQueue;
-import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.protocol.command.BadRequestException;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.PullField;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.SerializeType;
-import io.triadmq.protocol.command.TriadCode.SendField;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.transport.RpcClient;
 import java.time.Duration;
@@ -32,8 +28,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads queues from each node's own copy, so that replicas that differ are found rather than averaged away. Pulls are
- * marked as forwarded: such a request is answered by the node itself or not at all. Thread-safe.
+ * Reads queues from each node's own copy, so that replicas that differ are found rather than averaged away. Each pull
+ * names its replica, and only a response that confirms the name counts. Thread-safe.
  */
 final class NodeCopies {
     private static final int BATCH_MESSAGES = 512;
@@ -46,19 +42,16 @@ final class NodeCopies {
 
     private final RpcClient rpc;
     private final String consumerGroup;
+    private final boolean mayBeDown;
 
-    /** @param rpc used and not closed */
-    NodeCopies(RpcClient rpc, String consumerGroup) {
+    /**
+     * @param rpc used and not closed
+     * @param mayBeDown true: a node that serves no pull has an unknown copy; false: it has lost what it does not serve
+     */
+    NodeCopies(RpcClient rpc, String consumerGroup, boolean mayBeDown) {
         this.rpc = rpc;
         this.consumerGroup = consumerGroup;
-    }
-
-    /** What a node signs with; null without authentication. With it, only nodes may mark a request as forwarded. */
-    static @Nullable Credentials credentialsOf(NodePlan broker) {
-        AccessConfig.Login login = BrokerConfig.load(broker.configFile(), Map.of(), Map.of(), broker.directory())
-                .access()
-                .node();
-        return login == null ? null : new Credentials(login.name(), login.secret());
+        this.mayBeDown = mayBeDown;
     }
 
     /**
@@ -69,8 +62,8 @@ final class NodeCopies {
      * @param patience with a node that has nothing more to show
      */
     void read(
-            NodePlan node, List<MessageQueue> queues, Map<Integer, Long> ends, HistoryWriter history, Duration patience)
-            throws InterruptedException {
+            ReplicaAddress node, List<MessageQueue> queues, Map<Integer, Long> ends, HistoryWriter history, Duration patience)
+            throws InterruptedException, UnreadableException {
         ClientProcess process = history.newProcess();
         List<Integer> keys = new ArrayList<>(ends.keySet());
         keys.removeIf(key -> !queues.get(key).brokerName().equals(node.group()));
@@ -82,7 +75,13 @@ final class NodeCopies {
         for (int key : keys) {
             long end = ends.getOrDefault(key, 0L);
             CRC32C crc = new CRC32C();
-            long read = readQueue(node, key, queues.get(key), end, process, crc, left);
+            long read;
+            try {
+                read = readQueue(node, key, queues.get(key), end, process, crc, left);
+            } catch (UnreadableException e) {
+                history.nemesis(LogFacts.UNREAD, node.name());
+                throw e;
+            }
             // A node that has fallen short once will hardly catch up now.
             left = read < end ? HARDLY : left;
             digests.put("messages of queue " + key, Long.toHexString(crc.getValue()) + " over " + read);
@@ -100,17 +99,20 @@ final class NodeCopies {
     }
 
     private long readQueue(
-            NodePlan node, int key, MessageQueue queue, long end, ClientProcess process, CRC32C crc, Duration patience)
-            throws InterruptedException {
+            ReplicaAddress node, int key, MessageQueue queue, long end, ClientProcess process, CRC32C crc, Duration patience)
+            throws InterruptedException, UnreadableException {
         long next = 0;
         long progress = System.nanoTime();
         while (next < end) {
             process.invoke("poll", MicroOp.poll());
+            String failure;
+            boolean endsHere = false;
             try {
-                Command answer = rpc.invoke(node.address(), pull(queue, next), PULL_PATIENCE)
+                Command answer = rpc.invoke(node.address(), pull(node, queue, next), PULL_PATIENCE)
                         .get();
                 byte[] body = answer.body();
-                if (answer.code() == ResponseCode.SUCCESS && body != null) {
+                boolean own = node.nodeId().equals(answer.fields().get(PullField.REPLICA));
+                if (own && answer.code() == ResponseCode.SUCCESS && body != null) {
                     crc.update(body);
                     List<StoredMessage> messages;
                     try {
@@ -123,11 +125,19 @@ final class NodeCopies {
                     progress = System.nanoTime();
                     continue;
                 }
-                process.fail(List.of(Keyword.of("pull"), "code " + answer.code() + " " + answer.remark()));
+                endsHere = own && answer.fields().longOr("maxOffset", Long.MAX_VALUE) <= next;
+                failure = answer.code() == ResponseCode.SUCCESS
+                        ? "the response is not from this node's own copy"
+                        : "code " + answer.code() + " " + answer.remark();
             } catch (ExecutionException e) {
-                process.fail(List.of(Keyword.of("pull"), String.valueOf(e.getCause())));
+                failure = String.valueOf(e.getCause());
             }
+            process.fail(List.of(Keyword.of("pull"), failure));
             if (System.nanoTime() - progress > patience.toNanos()) {
+                if (mayBeDown && !endsHere) {
+
+                    throw new UnreadableException(place(next, key, node) + ": " + failure);
+                }
                 return next; // what is missing is the checkers' to complain about
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
@@ -135,7 +145,7 @@ final class NodeCopies {
         return next;
     }
 
-    private Command pull(MessageQueue queue, long offset) {
+    private Command pull(ReplicaAddress node, MessageQueue queue, long offset) {
         return Command.request(RequestCode.PULL_MESSAGE)
                 .withSerializeType(SerializeType.BINARY)
                 .with("consumerGroup", consumerGroup)
@@ -150,11 +160,11 @@ final class NodeCopies {
                 .with("subscription", "*")
                 .with("subVersion", 0)
                 .with("expressionType", "TAG")
-                .with(SendField.FORWARDED_FOR, "127.0.0.1:1");
+                .with(PullField.REPLICA, node.nodeId());
     }
 
     /** Answers the offset that comes next. */
-    private static long note(int key, List<StoredMessage> messages, NodePlan node, ClientProcess process) {
+    private static long note(int key, List<StoredMessage> messages, ReplicaAddress node, ClientProcess process) {
         List<List<Long>> pairs = new ArrayList<>(messages.size());
         List<Object> corrupt = new ArrayList<>();
         long next = 0;
@@ -186,11 +196,11 @@ final class NodeCopies {
         }
     }
 
-    private static void noteMalformed(String what, NodePlan node, ClientProcess process) {
+    private static void noteMalformed(String what, ReplicaAddress node, ClientProcess process) {
         process.ok(MicroOp.polled(Map.of()), Map.of(LogFacts.NODE, node.name(), BytesIntact.CORRUPT, List.of(what)));
     }
 
-    private static String place(long offset, int key, NodePlan node) {
+    private static String place(long offset, int key, ReplicaAddress node) {
         return "offset " + offset + " of queue " + key + " on " + node.name();
     }
 }

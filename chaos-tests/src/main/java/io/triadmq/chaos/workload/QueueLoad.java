@@ -20,8 +20,6 @@ import java.util.stream.Stream;
 final class QueueLoad implements Workload.Load {
     static final int CONSUMERS = 2;
 
-    private static final String TOPIC = "chaos-queue";
-    private static final String GROUP = "chaos-queue-consumers";
     private static final int QUEUES_OF_EACH_GROUP = 4;
     private static final int PRODUCERS = 2;
     private static final Duration SHARE_PATIENCE = Duration.ofSeconds(30);
@@ -38,14 +36,16 @@ final class QueueLoad implements Workload.Load {
 
     QueueLoad(Target target, LoadSpec spec, HistoryWriter history) throws InterruptedException, IOException {
         this.history = history;
-        List<MessageQueue> queues = Topics.create(target, spec, TOPIC, QUEUES_OF_EACH_GROUP);
+        String group = target.deployment().consumerGroup("queue-consumers");
+        String topic = target.deployment().topic("queue");
+        List<MessageQueue> queues = Topics.create(target, spec, topic, QUEUES_OF_EACH_GROUP);
         senders.add(Senders.open(target, spec, "queue"));
-        consumers.add(Receivers.open(target, spec, GROUP, TOPIC, 0, this::received));
+        consumers.add(Receivers.open(target, spec, group, topic, 0, this::received));
         if (target.clientsApart()) {
             senders.add(Senders.apart(target, spec, "queue-apart"));
-            consumers.add(Receivers.apart(target, spec, GROUP, TOPIC, 1, this::received));
+            consumers.add(Receivers.apart(target, spec, group, topic, 1, this::received));
         } else {
-            consumers.add(Receivers.open(target, spec, GROUP, TOPIC, 1, this::received));
+            consumers.add(Receivers.open(target, spec, group, topic, 1, this::received));
         }
         awaitShared(queues.size());
         List<SendLoop> sends = new ArrayList<>();

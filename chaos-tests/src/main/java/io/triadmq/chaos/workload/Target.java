@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /**
  * The cluster as workloads see it.
  *
- * @param cluster its processes
+ * @param deployment its nodes, and the names to use on them
  * @param nameServers what clients take as the address of the NameServers
  * @param scratch where a workload may write
  * @param clientsApart whether some clients shall be processes of their own, so that they can be killed
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * @param deaths told of each client's process that ended and was not to, in words
  */
 public record Target(
-        LocalCluster cluster,
+        Deployment deployment,
         String nameServers,
         Path scratch,
         boolean clientsApart,
@@ -31,11 +31,20 @@ public record Target(
 
     public static Target of(
             LocalCluster cluster, Path scratch, boolean clientsApart, Births births, Consumer<String> deaths) {
-        return new Target(cluster, cluster.nameServerAddresses(), scratch, clientsApart, births, deaths);
+        return new Target(
+                new Deployment.Local(cluster), cluster.nameServerAddresses(), scratch, clientsApart, births, deaths);
+    }
+
+    /** The processes, for workloads that run only on a cluster which the harness has started. */
+    public LocalCluster cluster() {
+        if (deployment instanceof Deployment.Local local) {
+            return local.cluster();
+        }
+        throw new IllegalStateException("this workload needs a cluster that the harness has started");
     }
 
     /** All brokers. */
     public List<NodePlan> brokers() {
-        return cluster.nodes().stream().filter(NodePlan::isBroker).toList();
+        return cluster().nodes().stream().filter(NodePlan::isBroker).toList();
     }
 }

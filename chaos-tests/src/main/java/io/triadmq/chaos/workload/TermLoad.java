@@ -3,14 +3,12 @@ package io.triadmq.chaos.workload;
 import io.triadmq.chaos.checker.LeaderIsKnown;
 import io.triadmq.chaos.history.ClientProcess;
 import io.triadmq.chaos.history.HistoryWriter;
-import io.triadmq.chaos.history.Keyword;
 import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.cluster.NodeProbe;
 import io.triadmq.protocol.command.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,22 +68,8 @@ final class TermLoad implements Workload.Load {
     private void observe(NodePlan node, ClientProcess process) throws InterruptedException {
         Optional<NodeStatus> status = probe.status(node.address());
         if (status.isPresent()) {
-            process.invoke("observe", node.name());
-            process.ok(said(node, status.get()));
+            TermWorkload.observed(process, node.name(), status.get());
         }
-    }
-
-    private static Map<Keyword, Object> said(NodePlan node, NodeStatus status) {
-        Map<Keyword, Object> said = new LinkedHashMap<>();
-        said.put(Keyword.of("node"), node.name());
-        said.put(Keyword.of("group"), node.group());
-        said.put(Keyword.of("term"), status.term());
-        if (status.leaderId() != null) {
-            said.put(Keyword.of("leader"), status.leaderId());
-        }
-        said.put(Keyword.of("serving"), status.serving());
-        said.put(Keyword.of("applied"), status.appliedIndex());
-        return said;
     }
 
     private void book(String teller, Map<String, String> leaders, ClientProcess process) {

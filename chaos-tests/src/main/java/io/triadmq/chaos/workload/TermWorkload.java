@@ -4,8 +4,13 @@ import io.triadmq.chaos.checker.LeaderIsKnown;
 import io.triadmq.chaos.checker.Panel;
 import io.triadmq.chaos.checker.TermsNeverFall;
 import io.triadmq.chaos.checker.WellFormed;
+import io.triadmq.chaos.history.ClientProcess;
 import io.triadmq.chaos.history.HistoryWriter;
+import io.triadmq.chaos.history.Keyword;
+import io.triadmq.protocol.command.NodeStatus;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** No load: asks every broker a few times a second for its term and its leader, and everybody else who leads. */
 public final class TermWorkload implements Workload {
@@ -32,5 +37,20 @@ public final class TermWorkload implements Workload {
     @Override
     public Load start(Target target, LoadSpec spec, HistoryWriter history) {
         return new TermLoad(target, history);
+    }
+
+    /** Writes a broker's term and leader into a history. */
+    public static void observed(ClientProcess process, String node, NodeStatus status) {
+        Map<Keyword, Object> said = new LinkedHashMap<>();
+        said.put(Keyword.of("node"), node);
+        said.put(Keyword.of("group"), status.group());
+        said.put(Keyword.of("term"), status.term());
+        if (status.leaderId() != null) {
+            said.put(Keyword.of("leader"), status.leaderId());
+        }
+        said.put(Keyword.of("serving"), status.serving());
+        said.put(Keyword.of("applied"), status.appliedIndex());
+        process.invoke("observe", node);
+        process.ok(said);
     }
 }

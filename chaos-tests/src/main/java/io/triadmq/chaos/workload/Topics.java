@@ -26,7 +26,7 @@ final class Topics {
                 spec.client() == LoadSpec.ClientKind.OWN ? Map.of() : Map.of("dedup.uniqKey", "10m");
         TopicSpec wanted =
                 new TopicSpec(topic, queuesOfEachGroup, queuesOfEachGroup, TopicSpec.READ_WRITE, false, attributes);
-        int groups = target.cluster().groups().size();
+        int groups = target.deployment().brokerGroupCount();
         long deadline = System.nanoTime() + ROUTE_PATIENCE.toNanos();
         try (Admin admin = new Admin(target.nameServers(), CALL_PATIENCE)) {
             while (true) {

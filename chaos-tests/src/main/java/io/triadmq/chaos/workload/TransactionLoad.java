@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The running {@link TransactionWorkload}. */
 final class TransactionLoad implements Workload.Load {
-    private static final String TOPIC = "chaos-transactions";
-    private static final String READERS = "chaos-transaction-readers";
     private static final int QUEUES_OF_EACH_GROUP = 2;
     private static final int WORKERS = 4;
     private static final int BODY_BYTES = 256;
@@ -50,18 +48,20 @@ final class TransactionLoad implements Workload.Load {
 
     TransactionLoad(Target target, LoadSpec spec, HistoryWriter history) throws InterruptedException {
         this.history = history;
-        this.queues = Topics.create(target, spec, TOPIC, QUEUES_OF_EACH_GROUP);
+        String group = target.deployment().consumerGroup("transaction-readers");
+        String topic = target.deployment().topic("transactions");
+        this.queues = Topics.create(target, spec, topic, QUEUES_OF_EACH_GROUP);
         this.nanosPerTransaction =
                 TimeUnit.SECONDS.toNanos(1) * WORKERS * SENDS_PER_TRANSACTION / Math.max(1, spec.perSecond());
-        this.producer = TransactionProducer.builder("chaos-transactions")
+        this.producer = TransactionProducer.builder(topic)
                 .nameServers(target.nameServers())
                 .sendTimeout(SEND_TIMEOUT)
                 .check((message, id) -> check(message))
                 .build();
         this.reading = new LogReading(
                 target,
-                READERS,
-                List.of(new OwnReader(target.nameServers(), READERS)),
+                group,
+                List.of(new OwnReader(target.nameServers(), group)),
                 queues,
                 history,
                 arrivals::delivered);
@@ -105,7 +105,7 @@ final class TransactionLoad implements Workload.Load {
         AtomicLong decidedAt = new AtomicLong();
         long offset = -1;
         try {
-            Message message = new Message(TOPIC, TestBody.of(worker, sequence, BODY_BYTES));
+            Message message = new Message(queues.get(key).topic(), TestBody.of(worker, sequence, BODY_BYTES));
             offset = producer.send(message, queues.get(key), (sent, id) -> {
                         decidedAt.set(history.now());
                         Resolution decided = decisions.decide(value, wanted);

@@ -112,6 +112,10 @@ final class Program {
         return process.isAlive();
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     /** Sends SIGTERM as {@link #stop} does, without waiting. */
     void terminate() {
         process.children().forEach(ProcessHandle::destroy);

@@ -10,9 +10,11 @@ import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.pull.PullRequest;
 import io.triadmq.broker.service.pull.PullService;
 import io.triadmq.protocol.body.SubscriptionData;
+import io.triadmq.protocol.command.BadRequestException;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.HeaderFields;
 import io.triadmq.protocol.command.Language;
+import io.triadmq.protocol.command.PullField;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
 import io.triadmq.protocol.command.TriadCode.SendField;
@@ -37,8 +39,10 @@ final class PullHandler implements RequestHandler {
     private final PullService pulls;
     private final ClientRegistry clients;
     private final RequestHandler onLeader;
+    private final String nodeId;
 
-    PullHandler(PullService pulls, ClientRegistry clients, Dispatcher on) {
+    PullHandler(PullService pulls, ClientRegistry clients, Dispatcher on, String nodeId) {
+        this.nodeId = nodeId;
         this.pulls = pulls;
         this.clients = clients;
         this.onLeader = on.place(Placement.LEADER, this);
@@ -47,8 +51,14 @@ final class PullHandler implements RequestHandler {
     @Override
     public void handle(Connection connection, Command request, Responder responder) {
         PullRequest pull = decode(request);
+        String replica = request.fields().get(PullField.REPLICA);
+        if (replica != null && !replica.equals(nodeId)) {
+            throw new BadRequestException("the pull is for node " + replica + ", but this is node " + nodeId);
+        }
         pulls.pull(new RemotingSession(connection), pull, outcome -> {
-            if (outcome instanceof Outcome.NotLeader) {
+            if (replica != null) {
+                responder.respond(PullResponses.of(request, outcome).with(PullField.REPLICA, nodeId));
+            } else if (outcome instanceof Outcome.NotLeader) {
                 onLeader.handle(connection, forLeader(connection, request, pull), responder);
             } else {
                 responder.respond(PullResponses.of(request, outcome));

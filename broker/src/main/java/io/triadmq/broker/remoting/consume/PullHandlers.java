@@ -34,10 +34,10 @@ public final class PullHandlers {
 
     private final RequestHandler pull;
 
-    public PullHandlers(PullService pulls, ClientRegistry clients, Dispatcher on) {
+    public PullHandlers(PullService pulls, ClientRegistry clients, Dispatcher on, String nodeId) {
         this.pull = new ReadRestriction(
                 pulls::readRestriction,
-                new SubscribedPull(clients, new SubscriptionQuestions(), new PullHandler(pulls, clients, on)));
+                new SubscribedPull(clients, new SubscriptionQuestions(), new PullHandler(pulls, clients, on, nodeId)));
     }
 
     /** The CLI and the console browse a queue by pulling it. Get shows the same messages by position, so it is enough. */

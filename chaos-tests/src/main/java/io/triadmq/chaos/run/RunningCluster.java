@@ -1,0 +1,63 @@
+package io.triadmq.chaos.run;
+
+import io.triadmq.chaos.checker.FaultWindows;
+import io.triadmq.chaos.checker.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Decides which promises a run of {@code triad chaos verify} can judge. The harness does not control that cluster. */
+public final class RunningCluster {
+    /** One fault and 100 acknowledgements make a run conclusive, whatever its length. */
+    public static final Profile PROFILE = new Profile(
+            "running-cluster",
+            "a running cluster, with the faults that its operator chose",
+            Duration.ofSeconds(1),
+            List.of(),
+            Set.of(),
+            Duration.ZERO,
+            Duration.ZERO,
+            Duration.ZERO,
+            1,
+            100);
+
+    /** Operation of the nemesis: a replica was not read back. The value says which, and why. */
+    public static final String INCOMPLETE = "incomplete";
+
+    /** Operation of the nemesis: a broker group had no leader at the end, so consumers could not finish. */
+    public static final String LEADERLESS = "leaderless";
+
+    /** Their limits hold for the harness's own faults and default timeouts. */
+    private static final Set<String> LEFT_OUT = Set.of("short-waits", "follower-slows-nobody");
+
+    private static final Set<String> OF_EVERY_REPLICA = Set.of("acked-is-read", "replicas-identical", "dense-offsets");
+
+    private RunningCluster() {}
+
+    /** Turns each result that the run cannot support into "not judged". */
+    static List<Result> limit(List<Result> results, RunDiary diary) {
+        return results.stream()
+                .filter(result -> !LEFT_OUT.contains(result.promise()))
+                .map(result -> limit(result, diary))
+                .toList();
+    }
+
+    private static Result limit(Result result, RunDiary diary) {
+        if (diary.isIncomplete() && !result.isBroken() && OF_EVERY_REPLICA.contains(result.promise())) {
+            return notJudged(result, "not every replica was read");
+        }
+        if (diary.endedLeaderless() && result.isBroken() && result.promise().equals("acked-is-delivered")) {
+            return notJudged(result, "a broker group had no leader at the end");
+        }
+        if (result.promise().equals("availability")
+                && diary.faults().stream().noneMatch(FaultWindows.Window::minority)) {
+            return notJudged(result, "no fault is known to have left a healthy majority");
+        }
+        return result;
+    }
+
+    private static Result notJudged(Result result, String why) {
+        return new Result(result.promise(), result.claim(), Result.Status.NOT_JUDGED, 0, Map.of(), List.of(), why);
+    }
+}

@@ -1,0 +1,14 @@
+package io.triadmq.chaos.verify;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The choices of a run that its judgement does not depend on.
+ *
+ * @param faults null: the run injects no fault
+ * @param hold the shortest duration of an injected fault
+ * @param timeout of each command, and of each wait for the cluster's recovery
+ * @param keep whether the run's topics and consumer groups stay
+ */
+public record VerifyOptions(@Nullable FaultsFile faults, Duration hold, Duration timeout, boolean keep) {}

@@ -1,0 +1,238 @@
+package io.triadmq.chaos.verify;
+
+import io.triadmq.chaos.run.Origin;
+import io.triadmq.chaos.workload.ReplicaAddress;
+import io.triadmq.chaos.checker.CommitShowsInTime;
+import io.triadmq.chaos.cluster.Together;
+import io.triadmq.chaos.history.HistoryWriter;
+import io.triadmq.chaos.run.AckMeter;
+import io.triadmq.chaos.run.Histories;
+import io.triadmq.chaos.run.Judgement;
+import io.triadmq.chaos.run.ReadingBack;
+import io.triadmq.chaos.run.RunDiary;
+import io.triadmq.chaos.run.RunScreen;
+import io.triadmq.chaos.run.RunSpec;
+import io.triadmq.chaos.run.RunningCluster;
+import io.triadmq.chaos.workload.Target;
+import io.triadmq.chaos.workload.Workload;
+import io.triadmq.chaos.workload.Workloads;
+import io.triadmq.client.admin.Admin;
+import io.triadmq.ops.cluster.ClusterException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the harness's workloads on a running cluster, and leaves their histories for {@link Judgement}. Used once, by one thread. */
+public final class VerifyRun {
+    private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(10);
+    /** A message that has not arrived counts as lost, so a short --timeout must not shorten this wait. */
+    private static final Duration LEAST_DELIVERY_WAIT = Duration.ofSeconds(30);
+
+    private static final Duration LEADERLESS_WAIT = Duration.ofSeconds(2);
+    /** Acknowledged before the first fault, so that there is something to lose. */
+    private static final long WARM_UP = 100;
+
+    private static final int TRANSACTION_CHECKS = 3;
+
+    private final LiveCluster cluster;
+    private final RunSpec spec;
+    private final VerifyOptions options;
+    private final Path directory;
+    private final RunScreen screen;
+    private final CountDownLatch stop;
+    private final Histories histories;
+    private final Map<Workload, Workload.Load> loads = new LinkedHashMap<>();
+
+    /** @param stop counting it down ends the load early */
+    public VerifyRun(
+            LiveCluster cluster,
+            RunSpec spec,
+            VerifyOptions options,
+            Path directory,
+            RunScreen screen,
+            CountDownLatch stop) {
+        this.cluster = cluster;
+        this.spec = spec;
+        this.options = options;
+        this.directory = directory;
+        this.screen = screen;
+        this.stop = stop;
+        this.histories = new Histories(directory);
+    }
+
+    public void run() throws Exception {
+        try (histories;
+                Admin admin = new Admin(cluster.nameServers(), ADMIN_TIMEOUT)) {
+            Duration commitLimit = commitLimit(admin);
+            HistoryWriter whole = histories.open(Judgement.CLUSTER);
+            RunResources resources = new RunResources(admin, spec.groups());
+            describe(whole, resources);
+            try (FaultMonitor monitor = new FaultMonitor(cluster, histories, whole.newProcess(), screen)) {
+                AckMeter acks = startLoad(resources, commitLimit);
+                monitor.start();
+                underLoad(monitor, acks);
+                monitor.loadEnded();
+                whole.nemesis(RunDiary.PHASE, RunDiary.LOAD_ENDS);
+                Together.each(loads.values(), Workload.Load::endLoad);
+                whole.nemesis(RunDiary.ACKED, acks.now());
+                whole.nemesis(RunDiary.PHASE, "reading back");
+                readBack(resources, Collections.max(List.of(commitLimit, options.timeout(), LEAST_DELIVERY_WAIT)));
+                whole.nemesis(RunDiary.PHASE, RunDiary.ENDING);
+            } finally {
+                loads.values().forEach(Workload.Load::close);
+                if (options.keep()) {
+                    resources.showDeleteCommands(screen);
+                } else {
+                    resources.delete(screen);
+                }
+            }
+        }
+    }
+
+    /** How long a commit that needs a transaction check may take, by the slowest broker's settings. */
+    private Duration commitLimit(Admin admin) {
+        long millis = 0;
+        for (ReplicaAddress node : cluster.replicas()) {
+            Map<String, String> settings = admin.nodes().settings(node.address());
+            millis = Math.max(
+                    millis,
+                    Long.parseLong(settings.get("transactionTimeOut"))
+                            + TRANSACTION_CHECKS * Long.parseLong(settings.get("transactionCheckInterval")));
+        }
+        return Duration.ofMillis(millis);
+    }
+
+    private void describe(HistoryWriter whole, RunResources resources) throws InterruptedException {
+        whole.nemesis(
+                RunDiary.STARTED, Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+        whole.nemesis(RunDiary.COMMIT, Origin.commit());
+        whole.nemesis(RunDiary.STAGE, "NameServers: " + cluster.nameServers());
+        for (String group : cluster.groups()) {
+            GroupView view = cluster.latest(group);
+            view.statuses()
+                    .forEach((id, status) -> whole.nemesis(
+                            RunDiary.STAGE,
+                            view.nameOf(id) + " at " + status.address() + ": version " + status.version() + ", "
+                                    + status.flush() + "_FLUSH"));
+        }
+        whole.nemesis(
+                RunDiary.STAGE,
+                "Replicas were compared by the messages that they served. Their files and logs were not read.");
+        note(RunDiary.STAGE, "topics and consumer groups: " + resources.prefix() + "*");
+        whole.nemesis(RunDiary.PHASE, RunDiary.ALL_UP);
+    }
+
+    private AckMeter startLoad(RunResources resources, Duration commitLimit) throws Exception {
+        List<Workload> workloads = Workloads.named("log,queue,transactions");
+        spec.write(directory, workloads);
+        Map<String, Workload.Load> named = new LinkedHashMap<>();
+        for (Workload workload : workloads) {
+            HistoryWriter history = histories.open(workload.name());
+            history.nemesis(CommitShowsInTime.ALLOWED, commitLimit.toMillis());
+            Target target = new Target(
+                    resources,
+                    cluster.nameServers(),
+                    directory.resolve(workload.name()),
+                    false,
+                    pid -> {},
+                    death -> {});
+            Workload.Load load = workload.start(target, spec.load(), history);
+            loads.put(workload, load);
+            named.put(workload.name(), load);
+        }
+        AckMeter acks = new AckMeter(named);
+        String obstacle = acks.awaitFirst(WARM_UP, LEAST_DELIVERY_WAIT);
+        if (!obstacle.isEmpty()) {
+            throw new ClusterException(obstacle + "; the histories in " + directory + " have the brokers' errors");
+        }
+        return acks;
+    }
+
+    private void underLoad(FaultMonitor monitor, AckMeter acks) throws InterruptedException {
+        long begin = System.nanoTime();
+        ScheduledExecutorService progress = Executors.newSingleThreadScheduledExecutor();
+        Future<?> unused = progress.scheduleWithFixedDelay(
+                () -> screen.show(
+                        Collections.min(List.of(Duration.ofNanos(System.nanoTime() - begin), spec.length())),
+                        spec.length(),
+                        acks.now(),
+                        acks.sinceLastAck(),
+                        monitor.current()),
+                1,
+                1,
+                TimeUnit.SECONDS);
+        FaultsFile file = options.faults();
+        screen.note("the load is running" + (file == null ? "; stop or isolate brokers now" : "")
+                + ". Ctrl-C ends the load and judges it");
+        try {
+            if (file == null) {
+                stop.await(spec.length().toMillis(), TimeUnit.MILLISECONDS);
+            } else {
+                FaultCommands commands = new FaultCommands(file, directory.resolve("faults.log"), options.timeout());
+                new FaultInjector(cluster, commands, monitor, screen, stop, options.timeout())
+                        .run(
+                                new FaultSchedule(file.faults(), cluster.groups(), options.hold(), spec.seed()),
+                                spec.length(),
+                                acks);
+            }
+        } catch (IOException | ClusterException e) {
+            note(RunDiary.TROUBLE, String.valueOf(e.getMessage()));
+        } finally {
+            progress.shutdown();
+        }
+    }
+
+    /** A node that is down or behind has an unknown copy. It makes the run inconclusive, and does not count as a loss. */
+    private void readBack(RunResources resources, Duration wait) throws Exception {
+        Map<String, String> unready = awaitNodes();
+        unready.forEach((node, problem) -> note(RunningCluster.INCOMPLETE, node + " was not read back: it " + problem));
+        resources.readFrom(cluster.replicas().stream()
+                .filter(node -> !unready.containsKey(node.name()))
+                .toList());
+        boolean led = checkLeaders();
+        boolean worthWaiting = led || !resources.replicas().isEmpty();
+        screen.note("reading back " + resources.replicas().size() + " replicas; waiting up to " + wait.toSeconds()
+                + " s for transaction checks and consumers");
+        new ReadingBack(loads, histories).run(worthWaiting ? wait : LEADERLESS_WAIT, RunningCluster.INCOMPLETE);
+        if (led) {
+            checkLeaders();
+        }
+    }
+
+    private Map<String, String> awaitNodes() throws InterruptedException {
+        Map<String, String> unready = cluster.awaitWhole(Duration.ZERO);
+        if (unready.isEmpty()) {
+            return unready;
+        }
+        screen.note("the load has ended; waiting up to " + options.timeout().toSeconds() + " s for all nodes: "
+                + LiveCluster.inWords(unready));
+        return cluster.awaitWhole(options.timeout());
+    }
+
+    /** Returns whether every broker group has a leader, and records the first that has none. */
+    private boolean checkLeaders() throws InterruptedException {
+        for (String group : cluster.groups()) {
+            if (cluster.survey(group).leader().isEmpty()) {
+                note(RunningCluster.LEADERLESS, group + " had no leader at the end");
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void note(String operation, String text) {
+        screen.note(text);
+        histories.nemesis(operation, text, Map.of());
+    }
+}
