@@ -1,18 +1,18 @@
 package io.triadmq.chaos.verify;
 
-import io.triadmq.chaos.run.Origin;
-import io.triadmq.chaos.workload.ReplicaAddress;
 import io.triadmq.chaos.checker.CommitShowsInTime;
 import io.triadmq.chaos.cluster.Together;
 import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.run.AckMeter;
 import io.triadmq.chaos.run.Histories;
 import io.triadmq.chaos.run.Judgement;
+import io.triadmq.chaos.run.Origin;
 import io.triadmq.chaos.run.ReadingBack;
 import io.triadmq.chaos.run.RunDiary;
 import io.triadmq.chaos.run.RunScreen;
 import io.triadmq.chaos.run.RunSpec;
 import io.triadmq.chaos.run.RunningCluster;
+import io.triadmq.chaos.workload.ReplicaAddress;
 import io.triadmq.chaos.workload.Target;
 import io.triadmq.chaos.workload.Workload;
 import io.triadmq.chaos.workload.Workloads;

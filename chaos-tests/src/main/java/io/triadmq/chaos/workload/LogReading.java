@@ -66,7 +66,7 @@ final class LogReading implements AutoCloseable {
         Map<Integer, Long> ends = ends(patience);
         consumers.forEach(consumer -> consumer.endAt(ends));
         try (RpcClient rpc = RpcClients.create()) {
-            NodeCopies copies = new NodeCopies(rpc, group, !(target.deployment() instanceof Deployment.Local));
+            NodeCopies copies = new NodeCopies(rpc, group, mayBeDown());
             Together.each(target.deployment().replicas(), node -> copies.read(node, queues, ends, history, patience));
         } finally {
             for (PollLoop consumer : consumers) {
@@ -76,7 +76,7 @@ final class LogReading implements AutoCloseable {
     }
 
     /** Where each queue ends, by key, as the leaders say; when they do not, behind what they have acknowledged. */
-    private Map<Integer, Long> ends(Duration patience) throws InterruptedException {
+    private Map<Integer, Long> ends(Duration patience) throws InterruptedException, UnreadableException {
         long deadline = System.nanoTime() + patience.toNanos();
         try (PullConsumer consumer =
                 PullConsumer.builder(group).nameServers(target.nameServers()).build()) {
@@ -91,12 +91,21 @@ final class LogReading implements AutoCloseable {
                     return ends;
                 } catch (TriadClientException e) {
                     if (System.nanoTime() - deadline >= 0) {
+                        if (mayBeDown()) {
+                            // A commit by transaction check has no acknowledged offset, and would look lost.
+                            throw new UnreadableException("the ends of the queues are unknown: " + e.getMessage());
+                        }
                         return acknowledgedEnds();
                     }
                     TimeUnit.MILLISECONDS.sleep(200);
                 }
             }
         }
+    }
+
+    /** The harness restarts its own nodes before it reads back. A user's nodes may stay down. */
+    private boolean mayBeDown() {
+        return !(target.deployment() instanceof Deployment.Local);
     }
 
     private Map<Integer, Long> acknowledgedEnds() {

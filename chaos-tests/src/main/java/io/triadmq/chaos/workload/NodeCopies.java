@@ -62,7 +62,11 @@ final class NodeCopies {
      * @param patience with a node that has nothing more to show
      */
     void read(
-            ReplicaAddress node, List<MessageQueue> queues, Map<Integer, Long> ends, HistoryWriter history, Duration patience)
+            ReplicaAddress node,
+            List<MessageQueue> queues,
+            Map<Integer, Long> ends,
+            HistoryWriter history,
+            Duration patience)
             throws InterruptedException, UnreadableException {
         ClientProcess process = history.newProcess();
         List<Integer> keys = new ArrayList<>(ends.keySet());
@@ -99,7 +103,13 @@ final class NodeCopies {
     }
 
     private long readQueue(
-            ReplicaAddress node, int key, MessageQueue queue, long end, ClientProcess process, CRC32C crc, Duration patience)
+            ReplicaAddress node,
+            int key,
+            MessageQueue queue,
+            long end,
+            ClientProcess process,
+            CRC32C crc,
+            Duration patience)
             throws InterruptedException, UnreadableException {
         long next = 0;
         long progress = System.nanoTime();

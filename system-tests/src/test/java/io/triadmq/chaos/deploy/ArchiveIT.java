@@ -46,6 +46,7 @@ final class ArchiveIT {
                 "docs/operate/deploy.md",
                 "deploy/docker/Dockerfile.dockerignore",
                 "deploy/compose/compose.yaml",
+                "deploy/faults/systemd.conf",
                 "deploy/helm/triadmq/Chart.yaml",
                 "deploy/monitoring/alerts.yml",
                 "deploy/monitoring/triadmq-dashboard.json",

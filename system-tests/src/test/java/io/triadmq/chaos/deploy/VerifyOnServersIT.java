@@ -101,7 +101,7 @@ final class VerifyOnServersIT {
         try (Lan lan = Lan.create(directory, release)) {
             install(lan, bug);
 
-            String output = verify(3, "--hold 4 --rate 1000 --timeout 60").endWith(7);
+            String output = verify(3, "--hold 4 --rate 1000 --timeout 45").endWith(7);
 
             assertTrue(Pattern.compile(evidence).matcher(output).find(), output);
         }
@@ -164,6 +164,8 @@ final class VerifyOnServersIT {
                 .putValue("Class-Path", "asm.jar triadmq/lib/chaos/triadmq-chaos-tests-" + release.version() + ".jar");
         new JarOutputStream(Files.newOutputStream(server.file("/opt/agent.jar")), manifest).close();
         server.shell("chmod 644 /opt/*.jar");
+        // The run waits three check intervals for the messages that are lost.
+        server.shell("echo transactionCheckInterval=8000 | tee -a /etc/triadmq/broker-*.properties");
         brokerEnvironment = "JAVA_OPT_EXT=\"$JAVA_OPT_EXT -javaagent:/opt/agent.jar -Dtriad.plant=" + bug + "\"\n";
     }
 
