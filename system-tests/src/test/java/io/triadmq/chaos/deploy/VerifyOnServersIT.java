@@ -53,7 +53,7 @@ final class VerifyOnServersIT {
                     unit=/etc/systemd/system/$2.service
                     flock -n "/run/$2.lock" sh -c "echo \\$\\$ >/run/$2.pid
                         exec setpriv --reuid triadmq --regid triadmq --clear-groups env \\
-                        $(sed -n 's/^Environment=//p' "$unit") $(sed -n 's/^ExecStart=//p' "$unit")" &
+                        $(sed -n 's/^Environment=//p' "$unit" | paste -s -) $(sed -n 's/^ExecStart=//p' "$unit")" &
                     ;;
                 esac
             }
