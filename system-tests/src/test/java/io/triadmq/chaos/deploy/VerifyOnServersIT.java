@@ -87,7 +87,7 @@ final class VerifyOnServersIT {
 
             String output = verify(10, "--hold 8").succeed();
 
-            assertTrue(output.contains("every promise held"), output);
+            assertTrue(output.contains("fault 10 ended") && output.contains("every promise held"), output);
             assertEquals(before, asUser(inventory).succeed());
         }
     }
@@ -101,7 +101,7 @@ final class VerifyOnServersIT {
         try (Lan lan = Lan.create(directory, release)) {
             install(lan, bug);
 
-            String output = verify(3, "--hold 4 --rate 1000 --timeout 45").endWith(7);
+            String output = verify(3, "--hold 4 --rate 500 --timeout 45").endWith(7);
 
             assertTrue(Pattern.compile(evidence).matcher(output).find(), output);
         }
@@ -169,7 +169,7 @@ final class VerifyOnServersIT {
         brokerEnvironment = "JAVA_OPT_EXT=\"$JAVA_OPT_EXT -javaagent:/opt/agent.jar -Dtriad.plant=" + bug + "\"\n";
     }
 
-    /** Ends the load after a number of faults, and waits for the verdict. */
+    /** Ends the load after a number of faults, and waits for the verdict. A cluster with a bug may not recover, which ends it sooner. */
     private Program verify(int faults, String options) throws Exception {
         Program run = asUser(
                 "echo yes >answer; exec triad chaos verify --seconds 3600 --seed 1 --faults /opt/triadmq/deploy/faults/systemd.conf <answer "
@@ -178,7 +178,7 @@ final class VerifyOnServersIT {
             String line = "fault " + fault + " ended";
             Program.await(line, List.of(run), () -> {
                 serveSsh();
-                return run.output().contains(line);
+                return run.output().contains(line) || run.output().contains("reading back");
             });
         }
         run.terminate();
