@@ -72,7 +72,7 @@ public record Judgement(Map<String, List<Result>> results) {
         results.put(CLUSTER, Files.exists(history) ? panel.judge(history) : panel.results());
         if (spec.isOfRunningCluster()) {
             RunDiary diary = RunDiary.of(directory);
-            results.replaceAll((workload, judged) -> RunningCluster.limit(judged, diary));
+            results.replaceAll((workload, judged) -> RunningCluster.limit(workload, judged, diary));
         }
         return new Judgement(results);
     }

@@ -25,7 +25,7 @@ public final class RunningCluster {
     /** Operation of the nemesis: a replica was not read back. The value says which, and why. */
     public static final String INCOMPLETE = "incomplete";
 
-    /** Operation of the nemesis: a broker group had no leader at the end, so consumers could not finish. */
+    /** Operation of the nemesis: a broker group lacked a leader during the read-back, so consumers could not finish. */
     public static final String LEADERLESS = "leaderless";
 
     /** Their limits hold for the harness's own faults and default timeouts. */
@@ -36,19 +36,22 @@ public final class RunningCluster {
     private RunningCluster() {}
 
     /** Turns each result that the run cannot support into "not judged". */
-    static List<Result> limit(List<Result> results, RunDiary diary) {
+    static List<Result> limit(String workload, List<Result> results, RunDiary diary) {
         return results.stream()
                 .filter(result -> !LEFT_OUT.contains(result.promise()))
-                .map(result -> limit(result, diary))
+                .map(result -> limit(workload, result, diary))
                 .toList();
     }
 
-    private static Result limit(Result result, RunDiary diary) {
+    private static Result limit(String workload, Result result, RunDiary diary) {
         if (diary.isIncomplete() && !result.isBroken() && OF_EVERY_REPLICA.contains(result.promise())) {
             return notJudged(result, "not every replica was read");
         }
-        if (diary.endedLeaderless() && result.isBroken() && result.promise().equals("acked-is-delivered")) {
-            return notJudged(result, "a broker group had no leader at the end");
+        // A commit that waits for a transaction check reaches the replicas' queues only through a leader.
+        boolean needsLeader = result.promise().equals("acked-is-delivered")
+                || (workload.equals("transactions") && result.promise().equals("acked-is-read"));
+        if (diary.endedLeaderless() && result.isBroken() && needsLeader) {
+            return notJudged(result, "a broker group lacked a leader during the read-back");
         }
         if (result.promise().equals("availability")
                 && diary.faults().stream().noneMatch(FaultWindows.Window::minority)) {

@@ -18,6 +18,7 @@ import io.triadmq.chaos.workload.Workload;
 import io.triadmq.chaos.workload.Workloads;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.ops.cluster.ClusterException;
+import io.triadmq.protocol.command.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -204,10 +205,20 @@ public final class VerifyRun {
         boolean worthWaiting = led || !resources.replicas().isEmpty();
         screen.note("reading back " + resources.replicas().size() + " replicas; waiting up to " + wait.toSeconds()
                 + " s for transaction checks and consumers");
+        List<Long> terms = terms();
+        long begin = System.nanoTime();
         new ReadingBack(loads, histories).run(worthWaiting ? wait : LEADERLESS_WAIT, RunningCluster.INCOMPLETE);
-        if (led) {
-            checkLeaders();
+        boolean timedOut = System.nanoTime() - begin >= wait.toNanos();
+        if (led && checkLeaders() && timedOut && !terms.equals(terms())) {
+            note(RunningCluster.LEADERLESS, "a failover interrupted the read-back, and its time ran out");
         }
+    }
+
+    private List<Long> terms() {
+        return cluster.groups().stream()
+                .map(group ->
+                        cluster.latest(group).leader().map(NodeStatus::term).orElse(-1L))
+                .toList();
     }
 
     private Map<String, String> awaitNodes() throws InterruptedException {
