@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the whole log in the background: after the start, once a week, and on request. It finds corrupt entries while other
+ * Verifies the whole log in the background: once a week, after a crash, and on request. It finds corrupt entries while other
  * members still have them. Recovery at start checks only the tail.
  *
  * <p>A pass begins where the last one stopped, and wraps around. Frequent restarts therefore keep it from no entry.
@@ -29,7 +29,7 @@ final class LogScrubber {
     /** Leaves a disk of the slowest kind half of its time. */
     private static final long BYTES_PER_SECOND = 64L << 20;
 
-    private static final long DAYS_BETWEEN = 7;
+    private static final long INTERVAL_MILLIS = TimeUnit.DAYS.toMillis(7);
 
     /** A node that has just started has better things to do. */
     private static final long SECONDS_BEFORE = 5;
@@ -56,6 +56,9 @@ final class LogScrubber {
 
     private final Thread thread;
 
+    /** Whether {@link #soon} was called since the last pass began. */
+    private volatile boolean requested;
+
     LogScrubber(
             String group,
             ScrubCursor cursor,
@@ -81,6 +84,7 @@ final class LogScrubber {
 
     /** Somebody doubts that the log is intact: looks again, if not at once then after the check that is under way. */
     void soon() {
+        requested = true;
         wanted.release();
     }
 
@@ -96,6 +100,13 @@ final class LogScrubber {
         }
     }
 
+    /** After a clean stop, the next start need not read the log again. */
+    void logClosed() {
+        if (!thread.isAlive() && !requested && fatalError.cause() == null) {
+            cursor.saveSchedule();
+        }
+    }
+
     private boolean isStopped() {
         return stopped.getCount() == 0;
     }
@@ -105,10 +116,8 @@ final class LogScrubber {
             if (stopped.await(SECONDS_BEFORE, TimeUnit.SECONDS)) {
                 return;
             }
-            while (!isStopped()) {
+            while (awaitPass()) {
                 checkAll();
-                var unused = wanted.tryAcquire(DAYS_BETWEEN, TimeUnit.DAYS);
-                wanted.drainPermits();
             }
         } catch (IOException | RuntimeException e) {
             if (!isStopped()) {
@@ -119,11 +128,26 @@ final class LogScrubber {
         }
     }
 
+    /** @return false if the scrubber is stopped */
+    private boolean awaitPass() throws InterruptedException {
+        long millis = cursor.dueMillis() - System.currentTimeMillis();
+        if (millis <= INTERVAL_MILLIS && !isStopped()) { // more means that the clock was set back
+            var unused = wanted.tryAcquire(millis, TimeUnit.MILLISECONDS);
+        }
+        wanted.drainPermits();
+        return !isStopped();
+    }
+
     private void checkAll() throws IOException, InterruptedException {
+        cursor.dueAt(0);
+        requested = false;
         long last = log.lastIndex();
         long resume = Math.min(cursor.next(), last + 1);
         try {
             long checked = check(resume, last) + check(0, resume - 1);
+            if (!isStopped()) {
+                cursor.dueAt(System.currentTimeMillis() + INTERVAL_MILLIS);
+            }
             if (checked > 0 && !isStopped()) {
                 cursor.moveTo(last + 1); // no pass has read the entries from here on
                 LOG.info("all {} entries of the log up to {} are intact", checked, last);

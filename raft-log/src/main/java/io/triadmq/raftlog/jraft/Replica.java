@@ -175,13 +175,7 @@ final class Replica<R> {
         UnrepairableScrubHandler unrepairable =
                 new UnrepairableScrubHandler(config.group(), peers, node, handovers, discarded, applied);
         scrubber = new LogScrubber(
-                config.group(),
-                new ScrubCursor(config.directory()),
-                log,
-                repairer,
-                store.fetcher,
-                unrepairable,
-                fatalError);
+                config.group(), store.scrubCursor, log, repairer, store.fetcher, unrepairable, fatalError);
         barriers = new ReadBarriers(node, timer);
         rosterWatch = new RosterWatch(peers, rosterFile, identity, node, server.executor());
         changes = new RosterChanges(peers, node, log, barriers, handovers, this::openPort, server.executor());
@@ -416,5 +410,6 @@ final class Replica<R> {
         stopped = true;
         inFlight.endAllUnknown("the replica was closed");
         store.closeFiles();
+        scrubber.logClosed();
     }
 }

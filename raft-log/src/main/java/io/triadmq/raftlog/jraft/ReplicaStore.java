@@ -55,6 +55,7 @@ final class ReplicaStore {
 
     final MembershipHistory members = new MembershipHistory();
     final SegmentedLog log;
+    final ScrubCursor scrubCursor;
     final VoteFile votes;
     final PeerCalls calls;
     final LogRepairer repairer;
@@ -83,6 +84,7 @@ final class ReplicaStore {
         this.peers = peers;
         this.fatalError = fatalError;
         Path directory = Files.createDirectories(config.directory());
+        scrubCursor = new ScrubCursor(directory, directory.resolve(LOG_DIRECTORY));
         discarded = new DiscardedLog(directory);
         Path ready = InstallStaging.readyBeside(directory.resolve(INSTALL_DIRECTORY));
         Installed installed = Installed.find(ready);

@@ -337,6 +337,29 @@ final class LogRepairerIT {
         }
     }
 
+    @Test
+    void scrub_keepsItsScheduleOverCleanRestarts_unlessAFileWasChanged() throws Exception {
+        try (Group group = group(1)) {
+            Path directory = group.directory(0);
+            Path log = directory.resolve(ReplicaStore.LOG_DIRECTORY);
+            Place entry = Place.sealed(group, 0, 10);
+            Group.awaitTrue("the first pass", () -> Files.exists(directory.resolve(ScrubCursor.FILE)));
+            assertEquals(0, new ScrubCursor(directory, log).dueMillis(), "a crash leaves no schedule");
+            group.stop(0);
+            long due = new ScrubCursor(directory, log).dueMillis();
+            assertTrue(due > System.currentTimeMillis());
+
+            group.start(0);
+            group.mustAppend("more");
+            assertEquals(0, new ScrubCursor(directory, log).dueMillis(), "nor does a crash after a clean start");
+            group.stop(0);
+            assertEquals(due, new ScrubCursor(directory, log).dueMillis());
+
+            entry.flip();
+            assertEquals(0, new ScrubCursor(directory, log).dueMillis());
+        }
+    }
+
     private static String scrubUntilBroken(Group group) throws Exception {
         group.start(0);
         Group.awaitTrue("the owner is told", () -> group.machineOf(0).brokenBy.get() != null);
