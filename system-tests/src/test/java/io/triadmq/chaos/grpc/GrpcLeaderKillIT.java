@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.io.CleanupMode;
+import java.time.Instant;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.LocalCluster;
@@ -23,7 +25,7 @@ final class GrpcLeaderKillIT {
     private static final Duration LONGEST_GAP = Duration.ofSeconds(3);
     private static final int SENDS_BETWEEN_STEPS = 100;
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
     @Test
@@ -42,7 +44,8 @@ final class GrpcLeaderKillIT {
                     awaitSends(normal, fifo);
                     String leader = cluster.awaitLeader(cluster.groups().get(0), SdkDriver.TIMEOUT)
                             .name();
-                    cluster.kill(leader);
+                    System.out.println("killing " + leader + " at " + Instant.now());
+cluster.kill(leader);
                     // The node stays down until sends flow again, so its restart cannot be what ends the gap.
                     awaitSends(normal, fifo);
                     cluster.startNode(leader);
@@ -68,5 +71,6 @@ final class GrpcLeaderKillIT {
         assertEquals(0, result.lost(), result::toString);
         assertEquals(0, result.outOfOrder(), result::toString);
         assertTrue(result.longestSendGap().compareTo(LONGEST_GAP) <= 0, result::toString);
+assertTrue(result.longestDeliveryGap().compareTo(LONGEST_GAP) <= 0, result::toString);
     }
 }

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.grpc;
 
+import java.time.Instant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class NumberedStream implements AutoCloseable {
     private static final int WRITERS = 4;
     private static final long PAUSE_MILLIS = 20;
+private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
 
     private final SdkClient producer;
     private final SdkClient consumer;
@@ -39,6 +41,7 @@ final class NumberedStream implements AutoCloseable {
      * @param lost acknowledged messages that the consumer did not get
      * @param outOfOrder acknowledged messages whose first delivery came after that of a later one; 0 unless FIFO
      * @param longestSendGap between two acknowledgements of one writer
+     * @param longestDeliveryGap between two deliveries of one writer's messages, so that a single blocked queue shows
      */
     record Result(
             int acknowledged,
@@ -158,15 +161,18 @@ final class NumberedStream implements AutoCloseable {
         return count;
     }
 
-    private static Duration longestGap(List<Fields> deliveries) {
-        long[] times = deliveries.stream()
-                .mapToLong(delivery -> Long.parseLong(delivery.get("arrivalNanos")))
-                .toArray();
-        long longest = 0;
-        for (int i = 1; i < times.length; i++) {
-            longest = Math.max(longest, times[i] - times[i - 1]);
-        }
-        return Duration.ofNanos(longest);
+    /** Prints when each long gap ended, for a comparison with the logs. */
+private Duration longestGap(List<Fields> deliveries) {
+Map<String, Long> last = new HashMap<>();
+long longest = 0;
+for (Fields delivery : deliveries) {
+long arrival = Long.parseLong(delivery.get("arrivalNanos"));
+Long before = last.put(delivery.text().split(":", 2)[0], arrival);
+long gap = before == null ? 0 : arrival - before;
+if (gap > PRINTED_GAP.toNanos()) {
+System.out.println(topic + " " + delivery.text() + " came at " + Instant.now().minusNanos(System.nanoTime() - arrival) + ", after a gap of " + TimeUnit.NANOSECONDS.toMillis(gap) + " ms"); }
+longest = Math.max(longest, gap); }
+return Duration.ofNanos(longest);
     }
 
     @Override
