@@ -91,6 +91,25 @@ final class GrpcRedeliveryIT {
     }
 
     @Test
+    void repeatedAttempt_getsTheUnorderedMessagesOfItsLostResponse_andNoOthers() throws Exception {
+        send(0, "a0", "a1");
+        List<Message> lost = consumer.await(2, consumer.push().setAttemptId("lost"));
+        send(0, "b0");
+        GrpcConsumer other = connect();
+        List<Message> ofOther = other.await(1, other.push().setAttemptId("other"));
+
+        List<Message> repeated = consumer.receive(
+                        consumer.push().setAttemptId("lost").setLongPollingTimeout(GrpcConsumer.millis(1_000)))
+                .ok();
+
+        assertEquals(bodies(lost), bodies(repeated));
+        assertEquals(1, attemptOf(repeated.get(0)));
+        assertEquals(Code.OK, other.ack(ofOther.get(0)));
+        fail(repeated);
+        assertEquals(2, attemptOf(next().get(0)));
+    }
+
+    @Test
     void failedFifoMessage_comesAgainWithTheRestOfItsMessageGroup() throws Exception {
         orderly(16);
         send(0, "a0", "a1", "b0", "a2");

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.io.CleanupMode;
-import java.time.Instant;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -23,6 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class GrpcLeaderKillIT {
     private static final int KILLS = Integer.getInteger("triad.kills", 10);
     private static final Duration LONGEST_GAP = Duration.ofSeconds(3);
+
+    /** Leaves time for a backlog, but not for the 30 s lease of a lost response. */
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(10);
+
     private static final int SENDS_BETWEEN_STEPS = 100;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -45,7 +49,7 @@ final class GrpcLeaderKillIT {
                     String leader = cluster.awaitLeader(cluster.groups().get(0), SdkDriver.TIMEOUT)
                             .name();
                     System.out.println("killing " + leader + " at " + Instant.now());
-cluster.kill(leader);
+                    cluster.kill(leader);
                     // The node stays down until sends flow again, so its restart cannot be what ends the gap.
                     awaitSends(normal, fifo);
                     cluster.startNode(leader);
@@ -71,6 +75,7 @@ cluster.kill(leader);
         assertEquals(0, result.lost(), result::toString);
         assertEquals(0, result.outOfOrder(), result::toString);
         assertTrue(result.longestSendGap().compareTo(LONGEST_GAP) <= 0, result::toString);
-assertTrue(result.longestDeliveryGap().compareTo(LONGEST_GAP) <= 0, result::toString);
+        assertTrue(result.longestDeliveryGap().compareTo(LONGEST_GAP) <= 0, result::toString);
+        assertTrue(result.longestDelay().compareTo(LONGEST_DELAY) <= 0, result::toString);
     }
 }

@@ -1,7 +1,7 @@
 package io.triadmq.chaos.grpc;
 
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class NumberedStream implements AutoCloseable {
     private static final int WRITERS = 4;
     private static final long PAUSE_MILLIS = 20;
-private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
+    private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
 
     private final SdkClient producer;
     private final SdkClient consumer;
@@ -31,7 +31,9 @@ private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
     private final boolean fifo;
     private final ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
     private final List<Future<?>> writers = new ArrayList<>();
-    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    /** When each send was acknowledged, by its text. */
+    private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
+
     private final AtomicLong failed = new AtomicLong();
     private final AtomicLong longestGapNanos = new AtomicLong();
     private volatile boolean stopping;
@@ -42,6 +44,7 @@ private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
      * @param outOfOrder acknowledged messages whose first delivery came after that of a later one; 0 unless FIFO
      * @param longestSendGap between two acknowledgements of one writer
      * @param longestDeliveryGap between two deliveries of one writer's messages, so that a single blocked queue shows
+     * @param longestDelay from a send's acknowledgement to its first delivery
      */
     record Result(
             int acknowledged,
@@ -50,12 +53,14 @@ private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
             int outOfOrder,
             int duplicates,
             Duration longestSendGap,
-            Duration longestDeliveryGap) {
+            Duration longestDeliveryGap,
+            Duration longestDelay) {
         @Override
         public String toString() {
             return acknowledged + " acknowledged, " + failed + " failed, " + lost + " lost, " + outOfOrder
                     + " out of order, " + duplicates + " delivered again, longest gap " + longestSendGap.toMillis()
-                    + " ms between sends and " + longestDeliveryGap.toMillis() + " ms between deliveries";
+                    + " ms between sends and " + longestDeliveryGap.toMillis()
+                    + " ms between deliveries, longest delay " + longestDelay.toMillis() + " ms";
         }
     }
 
@@ -104,7 +109,7 @@ private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
             writer.get();
         }
         List<Fields> deliveries = new ArrayList<>();
-        Set<String> missing = new HashSet<>(acknowledged);
+        Set<String> missing = new HashSet<>(acknowledged.keySet());
         long deadline = System.nanoTime() + SdkDriver.TIMEOUT.toNanos();
         while (!missing.isEmpty() && System.nanoTime() - deadline < 0) {
             TimeUnit.MILLISECONDS.sleep(100);
@@ -121,7 +126,8 @@ private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
                 fifo ? outOfOrder(firsts) : 0,
                 deliveries.size() - firsts.size(),
                 Duration.ofNanos(longestGapNanos.get()),
-                longestGap(deliveries));
+                longestGap(deliveries),
+                longestDelay(deliveries));
     }
 
     private void write(int writer) throws InterruptedException {
@@ -130,8 +136,8 @@ private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
             Fields message = message(writer, number);
             try {
                 producer.send(message);
-                acknowledged.add(message.text());
                 long now = System.nanoTime();
+                acknowledged.put(message.text(), now);
                 longestGapNanos.accumulateAndGet(now - lastAck, Math::max);
                 lastAck = now;
             } catch (SdkException e) {
@@ -154,25 +160,41 @@ private static final Duration PRINTED_GAP = Duration.ofMillis(1500);
         for (String text : texts) {
             String[] parts = text.split(":", 2);
             int number = Integer.parseInt(parts[1]);
-            if (acknowledged.contains(text) && highest.merge(parts[0], number, Math::max) > number) {
+            if (acknowledged.containsKey(text) && highest.merge(parts[0], number, Math::max) > number) {
                 count++;
             }
         }
         return count;
     }
 
+    private Duration longestDelay(List<Fields> deliveries) {
+        Map<String, Long> waiting = new HashMap<>(acknowledged);
+        long longest = 0;
+        for (Fields delivery : deliveries) {
+            Long sent = waiting.remove(delivery.text());
+            if (sent != null) {
+                longest = Math.max(longest, Long.parseLong(delivery.get("arrivalNanos")) - sent);
+            }
+        }
+        return Duration.ofNanos(longest);
+    }
+
     /** Prints when each long gap ended, for a comparison with the logs. */
-private Duration longestGap(List<Fields> deliveries) {
-Map<String, Long> last = new HashMap<>();
-long longest = 0;
-for (Fields delivery : deliveries) {
-long arrival = Long.parseLong(delivery.get("arrivalNanos"));
-Long before = last.put(delivery.text().split(":", 2)[0], arrival);
-long gap = before == null ? 0 : arrival - before;
-if (gap > PRINTED_GAP.toNanos()) {
-System.out.println(topic + " " + delivery.text() + " came at " + Instant.now().minusNanos(System.nanoTime() - arrival) + ", after a gap of " + TimeUnit.NANOSECONDS.toMillis(gap) + " ms"); }
-longest = Math.max(longest, gap); }
-return Duration.ofNanos(longest);
+    private Duration longestGap(List<Fields> deliveries) {
+        Map<String, Long> last = new HashMap<>();
+        long longest = 0;
+        for (Fields delivery : deliveries) {
+            long arrival = Long.parseLong(delivery.get("arrivalNanos"));
+            Long before = last.put(delivery.text().split(":", 2)[0], arrival);
+            long gap = before == null ? 0 : arrival - before;
+            if (gap > PRINTED_GAP.toNanos()) {
+                System.out.println(topic + " " + delivery.text() + " came at "
+                        + Instant.now().minusNanos(System.nanoTime() - arrival) + ", after a gap of "
+                        + TimeUnit.NANOSECONDS.toMillis(gap) + " ms");
+            }
+            longest = Math.max(longest, gap);
+        }
+        return Duration.ofNanos(longest);
     }
 
     @Override

@@ -96,7 +96,7 @@ final class ReceiveMessageHandler implements CallHandler<ReceiveMessageRequest, 
         }
         call.onCancel(() -> answer.complete(ConsumeStatuses.NO_MESSAGE));
         var unused = brokerGroups
-                .poll(call, withAttemptId(timed, consumed), waitMillis, answer::isDone)
+                .poll(call, withAttemptId(timed), waitMillis, answer::isDone)
                 .whenComplete((outcome, failure) -> {
                     if (failure == null) {
                         deliver(call, session, consumed, request, outcome, answer);
@@ -128,10 +128,10 @@ final class ReceiveMessageHandler implements CallHandler<ReceiveMessageRequest, 
 
     /**
      * SimpleConsumers send no attempt id. With one, a retry at a new leader gets the messages of a lost response, which would
-     * otherwise block their FIFO queue until the lease ends.
+     * otherwise stay invisible until their leases end.
      */
-    private ReceiveMessageRequest withAttemptId(ReceiveMessageRequest request, ConsumedTopic consumed) {
-        if (!request.getAttemptId().isEmpty() || !pops.isOrdered(consumed.group())) {
+    private static ReceiveMessageRequest withAttemptId(ReceiveMessageRequest request) {
+        if (!request.getAttemptId().isEmpty()) {
             return request;
         }
         ThreadLocalRandom random = ThreadLocalRandom.current();

@@ -172,7 +172,10 @@ final class MessageTaker {
                 return takeAgain(validated, key, open, popTime, dueInOrder(group, key.queue(), popTime, max), 0);
             }
         } else {
-            Offer again = takeAgain(validated, key, open, popTime, due(key, open, popTime, max), 0);
+            List<Lease> unheard = unheard(validated, key, open, max);
+            Offer again = unheard.isEmpty()
+                    ? takeAgain(validated, key, open, popTime, due(key, open, popTime, max), 0)
+                    : takeAgain(validated, key, open, popTime, unheard, 1);
             if (again != null) {
                 return again;
             }
@@ -189,18 +192,9 @@ final class MessageTaker {
         if (!withoutKey.isEmpty()) {
             return open.isIdle() ? addKeys(validated, key, open, popTime, withoutKey) : null;
         }
-        List<Lease> unheard = repeatable(validated, queue);
-        Redelivery again = unheard.isEmpty()
+        Redelivery again = repeatable(validated, queue).isEmpty()
                 ? readAgain(validated, key, open, due(key, open, popTime, max), 0)
-                : readAgain(
-                        validated,
-                        key,
-                        open,
-                        unheard.stream()
-                                .filter(lease -> !open.isOffered(lease.offset()))
-                                .limit(max)
-                                .toList(),
-                        1);
+                : readAgain(validated, key, open, unheard(validated, key, open, max), 1);
         KeyedBatch offered = new KeyedBatch(again.leases(), again.records());
         boolean readsOn = again.leases().size() < max
                 && again.records().length < MAX_BYTES / 2
@@ -245,7 +239,7 @@ final class MessageTaker {
             // Apply would join the two batches, and one topic's acknowledgements would wait for the other's.
             return null;
         }
-        List<Lease> unheard = shared.repeatable(key.group(), key.queue(), validated.attempt()).stream()
+        List<Lease> unheard = repeatable(validated, key.queue()).stream()
                 .filter(own::contains)
                 .limit(max)
                 .toList();
@@ -287,9 +281,16 @@ final class MessageTaker {
     /** The messages of a lost response to the same attempt. */
     List<Lease> repeatable(ValidatedPop validated, QueueId queue) {
         String group = validated.group().name();
-        return validated.byKey() && !validated.isRetryQueue(queue)
+        return !validated.inOrder() || (validated.byKey() && !validated.isRetryQueue(queue))
                 ? shared.ofAttempt(group, queue, validated.attempt())
                 : shared.repeatable(group, queue, validated.attempt());
+    }
+
+    private List<Lease> unheard(ValidatedPop validated, Offers.Key key, Offers open, int max) {
+        return repeatable(validated, key.queue()).stream()
+                .filter(lease -> !open.isOffered(lease.offset()))
+                .limit(max)
+                .toList();
     }
 
     /** First message of a queue that nobody of the group has taken yet. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param invisibleMillis how long popped messages stay hidden from the rest of the consumer group
  * @param fromEnd whether a consumer group without a saved offset starts at the queue's end
  * @param ordered whether a queue delivers nothing while one of its messages is unacknowledged
- * @param attemptId identifies an ordered pop and its retries; null for none
+ * @param attemptId identifies a pop and its retries; null for none
  * @param expression the filter; null or empty for all messages
  * @param waitMillis how long the request may wait for messages
  * @param forwarded whether another node forwarded the request; the session then belongs to that node

@@ -205,6 +205,9 @@ public final class PopService {
         }
         int maxMessages = byKey && isOrderedPush(request) ? 1 : MAX_MESSAGES;
         String attempt = request.attemptId();
+        boolean repeatable = request.ordered()
+                || byKey
+                || (request.selfContained() && state.featureLevel().allows(Feature.UNORDERED_ATTEMPTS));
         // A retry topic is created with its first message, which a start at the end would skip.
         boolean fromEnd = request.fromEnd() && !SystemTopic.isRetry(request.topic());
         return new ValidatedPop(
@@ -215,7 +218,7 @@ public final class PopService {
                 request.invisibleMillis(),
                 fromEnd,
                 request.ordered(),
-                attempt == null || attempt.length() > MAX_ATTEMPT_CHARS || !(request.ordered() || byKey) ? "" : attempt,
+                attempt == null || attempt.length() > MAX_ATTEMPT_CHARS || !repeatable ? "" : attempt,
                 request.selfContained()
                         ? selections.exactly(request.expressionType(), request.expression())
                         : selections.of(request.expressionType(), request.expression()),

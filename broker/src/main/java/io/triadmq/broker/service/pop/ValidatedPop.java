@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param invisibleMillis the length of the lease
  * @param fromEnd whether a consumer group without an offset starts at the queue's end, unless the queue is young
  * @param inOrder whether unacknowledged messages hold back later ones
- * @param attempt identifies an ordered request and its retries; otherwise empty
+ * @param attempt identifies a request and its retries; empty for none
  * @param wanted the filter for new messages
  * @param wantedAgain the filter for redeliveries; null accepts all
  */

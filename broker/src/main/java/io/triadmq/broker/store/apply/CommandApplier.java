@@ -70,7 +70,7 @@ final class CommandApplier {
         this.offsets = offsets;
         this.locks = locks;
         this.shared = shared;
-        this.pops = new PopApplier(topics, shared, offsets, gaplessTime);
+        this.pops = new PopApplier(topics, shared, offsets, gaplessTime, this::featureLevel);
         this.producers = producers;
         this.gaplessTime = gaplessTime;
         this.terms = terms;

@@ -5,6 +5,8 @@ import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.entry.LeaseCommand;
 import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.model.Attempt;
+import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Lease;
 import io.triadmq.broker.store.model.LeaseId;
@@ -32,8 +34,15 @@ final class PopApplier {
     private final SharedQueueTable queues;
     private final OffsetTable offsets;
     private final GaplessLogTime gaplessTime;
+    private final FeatureLevel level;
 
-    PopApplier(TopicRegistry topics, SharedQueueTable queues, OffsetTable offsets, GaplessLogTime gaplessTime) {
+    PopApplier(
+            TopicRegistry topics,
+            SharedQueueTable queues,
+            OffsetTable offsets,
+            GaplessLogTime gaplessTime,
+            FeatureLevel level) {
+        this.level = level;
         this.topics = topics;
         this.queues = queues;
         this.offsets = offsets;
@@ -81,15 +90,17 @@ final class PopApplier {
             StoreBatch batch) {
         QueueId queue = command.queue();
         String group = command.group();
+        long attempt = unorderedAttempt(command);
         if (command.orderKeys().isEmpty()) {
-            takeAgain(command, shared, now, taken, batch);
+            takeAgain(command, shared, attempt, now, taken, batch);
         } else {
             takeAgainInOrder(command, shared, now, taken, batch);
         }
         if (fits && command.to() > command.from()) {
             for (int i = 0; i < command.offsets().size(); i++) {
                 long offset = command.offsets().get(i);
-                Lease lease = new Lease(offset, command.popTime(), leaseEnd(command, now), 1);
+                Lease lease =
+                        new Lease(offset, command.popTime(), leaseEnd(command, now), 1).withKey(Lease.NO_HASH, attempt);
                 queues.put(
                         group,
                         queue,
@@ -100,9 +111,16 @@ final class PopApplier {
             }
             queues.moveTo(group, queue, shared, command.to(), batch);
         }
-        if (!command.attempt().isEmpty() && !taken.isEmpty()) {
+        if (attempt == Lease.NO_HASH && !command.attempt().isEmpty() && !taken.isEmpty()) {
             queues.putAttempt(group, queue, shared, new Attempt(command.attempt(), command.popTime()), batch);
         }
+    }
+
+    /** Several unordered consumers share a queue, so each lease holds its attempt. An ordered queue has only one. */
+    private long unorderedAttempt(LeaseCommand.TakeMessages command) {
+        return command.orderKeys().isEmpty() && !command.attempt().isEmpty() && level.allows(Feature.UNORDERED_ATTEMPTS)
+                ? Lease.hashOf(command.attempt())
+                : Lease.NO_HASH;
     }
 
     /** Gives each new message a waiting lease, and a key to the leases from before order per key was switched on. */
@@ -171,16 +189,23 @@ final class PopApplier {
     }
 
     private void takeAgain(
-            LeaseCommand.TakeMessages command, SharedQueue shared, long now, Set<Long> taken, StoreBatch batch) {
+            LeaseCommand.TakeMessages command,
+            SharedQueue shared,
+            long attempt,
+            long now,
+            Set<Long> taken,
+            StoreBatch batch) {
         for (LeaseId again : command.again()) {
             Lease lease = find(shared, again);
             // A name is given once: who had the message before must not end what begins now.
             if (lease == null || lease.popTime() == command.popTime()) {
                 continue;
             }
-            Lease next = retaken(command, shared, lease, now);
+            Lease next = attempt != Lease.NO_HASH && lease.attemptHash() == attempt
+                    ? lease.repeated(command.popTime(), leaseEnd(command, now))
+                    : retaken(command, shared, lease, now);
             if (next != null) {
-                queues.put(command.group(), command.queue(), shared, next, batch);
+                queues.put(command.group(), command.queue(), shared, next.withKey(Lease.NO_HASH, attempt), batch);
                 queues.finishAcknowledged(command.group(), command.queue(), shared, lease, batch);
                 taken.add(lease.offset());
             } else if (!command.attempt().isEmpty()) {

@@ -189,7 +189,7 @@ final class SharedQueue {
         return withoutKey;
     }
 
-    /** The leases with a key that this attempt has taken, by offset. */
+    /** The leases that hold the hash of this attempt, by offset. */
     List<Lease> ofAttempt(String id) {
         long hash = Lease.hashOf(id);
         return List.copyOf(byAttempt.subSet(

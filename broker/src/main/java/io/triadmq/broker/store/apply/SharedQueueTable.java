@@ -111,15 +111,16 @@ final class SharedQueueTable implements SharedQueues {
 
     private static byte[] valueOf(Lease lease) {
         byte[] unordered = unorderedValueOf(lease);
-        if (!lease.isOrdered() && !lease.hasKey()) {
+        boolean hashes = lease.hasKey() || lease.attemptHash() != Lease.NO_HASH;
+        if (!lease.isOrdered() && !hashes) {
             return unordered;
         }
-        byte[] value = Arrays.copyOf(unordered, unordered.length + (lease.hasKey() ? 3 : 1) * Long.BYTES);
+        byte[] value = Arrays.copyOf(unordered, unordered.length + (hashes ? 3 : 1) * Long.BYTES);
         BigEndian.putLong(
                 value,
                 unordered.length,
                 (lease.acknowledged() ? ACKNOWLEDGED : 0) | Integer.toUnsignedLong(lease.orderKey()));
-        if (lease.hasKey()) {
+        if (hashes) {
             BigEndian.putLong(value, unordered.length + 8, lease.keyHash());
             BigEndian.putLong(value, unordered.length + 16, lease.attemptHash());
         }

@@ -21,7 +21,7 @@ public sealed interface LeaseCommand extends GroupCommand {
      * @param to where the next one goes on; what lies between and is not in {@code offsets} is finished: nobody wants it
      * @param offsets of messages from {@code from} on
      * @param again messages that were taken before and whose time is up, or which the same attempt has taken
-     * @param attempt by what a consumer of messages in order knows this request and its repetitions; empty: by nothing
+     * @param attempt identifies a request and its retries; empty for none
      * @param orderKeys of an ordered pop: a {@link Lease#orderKey} for each of {@code again}, then of {@code offsets}; else empty
      * @param keys with order per key, a {@link Lease#keyHash} by offset; else null. It lists the wanted messages from {@code from}
      *     on, of which those outside {@code offsets} wait and are not finished. It may also list earlier leases that lack a key

@@ -38,6 +38,9 @@ public record Feature(int level) {
     /** Order keys in leases, and acknowledgements that wait for earlier messages. */
     public static final Feature ORDERED_LEASES = new Feature(4);
 
+    /** Attempt ids in unordered leases, so that a retry gets the messages of a lost response. */
+    public static final Feature UNORDERED_ATTEMPTS = new Feature(4);
+
     /** Half messages that are checked until they are resolved, keep commit order, share a request, or are parked. */
     public static final Feature MANAGED_TRANSACTIONS = new Feature(4);
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param orderKey hash of the message group, if an ordered pop took the message; else {@link #UNORDERED}
  * @param acknowledged the acknowledgement waits for an earlier message of the same batch and message group
  * @param keyHash with order per key, the {@linkplain #hashOf hash} of the message's key; else {@link #NO_HASH}
- * @param attemptHash with order per key, the hash of the attempt id that took the message; else {@link #NO_HASH}
+ * @param attemptHash the hash of the attempt id that took the message; {@link #NO_HASH} without one, or in queue order
  */
 public record Lease(
         long offset,

@@ -40,7 +40,7 @@ public interface SharedQueues {
     /** What the last attempt to take messages in order has got, if it had this name, and not finished; by offset. */
     List<Lease> repeatable(String group, QueueId queue, String attempt);
 
-    /** With order per key: the unfinished messages that an attempt has taken, by offset. */
+    /** With order per key or without order: the unfinished messages that an attempt has taken, by offset. */
     List<Lease> ofAttempt(String group, QueueId queue, String attempt);
 
     /** Whether an unfinished message has this {@link Lease#keyHash}. */
