@@ -33,7 +33,7 @@ jobs:
       - name: Install what the actions need
         run: |
           apt-get update -qq
-          apt-get install -qq --no-install-recommends git ca-certificates
+          apt-get install -qq --no-install-recommends git ca-certificates curl
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -42,6 +42,20 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache-dependency-path: examples/**/go.sum
+      - uses: dtolnay/rust-toolchain@master
+        with:
+          toolchain: 1.95.0
+          components: clippy, rustfmt
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cargo/registry
+            ~/.cache/triadmq/cargo
+          key: cargo-1.95.0-${{ hashFiles('chaos-tests/clients/grpc-rust/Cargo.lock') }}
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

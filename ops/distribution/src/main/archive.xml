@@ -80,7 +80,7 @@
         <fileSet>
             <directory>${project.basedir}/../../examples</directory>
             <outputDirectory>examples</outputDirectory>
-            <includes><include>README.md</include><include>src/**</include><include>grpc/**</include></includes>
+            <includes><include>README.md</include><include>src/**</include><include>grpc/**</include><include>go/**</include></includes>
             <excludes><exclude>**/node_modules/**</exclude><exclude>**/target/**</exclude></excludes>
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>

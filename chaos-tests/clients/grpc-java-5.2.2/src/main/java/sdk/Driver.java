@@ -14,8 +14,8 @@ import org.apache.rocketmq.client.apis.ClientConfigurationBuilder;
 import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
 
 /**
- * An application of the gRPC SDK that a test remote-controls with lines of {@link Fields}. {@code grpc-node/driver.js} takes
- * the same commands.
+ * An application of the gRPC SDK that a test remote-controls with lines of {@link Fields}. The drivers in the other
+ * languages take the same commands.
  *
  * <p>A command has a number {@code call}, a {@code verb} and the name of a {@code client}. Commands run concurrently. The
  * answer has the same {@code call}, and {@code error} if the SDK threw. A line without {@code call} is a message that the
@@ -35,6 +35,7 @@ import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
  * close     of a consumer; Java only
  *
  * CONNECTION: endpoints [user password] [tls=true|false] [timeoutMillis]; whatever is absent has the SDK's default
+ * Go remoting only: [fifo=true] for producer and push, [retries] for push. Python only: [async=true] for send.
  * </pre>
  */
 public final class Driver {
@@ -74,7 +75,10 @@ public final class Driver {
                         new StaticSessionCredentialsProvider(user, command.get("password"))));
         command.find("namespace").ifPresent(builder::setNamespace);
         command.find("tls").map(Boolean::parseBoolean).ifPresent(builder::enableSsl);
-        command.find("timeoutMillis").map(Long::parseLong).map(Duration::ofMillis).ifPresent(builder::setRequestTimeout);
+        command.find("timeoutMillis")
+                .map(Long::parseLong)
+                .map(Duration::ofMillis)
+                .ifPresent(builder::setRequestTimeout);
         return builder.build();
     }
 

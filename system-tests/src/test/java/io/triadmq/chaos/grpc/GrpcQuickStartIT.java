@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the programs in {@code examples/grpc} against {@code triad dev}, with the steps of {@code docs/develop/grpc.md}. */
+/** Runs the programs in {@code examples/grpc} and {@code examples/go} against {@code triad dev}, with the steps of {@code docs/develop/grpc.md}. */
 final class GrpcQuickStartIT {
     /** On default settings an SDK waits 3 s for a call, which an overloaded machine does not always keep. */
     private static final int ATTEMPTS = 4;
@@ -31,6 +32,7 @@ final class GrpcQuickStartIT {
     static Path directory;
 
     private static LineProcess dev;
+    private static int nameServerPort;
     private static int grpcPort;
 
     private record Run(int exitCode, String output) {
@@ -42,14 +44,21 @@ final class GrpcQuickStartIT {
         }
 
         boolean timedOut() {
-            return exitCode != 0 && (output.contains("DEADLINE_EXCEEDED") || output.contains("TimeoutException"));
+            return exitCode != 0
+                    && Stream.of(
+                                    "DEADLINE_EXCEEDED",
+                                    "DeadlineExceeded",
+                                    "TimeoutException",
+                                    "Timeout expired",
+                                    "request timeout")
+                            .anyMatch(output::contains);
         }
     }
 
     @BeforeAll
     static void startDev() throws Exception {
         List<String> output = new CopyOnWriteArrayList<>();
-        int nameServerPort = FreePorts.next();
+        nameServerPort = FreePorts.next();
         grpcPort = FreePorts.next();
         dev = LineProcess.start(
                 OwnProgram.command(
@@ -85,9 +94,10 @@ final class GrpcQuickStartIT {
     @Tag("long")
     void quickStart_receivesWhatItSent(Sdk sdk) throws Exception {
         sdk.assumeInstalled();
-        Run run = run(sdk.quickStart(directory));
+        List<String> command = sdk.quickStart(directory, "127.0.0.1:" + grpcPort);
+        Run run = run(command);
         for (int attempt = 1; attempt < ATTEMPTS && run.timedOut(); attempt++) {
-            run = run(sdk.quickStart(directory));
+            run = run(command);
         }
 
         assertEquals(0, run.exitCode(), run.output());
@@ -98,7 +108,7 @@ final class GrpcQuickStartIT {
     @ParameterizedTest
     @EnumSource
     void quickStart_namesTheVersionThatIsTested(Sdk sdk) throws IOException {
-        String version = sdk.title().substring(sdk.title().indexOf(' ') + 1);
+        String version = sdk.version();
         assertTrue(Files.readString(sdk.quickStartProject()).contains(version), version);
     }
 
@@ -106,7 +116,8 @@ final class GrpcQuickStartIT {
         Path output = Files.createTempFile(directory, "output", ".txt");
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-        builder.environment().put("GRPC_ENDPOINTS", "localhost:" + grpcPort);
+        builder.environment().put("GRPC_ENDPOINTS", "127.0.0.1:" + grpcPort);
+        builder.environment().put("NAMESRV_ADDR", "127.0.0.1:" + nameServerPort);
         Process process = builder.start();
         try {
             process.waitFor(SdkDriver.TIMEOUT.toSeconds(), TimeUnit.SECONDS);

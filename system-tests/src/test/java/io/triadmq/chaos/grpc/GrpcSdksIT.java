@@ -1,448 +1,41 @@
 package io.triadmq.chaos.grpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.chaos.compatibility.Chapter;
 import io.triadmq.chaos.grpc.SdkFixture.Scene;
-import io.triadmq.client.ConcurrentListener;
-import io.triadmq.client.Message;
-import io.triadmq.client.ReceivedMessage;
-import io.triadmq.client.StartPosition;
-import io.triadmq.client.admin.Admin;
-import io.triadmq.client.admin.GroupMember;
-import io.triadmq.client.admin.GroupSpec;
-import io.triadmq.client.consume.PushConsumer;
-import io.triadmq.client.produce.Producer;
-import io.triadmq.ops.cluster.LocalCluster;
 import java.io.IOException;
-import java.lang.annotation.ElementType;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.lang.annotation.Target;
-import java.lang.reflect.Method;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Uses each feature with each SDK, on one broker group of three nodes with access control. Every test has its own topic and
- * consumer group. The SDKs have their default settings, except for a longer request timeout.
- */
-@Tag("interop")
-@Execution(ExecutionMode.CONCURRENT)
-final class GrpcSdksIT {
-    private static final String NODES = "the nodes of GrpcSdksIT";
-
+/** Runs the contract with the Java and Node SDKs, and one smoke case with each SDK of {@link GoPythonRustSdksIT}. */
+final class GrpcSdksIT extends SdkContract {
     /** The Node driver's clients share connections, and with them the backoff for a node that was down. */
     private static final Set<String> KILLED = ConcurrentHashMap.newKeySet();
 
-    @TempDir
-    static Path directory;
+    GrpcSdksIT() {
+        super(1, Sdk.JAVA, Sdk.NODE);
+    }
 
-    private static SdkFixture fixture;
-    private static LocalCluster cluster;
-    private static Admin admin;
-    private static Operator operator;
-
-    /** A test with a row on the compatibility page. */
-    @Target(ElementType.METHOD)
-    @Retention(RetentionPolicy.RUNTIME)
     @ParameterizedTest
+    @EnumSource(names = {"GO", "PYTHON", "RUST", "GO_REMOTING"})
     @ResourceLock(value = NODES, mode = ResourceAccessMode.READ)
-    private @interface Feature {
-        String value();
+    void otherSdk_receivesWhatItSent(Sdk sdk) throws Exception {
+        normalMessage_arrivesUnchanged(sdk);
     }
 
-    @BeforeAll
-    static void start() throws Exception {
-        fixture = new SdkFixture(directory);
-        fixture.start();
-        cluster = fixture.cluster();
-        admin = fixture.admin();
-        operator = fixture.operator();
-    }
-
-    @AfterAll
-    static void stop() {
-        fixture.close();
-    }
-
-    @Feature("send: normal, with id, tag, keys and properties")
-    @EnumSource
-    void normalMessage_arrivesUnchanged(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        Fields sent =
-                scene.message("grüße").with("tag", "paid").with("keys", "k1 k2").with("p.region", "süd");
-
-        String id = scene.producer().send(sent).id();
-
-        Fields got = scene.simple(Fields.NONE).receive(1).get(0);
-        assertEquals(id, got.id());
-        assertEquals(1, got.attempt());
-        sent.values().forEach((name, value) -> assertEquals(value, got.get(name), name));
-        assertEquals(
-                List.of("p.region"),
-                got.values().keySet().stream()
-                        .filter(name -> name.startsWith("p."))
-                        .toList());
-    }
-
-    @Feature("send: a body of 4 MB")
-    @EnumSource
-    void largeBody_arrivesUnchanged(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        byte[] body = new byte[4_000_000];
-        new Random(1).nextBytes(body);
-
-        scene.producer().send(Fields.message(scene.name, body));
-
-        assertArrayEquals(body, scene.simple(Fields.NONE).receive(1).get(0).body());
-    }
-
-    @Feature("send: FIFO, consumed in order by a PushConsumer")
-    @EnumSource
-    void fifoMessages_keepTheOrderOfTheirGroup(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "FIFO");
-        operator.createGroup(scene.name, true, 16);
-        SdkClient producer = scene.producer();
-        List<String> numbers =
-                IntStream.range(0, 10).mapToObj(Integer::toString).toList();
-        List<String> groups = List.of("order-1", "order-2", "order-3");
-        for (String number : numbers) {
-            for (String group : groups) {
-                producer.send(scene.message(number).with("messageGroup", group));
-            }
-        }
-
-        List<Fields> got = scene.push(Fields.NONE).next(numbers.size() * groups.size());
-
-        for (String group : groups) {
-            assertEquals(
-                    numbers,
-                    got.stream()
-                            .filter(message -> message.get("messageGroup").equals(group))
-                            .map(Fields::text)
-                            .toList());
-        }
-    }
-
-    @Feature("send: delayed")
-    @EnumSource
-    void delayedMessage_isNotEarly(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "DELAY");
-        SdkClient producer = scene.producer();
-        SdkClient consumer = scene.simple(Fields.NONE);
-        long due = System.currentTimeMillis() + 2000;
-
-        producer.send(scene.message("later").with("deliverAt", due));
-
-        Fields got = consumer.receive(1).get(0);
-        assertTrue(System.currentTimeMillis() >= due);
-        assertEquals(Long.toString(due), got.get("deliverAt"));
-    }
-
-    @Feature("send: recall of a delayed message")
-    @EnumSource
-    void recalledMessage_isNotDelivered(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "DELAY");
-        SdkClient producer = scene.producer();
-        SdkClient consumer = scene.simple(Fields.NONE);
-        // A slow machine may miss the time for the recall; then a longer delay is tried.
-        for (long delay = 3000; ; delay *= 3) {
-            long due = System.currentTimeMillis() + delay;
-            Fields receipt = producer.send(scene.message("recalled " + delay).with("deliverAt", due));
-            try {
-                Fields recall = Fields.of("topic", scene.name).with("handle", receipt.get("handle"));
-                assertEquals(receipt.id(), producer.call("recall", recall).id());
-            } catch (SdkException e) {
-                assertTrue(System.currentTimeMillis() > due - 1000, e::toString);
-                consumer.receive(1);
-                continue;
-            }
-            producer.send(scene.message("kept").with("deliverAt", due + 1000));
-
-            assertEquals(List.of("kept"), texts(consumer.receive(1)));
-            assertEquals(List.of(), consumer.receiveOnce(1));
-            return;
-        }
-    }
-
-    @Feature("send: priorities")
-    @EnumSource
-    void higherPriority_isReceivedFirst(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "PRIORITY");
-        SdkClient producer = scene.producer();
-        for (int priority : new int[] {1, 0, 3, 2}) {
-            producer.send(scene.message("priority " + priority).with("priority", priority));
-        }
-
-        SdkClient consumer = scene.simple(Fields.NONE);
-        for (int priority = 3; priority >= 0; priority--) {
-            assertEquals(List.of("priority " + priority), texts(consumer.receive(1)));
-        }
-    }
-
-    @Feature("send: transactions, with commit and rollback")
-    @EnumSource
-    void transaction_isDeliveredOnlyIfCommitted(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "TRANSACTION");
-        SdkClient producer = scene.start("producer", Fields.of("check", "UNKNOWN"));
-
-        producer.send(scene.message("rolled back").with("end", "rollback"));
-        String id =
-                producer.send(scene.message("committed").with("end", "commit")).id();
-
-        SdkClient consumer = scene.simple(Fields.NONE);
-        assertEquals(id, consumer.receive(1).get(0).id());
-        assertEquals(List.of(), consumer.receiveOnce(1));
-    }
-
-    @Feature("send: transactions, resolved by a check")
-    @EnumSource
-    void openTransaction_isResolvedByTheChecker(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "TRANSACTION");
-        SdkClient producer = scene.start("producer", Fields.of("check", "COMMIT"));
-
-        String id = producer.send(scene.message("open").with("p.order", "7").with("end", "none"))
-                .id();
-
-        Fields checked = producer.next(1).get(0);
-        assertEquals(
-                List.of(id, scene.name, "open", "7"),
-                List.of(checked.id(), checked.get("topic"), checked.text(), checked.get("p.order")));
-        assertEquals(id, scene.simple(Fields.NONE).receive(1).get(0).id());
-    }
-
-    @Feature("SimpleConsumer: receive, change the invisible time, acknowledge")
-    @EnumSource
-    void simpleConsumer_getsAMessageAgainUntilItAcknowledges(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        String id = scene.producer().send(scene.message("again")).id();
-        SdkClient consumer = scene.simple(Fields.NONE);
-        consumer.receive(1);
-
-        consumer.call("hide", Fields.of("id", id).with("invisibleMillis", 1000));
-
-        Fields again = consumer.receive(1).get(0);
-        assertEquals(List.of(id, 2, scene.name), List.of(again.id(), again.attempt(), again.get("topic")));
-        consumer.call("hide", Fields.of("id", id).with("invisibleMillis", 600_000));
-        consumer.ack(again);
-        scene.awaitNoBacklog();
-    }
-
-    @Feature("PushConsumer: consume and acknowledge")
-    @EnumSource
-    void pushConsumer_acknowledgesWhatItConsumed(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        SdkClient consumer = scene.push(Fields.NONE);
-        SdkClient producer = scene.producer();
-        List<String> ids = new ArrayList<>();
-        for (int i = 0; i < 40; i++) {
-            ids.add(producer.send(scene.message("m" + i)).id());
-        }
-
-        assertEquals(
-                ids.stream().sorted().toList(),
-                consumer.next(ids.size()).stream().map(Fields::id).sorted().toList());
-        scene.awaitNoBacklog();
-        List<GroupMember> members = admin.consumerGroups().members(scene.name);
-        assertEquals(1, members.size(), members::toString);
-    }
-
-    @Feature("PushConsumer: retries and dead letters")
-    @EnumSource
-    void failingMessage_becomesADeadLetter(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        operator.createGroup(scene.name, false, 1);
-        String id = scene.producer()
-                .send(scene.message("bad").with("tag", "poison"))
-                .id();
-
-        SdkClient consumer = scene.push(Fields.of("failTag", "poison"));
-
-        assertEquals(
-                List.of(1, 2), consumer.next(2).stream().map(Fields::attempt).toList());
-        scene.awaitDeadLetter(id);
-        assertEquals(List.of(), consumer.drain());
-    }
-
-    @Feature("PushConsumer: retries and dead letters, FIFO")
-    @EnumSource
-    void failingFifoMessage_blocksItsGroupUntilItIsADeadLetter(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "FIFO");
-        operator.createGroup(scene.name, true, 1);
-        SdkClient producer = scene.producer();
-        String id = producer.send(scene.message("bad").with("tag", "poison").with("messageGroup", "g"))
-                .id();
-        producer.send(scene.message("good").with("messageGroup", "g"));
-
-        SdkClient consumer = scene.push(Fields.of("failTag", "poison"));
-
-        assertEquals(List.of("bad", "bad", "good"), texts(consumer.next(3)));
-        scene.awaitDeadLetter(id);
-    }
-
-    @Feature("PushConsumer: order per key")
-    @EnumSource
-    void failingMessageGroup_blocksNoOther_withOrderPerKey(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "FIFO");
-        fixture.admin().consumerGroups().put(GroupSpec.of(scene.name).withOrderPerKey(true));
-        SdkClient producer = scene.producer();
-        // "Aa" and "BB" have the same hash code, and so the same queue.
-        producer.send(scene.message("bad").with("tag", "poison").with("messageGroup", "Aa"));
-        producer.send(scene.message("blocked").with("messageGroup", "Aa"));
-        List<String> numbers = List.of("1", "2", "3");
-        for (String number : numbers) {
-            producer.send(scene.message(number).with("messageGroup", "BB"));
-        }
-
-        SdkClient consumer = scene.push(Fields.of("failTag", "poison"));
-
-        List<String> got = new ArrayList<>();
-        while (got.size() < numbers.size()) {
-            got.addAll(texts(consumer.next(1)));
-            got.remove("bad");
-        }
-        assertEquals(numbers, got);
-    }
-
-    @Feature("filters: tags")
-    @EnumSource
-    void tagFilter_comparesTheText(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        SdkClient producer = scene.producer();
-        // "Aa" and "BB" have the same hash code.
-        for (String tag : List.of("BB", "Aa", "other", "paid")) {
-            producer.send(scene.message(tag).with("tag", tag));
-        }
-
-        SdkClient consumer = scene.simple(Fields.of("tags", "Aa || paid"));
-
-        assertEquals(
-                List.of("Aa", "paid"),
-                texts(consumer.receive(2)).stream().sorted().toList());
-        assertEquals(List.of(), consumer.receiveOnce(1));
-    }
-
-    @Feature("filters: SQL92")
-    @EnumSource
-    void sqlFilter_selectsByProperties(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        SdkClient producer = scene.producer();
-        for (String amount : List.of("5", "500", "50")) {
-            producer.send(scene.message(amount).with("p.amount", amount));
-        }
-
-        SdkClient consumer = scene.simple(Fields.of("sql", "amount > 100"));
-
-        assertEquals(List.of("500"), texts(consumer.receive(1)));
-        assertEquals(List.of(), consumer.receiveOnce(1));
-    }
-
-    @Feature("across protocols: sent with gRPC, read with remoting")
-    @EnumSource
-    void grpcMessage_reachesARemotingConsumer(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        String text = "grüße ".repeat(2000);
-        String id = scene.producer()
-                .send(scene.message(text)
-                        .with("tag", "paid")
-                        .with("keys", "k1 k2")
-                        .with("p.region", "süd"))
-                .id();
-
-        CompletableFuture<ReceivedMessage> first = new CompletableFuture<>();
-        try (PushConsumer consumer = PushConsumer.builder(scene.name)
-                .nameServers(cluster.nameServerAddresses())
-                .credentials(SdkFixture.USER)
-                .subscribe(scene.name, "paid")
-                .startPosition(StartPosition.first())
-                .startConcurrent(messages -> {
-                    first.complete(messages.get(0));
-                    return ConcurrentListener.Result.SUCCESS;
-                })) {
-            ReceivedMessage got = first.get(SdkDriver.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            assertEquals(
-                    List.of(id, text, List.of("k1", "k2"), "süd"),
-                    List.of(got.msgId(), new String(got.body(), UTF_8), got.keyList(), got.property("region")));
-        }
-    }
-
-    @Feature("across protocols: sent with remoting and compressed, read with gRPC")
-    @EnumSource
-    void compressedRemotingMessage_reachesAGrpcConsumer(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        String text = "grüße ".repeat(2000);
-        String id;
-        try (Producer producer = Producer.builder(scene.name)
-                .nameServers(cluster.nameServerAddresses())
-                .credentials(SdkFixture.USER)
-                .sendTimeout(SdkDriver.TIMEOUT)
-                .build()) {
-            id = producer.send(new Message(scene.name, "paid", "k1 k2", text.getBytes(UTF_8))
-                            .putUserProperty("region", "süd"))
-                    .msgId();
-        }
-        assertTrue(admin.messages().byId(id, scene.name).orElseThrow().isCompressed());
-
-        Fields got = scene.simple(Fields.NONE).receive(1).get(0);
-
-        assertEquals(
-                List.of(id, text, "paid", "k1 k2", "süd"),
-                List.of(got.id(), got.text(), got.get("tag"), got.get("keys"), got.get("p.region")));
-    }
-
-    @Feature("credentials: a wrong password and a missing right are refused")
-    @EnumSource
-    void clientWithoutTheRight_doesNotStart(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        String forbidden = "Payroll" + sdk;
-        operator.createTopic(forbidden, 1, Map.of());
-
-        for (Fields wrong : List.of(Fields.of("password", "wrong"), Fields.of("topic", forbidden))) {
-            String error = assertThrows(SdkException.class, () -> scene.start("producer", wrong))
-                    .getMessage();
-            assertTrue(error.contains("Unauthorized"), error);
-        }
-    }
-
-    /** The other tests use TLS in Java, where it is the default. Node does not trust the broker's own certificate. */
-    @Feature("transport: without TLS")
-    @EnumSource
-    void plainConnection_isServedOnTheSamePort(Sdk sdk) throws Exception {
-        Scene scene = fixture.scene(sdk, "NORMAL");
-        Fields plain = Fields.of("tls", false);
-
-        String id = scene.start("producer", plain).send(scene.message("plain")).id();
-
-        assertEquals(id, scene.simple(plain).receive(1).get(0).id());
-    }
-
-    @Feature("transport: TLS with the broker's self-signed certificate")
-    @EnumSource(names = "JAVA")
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "GO"})
+    @ResourceLock(value = NODES, mode = ResourceAccessMode.READ)
     void tlsConnection_needsNoSettingOnTheBroker(Sdk sdk) throws Exception {
         Scene scene = fixture.scene(sdk, "NORMAL");
         Fields tls = Fields.of("tls", true);
@@ -453,8 +46,8 @@ final class GrpcSdksIT {
     }
 
     /** The Node SDK has one address, here a follower's. {@link GrpcLeaderKillIT} kills more often, and measures the gaps. */
-    @Feature("failover: FIFO sends and consumption go on after the leader was killed")
-    @EnumSource
+    @ParameterizedTest
+    @EnumSource(names = {"JAVA", "NODE"})
     @ResourceLock(NODES)
     @Tag("long")
     void leaderKill_losesAndReordersNothing(Sdk sdk) throws Exception {
@@ -485,31 +78,45 @@ final class GrpcSdksIT {
 
     /** A feature that does not work fails its own test, so the page may say "pass" for each. */
     @Test
-    void compatibilityPage_listsTheFeaturesOfThisClass() throws IOException {
+    void compatibilityPage_listsTheTestedFeatures() throws IOException {
         StringBuilder chapter = new StringBuilder(Chapter.head(
                 Stream.concat(Stream.of(""), Stream.of(Sdk.values()).map(Sdk::title))
                         .toList()));
-        Stream.of(GrpcSdksIT.class.getDeclaredMethods())
+        Stream<String> ofContract = Stream.of(SdkContract.class.getDeclaredMethods())
                 .filter(method -> method.isAnnotationPresent(Feature.class))
-                .map(GrpcSdksIT::row)
-                .sorted(String.CASE_INSENSITIVE_ORDER)
-                .forEach(chapter::append);
-        chapter.append(
-                "\nThe SDKs for Go, C++, C#, Python and Rust were not run. See [gRPC](../develop/grpc.md#sdks).\n");
+                .map(method -> method.getAnnotation(Feature.class))
+                .map(feature -> row(feature.value(), feature.reason(), feature.lacking()));
+        // From this class and SdkFailoverIT.
+        Stream<String> others = Stream.of(
+                row(
+                        "transport: TLS with the broker's self-signed certificate",
+                        "not run",
+                        Sdk.NODE,
+                        Sdk.PYTHON,
+                        Sdk.RUST,
+                        Sdk.GO_REMOTING),
+                row("failover: FIFO sends and consumption go on after the leader was killed", "not run"),
+                row("failover: transaction checks after a restart of all nodes", "new producers only", Sdk.RUST));
+        Stream.concat(ofContract, others).sorted(String.CASE_INSENSITIVE_ORDER).forEach(chapter::append);
+        chapter.append("""
+
+                Go, Python and Rust ran on two broker groups. The last column is the remoting client `rocketmq-client-go/v2`, at that commit.
+
+                | gRPC SDK | result |
+                |---|---|
+                | C++ | not run; only its request forms are tested |
+                | C# | not run; only its request forms are tested |
+
+                See [gRPC](../develop/grpc.md#sdks).
+                """);
         new Chapter("gRPC SDKs").requireSaying(chapter.toString());
     }
 
-    private static String row(Method test) {
-        List<String> only = List.of(test.getAnnotation(EnumSource.class).names());
-        List<String> cells =
-                new ArrayList<>(List.of(test.getAnnotation(Feature.class).value()));
+    private static String row(String feature, String otherResult, Sdk... exceptions) {
+        List<String> cells = new ArrayList<>(List.of(feature));
         for (Sdk sdk : Sdk.values()) {
-            cells.add(only.isEmpty() || only.contains(sdk.name()) ? "pass" : "not run");
+            cells.add(List.of(exceptions).contains(sdk) ? otherResult : "pass");
         }
         return Chapter.row(cells);
-    }
-
-    private static List<String> texts(List<Fields> messages) {
-        return messages.stream().map(Fields::text).toList();
     }
 }

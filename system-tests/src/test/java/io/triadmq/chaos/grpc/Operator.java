@@ -6,6 +6,7 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMembers;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.TopicSpec;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -19,12 +20,22 @@ record Operator(Admin admin) {
         admin.awaitRoute(name, brokerGroups());
     }
 
+    /** Creates the topic only in these broker groups. */
+    void createTopic(String name, int queues, Map<String, String> attributes, List<String> brokerGroups) {
+        admin.putTopic(new TopicSpec(name, queues, queues, null, null, attributes), brokerGroups);
+        admin.awaitRoute(name, brokerGroups);
+    }
+
     void createGroup(String name, boolean fifo, int retries) {
         admin.consumerGroups().put(new GroupSpec(name, true, true, retries, fifo));
     }
 
     static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + SdkDriver.TIMEOUT.toNanos();
+        await(what, SdkDriver.TIMEOUT, condition);
+    }
+
+    static void await(String what, Duration timeout, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.call()) {
             assertTrue(System.nanoTime() - deadline < 0, "timed out waiting for " + what);
             TimeUnit.MILLISECONDS.sleep(100);

@@ -1,69 +1,151 @@
 package io.triadmq.chaos.grpc;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.triadmq.chaos.stock.GrpcSdkProgram;
+import io.triadmq.ops.cluster.LocalCluster;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A gRPC SDK that the tests run. */
+/** An SDK that the tests run. All but {@link #GO_REMOTING} use gRPC. */
 enum Sdk {
-    JAVA("Java " + GrpcSdkProgram.VERSION),
-    NODE("Node 1.0.8");
+    JAVA("Java", GrpcSdkProgram.VERSION, "grpc/java/pom.xml"),
+    NODE("Node", "1.0.8", "grpc/node/package.json"),
+    GO("Go", "5.1.4", "grpc/go/go.mod"),
+    PYTHON("Python", "5.1.2", "grpc/python/requirements.txt"),
+    RUST("Rust", "5.0.0", "grpc/rust/Cargo.toml"),
+    GO_REMOTING("Go (remoting)", "2173d07", "go/go.mod");
 
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
-    private static final Path EXAMPLES = CHECKOUT.resolve("examples/grpc");
-    private static final Path NODE_MODULES = EXAMPLES.resolve("node/node_modules");
+    private static final Path EXAMPLES = CHECKOUT.resolve("examples");
+    private static final Path DRIVERS = CHECKOUT.resolve("chaos-tests/clients");
+    private static final Path BUILT = CHECKOUT.resolve("target/sdks");
+    private static final Path NODE_MODULES = EXAMPLES.resolve("grpc/node/node_modules");
 
-    private final String title;
+    private final String language;
+    private final String version;
+    private final String quickStartProject;
 
-    Sdk(String title) {
-        this.title = title;
+    Sdk(String language, String version, String quickStartProject) {
+        this.language = language;
+        this.version = version;
+        this.quickStartProject = quickStartProject;
     }
 
-    /** The language and the version. */
     String title() {
-        return title;
+        return language + " " + version;
     }
 
-    /** Skips the test without Node or its SDK. The build provides the Java SDK, so a test fails without that. */
+    String version() {
+        return version;
+    }
+
+    /** Skips the test without the SDK, or fails it in CI. The build provides the Java SDK. */
     void assumeInstalled() {
-        if (this == NODE) {
-            assumeTrue(
-                    Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                            .anyMatch(directory -> Files.isExecutable(Path.of(directory, "node"))),
-                    "node is not installed");
-            assumeTrue(
-                    Files.isDirectory(NODE_MODULES.resolve("rocketmq-client-nodejs")),
-                    "the Node SDK is not installed; run: npm ci --prefix examples/grpc/node");
+        switch (this) {
+            case JAVA -> {}
+            case NODE -> {
+                require(isOnPath("node"), "node is not installed");
+                require(
+                        Files.isDirectory(NODE_MODULES.resolve("rocketmq-client-nodejs")),
+                        "the Node SDK is not installed; run: npm ci --prefix examples/grpc/node");
+            }
+            case PYTHON -> {
+                requireBuilt("python/bin/python");
+                require(
+                        System.getProperty("user.name").equals("root") && isOnPath("ip"),
+                        "the Python SDK runs in a network namespace, which needs root and iproute2");
+            }
+            case RUST -> requireBuilt("rust-driver");
+            case GO -> requireBuilt("go-grpc-driver");
+            case GO_REMOTING -> requireBuilt("go-remoting-driver");
         }
     }
 
-    /** @param directory takes the SDK's log files */
-    List<String> driver(Path directory) {
-        return this == JAVA
-                ? GrpcSdkProgram.command(directory, "sdk.Driver")
-                : node(directory, CHECKOUT.resolve("chaos-tests/clients/grpc-node/driver.js"));
+    /** The addresses that an application gives this SDK. */
+    String endpoints(LocalCluster cluster) {
+        return switch (this) {
+            case JAVA, GO, PYTHON, RUST -> cluster.grpcEndpoints();
+            case NODE -> cluster.grpcEndpoints().split(";", -1)[0];
+            case GO_REMOTING -> cluster.nameServerAddresses();
+        };
     }
 
-    /** @param directory takes the SDK's log files */
-    List<String> quickStart(Path directory) {
-        return this == JAVA
-                ? GrpcSdkProgram.command(
+    /** The first timestamp after the delay that this SDK can send. Python and Rust take whole seconds. */
+    long deliveryTime(long delayMillis) {
+        long time = System.currentTimeMillis() + delayMillis;
+        return this == PYTHON || this == RUST ? (time + 999) / 1000 * 1000 : time;
+    }
+
+    /**
+     * @param directory takes the SDK's log files
+     * @param grpcEndpoints the only addresses that the Python SDK can reach
+     */
+    List<String> driver(Path directory, String grpcEndpoints) {
+        return switch (this) {
+            case JAVA -> GrpcSdkProgram.command(directory, "sdk.Driver");
+            case NODE -> node(directory, DRIVERS.resolve("grpc-node/driver.js"));
+            case PYTHON -> python(directory, grpcEndpoints, DRIVERS.resolve("grpc-python/driver.py"));
+            case RUST -> binary(directory, "rust-driver");
+            case GO -> binary(directory, "go-grpc-driver");
+            case GO_REMOTING -> binary(directory, "go-remoting-driver");
+        };
+    }
+
+    /** Takes the parameters of {@link #driver}. */
+    List<String> quickStart(Path directory, String grpcEndpoints) {
+        return switch (this) {
+            case JAVA ->
+                GrpcSdkProgram.command(
                         directory,
-                        EXAMPLES.resolve("java/src/main/java/QuickStart.java").toString())
-                : node(directory, EXAMPLES.resolve("node/quickstart.js"));
+                        EXAMPLES.resolve("grpc/java/src/main/java/QuickStart.java")
+                                .toString());
+            case NODE -> node(directory, EXAMPLES.resolve("grpc/node/quickstart.js"));
+            case PYTHON -> python(directory, grpcEndpoints, EXAMPLES.resolve("grpc/python/quickstart.py"));
+            case RUST -> binary(directory, "rust-quickstart");
+            case GO -> binary(directory, "go-grpc-quickstart");
+            case GO_REMOTING -> binary(directory, "go-remoting-quickstart");
+        };
     }
 
     /** The file of the quick start that names the SDK's version. */
     Path quickStartProject() {
-        return EXAMPLES.resolve(this == JAVA ? "java/pom.xml" : "node/package.json");
+        return EXAMPLES.resolve(quickStartProject);
+    }
+
+    private static boolean isOnPath(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+    }
+
+    private static void requireBuilt(String program) {
+        require(Files.isExecutable(BUILT.resolve(program)), program + " is missing; run: .ci/sdks build");
+    }
+
+    private static void require(boolean condition, String problem) {
+        assertTrue(condition || !Boolean.parseBoolean(System.getenv("CI")), problem);
+        assumeTrue(condition, problem);
     }
 
     private static List<String> node(Path directory, Path script) {
         return List.of("env", "HOME=" + directory, "NODE_PATH=" + NODE_MODULES, "node", script.toString());
+    }
+
+    private static List<String> python(Path directory, String grpcEndpoints, Path script) {
+        return List.of(
+                "env",
+                "HOME=" + directory,
+                BUILT.resolve("python/bin/python").toString(),
+                DRIVERS.resolve("grpc-python/isolate.py").toString(),
+                grpcEndpoints,
+                script.toString());
+    }
+
+    private static List<String> binary(Path directory, String name) {
+        return List.of("env", "HOME=" + directory, BUILT.resolve(name).toString());
     }
 }

@@ -25,7 +25,13 @@ final class SdkDriver implements AutoCloseable {
     private volatile boolean ended;
 
     SdkDriver(Sdk sdk, Path directory) throws IOException {
-        this.process = LineProcess.start(sdk.driver(directory), directory.resolve(sdk + "-errors.txt"), this::onLine);
+        this(sdk, directory, "");
+    }
+
+    /** @param grpcEndpoints the only addresses that the Python SDK can reach */
+    SdkDriver(Sdk sdk, Path directory, String grpcEndpoints) throws IOException {
+        this.process = LineProcess.start(
+                sdk.driver(directory, grpcEndpoints), directory.resolve(sdk + "-errors.txt"), this::onLine);
     }
 
     /**

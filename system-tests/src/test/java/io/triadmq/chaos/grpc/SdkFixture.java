@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A three-node broker group with access control, and one driver process for each SDK. Thread-safe once started. */
+/** Three-node broker groups with access control, and one driver process for each SDK. Thread-safe once started. */
 final class SdkFixture implements AutoCloseable {
     private static final Credentials ROOT = new Credentials("root", "secret-of-root");
     static final Credentials USER = new Credentials("alice", "secret-of-alice");
@@ -34,8 +34,9 @@ final class SdkFixture implements AutoCloseable {
         this.directory = directory;
     }
 
-    void start() throws Exception {
+    void start(int brokerGroups) throws Exception {
         cluster = LocalCluster.start(ClusterSpec.in(directory.resolve("cluster"))
+                .groups(brokerGroups)
                 .grpc(true)
                 .brokerProperty("transactionTimeOut", "1000")
                 .brokerProperty("transactionCheckInterval", "1000")
@@ -101,7 +102,7 @@ final class SdkFixture implements AutoCloseable {
     synchronized SdkDriver driver(Sdk sdk) throws IOException {
         sdk.assumeInstalled();
         if (!drivers.containsKey(sdk)) {
-            drivers.put(sdk, new SdkDriver(sdk, directory.resolve(sdk.name())));
+            drivers.put(sdk, new SdkDriver(sdk, directory.resolve(sdk.name()), cluster.grpcEndpoints()));
         }
         return drivers.get(sdk);
     }
@@ -111,8 +112,8 @@ final class SdkFixture implements AutoCloseable {
         String[] addresses = cluster.grpcEndpoints().split(";", -1);
         return Fields.of(
                         "endpoints",
-                        sdk == Sdk.JAVA
-                                ? cluster.grpcEndpoints()
+                        sdk != Sdk.NODE
+                                ? sdk.endpoints(cluster)
                                 : addresses[names.incrementAndGet() % addresses.length])
                 .with("user", USER.accessKey())
                 .with("password", USER.secretKey())
@@ -124,11 +125,16 @@ final class SdkFixture implements AutoCloseable {
         final String name = newName();
         private final Sdk sdk;
         private final SdkDriver driver;
+        private final boolean fifo;
 
         private Scene(Sdk sdk, String messageType) throws IOException {
             this.sdk = sdk;
             this.driver = driver(sdk);
-            operator.createTopic(name, 4, Map.of("message.type", messageType));
+            this.fifo = messageType.equals("FIFO");
+            // Priorities order the messages of one broker group only.
+            List<String> groups =
+                    messageType.equals("PRIORITY") ? cluster.groups().subList(0, 1) : cluster.groups();
+            operator.createTopic(name, 4, Map.of("message.type", messageType), groups);
         }
 
         Fields message(String text) {
@@ -150,7 +156,11 @@ final class SdkFixture implements AutoCloseable {
         SdkClient start(String verb, Fields settings) throws InterruptedException {
             return driver.start(
                     verb,
-                    connection(sdk).with("topic", name).with("group", name).with(settings));
+                    connection(sdk)
+                            .with("topic", name)
+                            .with("group", name)
+                            .with("fifo", fifo)
+                            .with(settings));
         }
 
         void awaitNoBacklog() throws Exception {

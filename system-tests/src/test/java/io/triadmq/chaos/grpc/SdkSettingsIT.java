@@ -54,7 +54,7 @@ final class SdkSettingsIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"JAVA", "NODE"})
     void message_staysInItsNamespace_fromItsCheckThroughItsRetriesToItsDeadLetter(Sdk sdk) throws Exception {
         sdk.assumeInstalled();
         String name = sdk.name();
