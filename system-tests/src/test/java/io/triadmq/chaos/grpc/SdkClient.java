@@ -35,6 +35,22 @@ final class SdkClient {
         return call("send", message);
     }
 
+    /** Retries as an application would. The message may be stored more than once. */
+    void sendUntilAcknowledged(Fields message) throws InterruptedException {
+        long deadline = System.nanoTime() + SdkDriver.TIMEOUT.toNanos();
+        while (true) {
+            try {
+                send(message);
+                return;
+            } catch (SdkException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                TimeUnit.MILLISECONDS.sleep(100);
+            }
+        }
+    }
+
     /** Lets a SimpleConsumer receive until it has this many messages. It acknowledges none. */
     List<Fields> receive(int count) throws InterruptedException {
         long deadline = System.nanoTime() + SdkDriver.TIMEOUT.toNanos();

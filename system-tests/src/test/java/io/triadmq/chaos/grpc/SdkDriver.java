@@ -13,10 +13,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 /** A process with an SDK, in which tests start any number of clients. Thread-safe. */
 final class SdkDriver implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** How Go, Rust and Python say that their start took too long. A cold broker on a busy machine causes that. */
+    private static final Pattern START_TIMED_OUT =
+            Pattern.compile("deadline exceeded|DeadlineExceeded|Timeout expired|initial settings");
+
+    private static final int START_ATTEMPTS = 5;
 
     private final Map<String, CompletableFuture<Fields>> calls = new ConcurrentHashMap<>();
     private final Map<String, BlockingQueue<Fields>> inboxes = new ConcurrentHashMap<>();
@@ -43,8 +50,17 @@ final class SdkDriver implements AutoCloseable {
         BlockingQueue<Fields> inbox = new LinkedBlockingQueue<>();
         inboxes.put(name, inbox);
         SdkClient client = new SdkClient(this, name, inbox);
-        client.call(verb, settings);
-        return client;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                client.call(verb, settings);
+                return client;
+            } catch (SdkException e) {
+                if (attempt == START_ATTEMPTS
+                        || !START_TIMED_OUT.matcher(e.getMessage()).find()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     Fields call(Fields command) throws InterruptedException {

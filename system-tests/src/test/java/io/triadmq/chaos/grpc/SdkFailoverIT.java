@@ -77,8 +77,9 @@ final class SdkFailoverIT {
         for (Sdk sdk : Sdk.values()) {
             operator.createTopic(sdk.name(), 1, Map.of("message.type", "TRANSACTION"));
             producers.put(sdk, client(sdk, "producer", Fields.of("check", "COMMIT")));
-            sendUntilAcknowledged(
-                    producers.get(sdk), Fields.message(sdk.name(), "before").with("end", "none"));
+            producers
+                    .get(sdk)
+                    .sendUntilAcknowledged(Fields.message(sdk.name(), "before").with("end", "none"));
         }
         for (Sdk sdk : Sdk.values()) {
             awaitCheck(sdk, producers.get(sdk), "before");
@@ -96,9 +97,10 @@ final class SdkFailoverIT {
         assertAll(Stream.of(Sdk.values())
                 .sorted(Comparator.comparing(sdk -> sdk == Sdk.GO))
                 .map(sdk -> () -> {
-                    sendUntilAcknowledged(
-                            producers.get(sdk),
-                            Fields.message(sdk.name(), "after").with("end", "none"));
+                    producers
+                            .get(sdk)
+                            .sendUntilAcknowledged(
+                                    Fields.message(sdk.name(), "after").with("end", "none"));
                     awaitCheck(sdk, producers.get(sdk), "after");
                     System.out.println(sdk + " was checked within "
                             + Duration.between(restarted, Instant.now()).toSeconds() + " s");
@@ -168,17 +170,6 @@ final class SdkFailoverIT {
                         settings.with("endpoints", sdk.endpoints(cluster))
                                 .with("topic", sdk.name())
                                 .with("group", sdk.name()));
-    }
-
-    private static void sendUntilAcknowledged(SdkClient producer, Fields message) throws Exception {
-        Operator.await("a send to " + message.get("topic"), () -> {
-            try {
-                producer.send(message);
-                return true;
-            } catch (SdkException notYet) {
-                return false;
-            }
-        });
     }
 
     private static void awaitCheck(Sdk sdk, SdkClient producer, String text) throws Exception {
