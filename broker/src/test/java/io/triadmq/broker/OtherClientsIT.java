@@ -207,6 +207,14 @@ final class OtherClientsIT {
         assertEquals(List.of("BB"), bodies(ask(goPull())));
     }
 
+    @Test
+    void goPullWithoutABatchSize_getsMessages() throws Exception {
+        sendTagged("A", "BB");
+        goHeartbeat("TAG", "*", "");
+
+        assertEquals(List.of("A", "BB"), bodies(ask(goPull().with("maxMsgNums", 0))));
+    }
+
     /** The Node client ali-ons calls itself Java, names no expression type, and keeps messages that have no tag. */
     @Test
     void nodePullBeforeItsHeartbeat_isRefused() throws Exception {

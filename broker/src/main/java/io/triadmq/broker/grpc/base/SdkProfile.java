@@ -5,6 +5,7 @@ import static io.triadmq.broker.grpc.base.SdkTrait.EXPONENTIAL_BACKOFF_ONLY;
 import static io.triadmq.broker.grpc.base.SdkTrait.HANGS_ON_REFUSED_SETTINGS;
 import static io.triadmq.broker.grpc.base.SdkTrait.IGNORES_BODY_ENCODING;
 import static io.triadmq.broker.grpc.base.SdkTrait.LACKS_BODY_EMPTY_STATUS;
+import static io.triadmq.broker.grpc.base.SdkTrait.NEEDS_DELIVERY_TIMESTAMP;
 import static io.triadmq.broker.grpc.base.SdkTrait.NEEDS_LIVE_ADDRESSES;
 import static io.triadmq.broker.grpc.base.SdkTrait.NEEDS_NOT_FOUND_STATUS;
 import static io.triadmq.broker.grpc.base.SdkTrait.NEEDS_PRIORITY_IN_ROUTE;
@@ -40,7 +41,13 @@ public enum SdkProfile {
     /** 5.1.2 needs live addresses and 5.1.3 does not, but both report the version 5.0.1-rc1. */
     GO(Language.GOLANG, List.of("GO", "GOLANG"), NEEDS_LIVE_ADDRESSES, REOPENS_STREAM_LATE, RECEIVES_4_MIB),
 
-    PYTHON(Language.PYTHON, List.of("PYTHON"), REOPENS_STREAM_LATE, STREAM_PER_TARGET_URI, NEEDS_PRIORITY_IN_ROUTE),
+    PYTHON(
+            Language.PYTHON,
+            List.of("PYTHON"),
+            REOPENS_STREAM_LATE,
+            STREAM_PER_TARGET_URI,
+            NEEDS_PRIORITY_IN_ROUTE,
+            NEEDS_DELIVERY_TIMESTAMP),
     PYTHON_UP_TO_5_1_1(PYTHON, "5\\.0\\..*|5\\.1\\.[01](\\..*)?", HANGS_ON_REFUSED_SETTINGS),
 
     RUST(

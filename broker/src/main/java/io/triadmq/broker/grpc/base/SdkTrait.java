@@ -32,6 +32,9 @@ public enum SdkTrait {
     /** Takes an empty response with status 20000 for an error. Go's PushConsumer does so with 40401. */
     NEEDS_NOT_FOUND_STATUS,
 
+    /** Its PushConsumer drops the messages of a response that has no delivery timestamp. */
+    NEEDS_DELIVERY_TIMESTAMP,
+
     /** Panics on the status 41302, which its copy of the protocol lacks. */
     LACKS_BODY_EMPTY_STATUS,
 

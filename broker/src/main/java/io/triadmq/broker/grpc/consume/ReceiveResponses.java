@@ -5,6 +5,7 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import io.triadmq.broker.grpc.base.CallRefusal;
 import io.triadmq.broker.grpc.base.SdkProfile;
+import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.broker.grpc.message.MessageConverter;
 import io.triadmq.broker.grpc.message.ReceiveLimit;
 import io.triadmq.broker.service.pop.PopBatch;
@@ -45,6 +46,11 @@ final class ReceiveResponses {
         this.renewMillis = renewed ? pop.invisibleMillis() : 0;
         this.sdk = sdk;
         responses.add(ConsumeStatuses.RECEIVE_OK);
+        if (sdk.has(SdkTrait.NEEDS_DELIVERY_TIMESTAMP)) {
+            responses.add(ReceiveMessageResponse.newBuilder()
+                    .setDeliveryTimestamp(MessageConverter.timestamp(System.currentTimeMillis()))
+                    .build());
+        }
     }
 
     void add(PopBatch popBatch) {
@@ -94,7 +100,7 @@ final class ReceiveResponses {
         return false;
     }
 
-    /** The status, then the messages. */
+    /** The status, a timestamp if the SDK needs one, then the messages. */
     List<ReceiveMessageResponse> responses() {
         return responses;
     }

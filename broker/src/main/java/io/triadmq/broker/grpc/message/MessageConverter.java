@@ -174,7 +174,7 @@ public final class MessageConverter {
     }
 
     /** Limits the time to the years 1970 to 9999. An SDK throws on an invalid timestamp, and loses the whole response. */
-    private static Timestamp timestamp(long millis) {
+    public static Timestamp timestamp(long millis) {
         long valid = Math.max(0, Math.min(millis, 253_402_300_799_999L));
         return Timestamp.newBuilder()
                 .setSeconds(valid / 1000)

@@ -43,6 +43,15 @@ public record PullRequest(
     /** The client does not track losses. */
     public static final long UNTRACKED = -2;
 
+    private static final int GO_DEFAULT_BATCH = 32;
+
+    public PullRequest {
+        // Go's PullConsumer has no default batch size, and asks for 0 messages.
+        if (maxMessages == 0 && client == ClientKind.GO) {
+            maxMessages = GO_DEFAULT_BATCH;
+        }
+    }
+
     /** How the client treats filter expressions. */
     public enum ClientKind {
         /** Compares tags again and drops messages with other tags, as RocketMQ's Java client does. */
