@@ -30,7 +30,8 @@ final class GrpcSdksIT extends SdkContract {
     @EnumSource(names = {"GO", "PYTHON", "RUST", "GO_REMOTING"})
     @ResourceLock(value = NODES, mode = ResourceAccessMode.READ)
     void otherSdk_receivesWhatItSent(Sdk sdk) throws Exception {
-        normalMessage_arrivesUnchanged(sdk);
+        // Uses both kinds of consumer.
+        sqlFilter_selectsByProperties(sdk);
     }
 
     @ParameterizedTest

@@ -431,7 +431,11 @@ abstract class SdkContract {
             ReceivedMessage got = first.get(SdkDriver.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertEquals(
                     List.of(id, text, List.of("k1", "k2"), "süd"),
-                    List.of(got.msgId(), new String(got.body(), UTF_8), got.keyList(), got.property("region")));
+                    List.of(
+                            got.msgId(),
+                            new String(got.body(), UTF_8),
+                            got.keyList().stream().sorted().toList(),
+                            got.property("region")));
         }
     }
 

@@ -131,6 +131,13 @@ final class SdkFailoverIT {
                 String name = sdk + (fifo ? "-fifo" : "-normal");
                 Fields connection =
                         Fields.of("endpoints", sdk.endpoints(cluster)).with("fifo", fifo);
+                // A cold broker on a busy machine may miss the default timeout of the stream's first send.
+                String warmUp = name + "-warm-up";
+                operator.createTopic(warmUp, 1, Map.of());
+                SdkClient producer = drivers.get(sdk).start("producer", connection.with("topic", warmUp));
+                for (int i = 0; i < 5; i++) {
+                    producer.sendUntilAcknowledged(Fields.message(warmUp, "first"));
+                }
                 streams.put(name, NumberedStream.start(operator, drivers.get(sdk), connection, name, fifo));
             }
         }
