@@ -10,6 +10,7 @@ import static io.triadmq.broker.grpc.base.SdkTrait.NEEDS_LIVE_ADDRESSES;
 import static io.triadmq.broker.grpc.base.SdkTrait.NEEDS_NOT_FOUND_STATUS;
 import static io.triadmq.broker.grpc.base.SdkTrait.NEEDS_PRIORITY_IN_ROUTE;
 import static io.triadmq.broker.grpc.base.SdkTrait.NEVER_REOPENS_STREAM;
+import static io.triadmq.broker.grpc.base.SdkTrait.OVERTAKES_FAILED_MESSAGE;
 import static io.triadmq.broker.grpc.base.SdkTrait.READS_SECONDS_AS_MILLIS;
 import static io.triadmq.broker.grpc.base.SdkTrait.RECEIVES_4_MIB;
 import static io.triadmq.broker.grpc.base.SdkTrait.REOPENS_STREAM_LATE;
@@ -39,7 +40,13 @@ public enum SdkProfile {
     NODE_UP_TO_1_0_8(NODE, "1\\.0\\.[0-8]", READS_SECONDS_AS_MILLIS),
 
     /** 5.1.2 needs live addresses and 5.1.3 does not, but both report the version 5.0.1-rc1. */
-    GO(Language.GOLANG, List.of("GO", "GOLANG"), NEEDS_LIVE_ADDRESSES, REOPENS_STREAM_LATE, RECEIVES_4_MIB),
+    GO(
+            Language.GOLANG,
+            List.of("GO", "GOLANG"),
+            NEEDS_LIVE_ADDRESSES,
+            REOPENS_STREAM_LATE,
+            RECEIVES_4_MIB,
+            OVERTAKES_FAILED_MESSAGE),
 
     PYTHON(
             Language.PYTHON,

@@ -35,6 +35,9 @@ public enum SdkTrait {
     /** Its PushConsumer drops the messages of a response that has no delivery timestamp. */
     NEEDS_DELIVERY_TIMESTAMP,
 
+    /** Its FIFO PushConsumer goes on with a batch while a failed message waits for its retry. */
+    OVERTAKES_FAILED_MESSAGE,
+
     /** Panics on the status 41302, which its copy of the protocol lacks. */
     LACKS_BODY_EMPTY_STATUS,
 

@@ -7,6 +7,7 @@ import apache.rocketmq.v2.ReceiveMessageResponse;
 import io.triadmq.broker.grpc.base.Call;
 import io.triadmq.broker.grpc.base.CallHandler;
 import io.triadmq.broker.grpc.base.CallRefusal;
+import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.broker.service.group.ClientSession;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -59,11 +60,12 @@ final class LeaderReceives implements CallHandler<ReceiveMessageRequest, List<Re
         FilterExpression filter = request.getFilterExpression();
         // A SimpleConsumer names the queues in turn, and must not wait at an empty one.
         boolean namesQueue = fifo && request.getAutoRenew();
+        boolean oneAtATime = fifo && request.getAutoRenew() && call.sdk().has(SdkTrait.OVERTAKES_FAILED_MESSAGE);
         return new PopRequest(
                 group,
                 request.getMessageQueue().getTopic().getName(),
                 namesQueue ? QueryAssignmentHandler.numberOf(request.getMessageQueue()) : ValidatedPop.ANY,
-                request.getBatchSize(),
+                oneAtATime ? 1 : request.getBatchSize(),
                 ReceiveTimes.leaseMillis(request),
                 /* fromEnd= */ true,
                 fifo,
