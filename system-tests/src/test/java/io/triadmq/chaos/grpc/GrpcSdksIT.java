@@ -30,8 +30,13 @@ final class GrpcSdksIT extends SdkContract {
     @EnumSource(names = {"GO", "PYTHON", "RUST", "GO_REMOTING"})
     @ResourceLock(value = NODES, mode = ResourceAccessMode.READ)
     void otherSdk_receivesWhatItSent(Sdk sdk) throws Exception {
-        // Uses both kinds of consumer.
-        sqlFilter_selectsByProperties(sdk);
+        Scene scene = fixture.scene(sdk, "NORMAL");
+        SdkClient push = scene.push(Fields.of("group", fixture.newName()));
+
+        String id = scene.producer().send(scene.message("smoke")).id();
+
+        assertEquals(id, scene.simple(Fields.NONE).receive(1).get(0).id());
+        assertEquals(id, push.next(1).get(0).id());
     }
 
     @ParameterizedTest

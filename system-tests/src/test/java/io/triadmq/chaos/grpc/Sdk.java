@@ -75,6 +75,11 @@ enum Sdk {
         };
     }
 
+    /** Shortens a SimpleConsumer's polls. Rust keeps its default, because its polling time is also the call's deadline. */
+    Fields shortPolls() {
+        return this == RUST ? Fields.NONE : Fields.of("awaitMillis", 1000);
+    }
+
     /** The first timestamp after the delay that this SDK can send. Python and Rust take whole seconds. */
     long deliveryTime(long delayMillis) {
         long time = System.currentTimeMillis() + delayMillis;

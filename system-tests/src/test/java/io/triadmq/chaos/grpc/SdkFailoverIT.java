@@ -104,8 +104,7 @@ final class SdkFailoverIT {
                     awaitCheck(sdk, producers.get(sdk), "after");
                     System.out.println(sdk + " was checked within "
                             + Duration.between(restarted, Instant.now()).toSeconds() + " s");
-                    SdkClient consumer =
-                            client(sdk, "simple", Fields.of("awaitMillis", 1000).with("timeoutMillis", 30_000));
+                    SdkClient consumer = client(sdk, "simple", sdk.shortPolls().with("timeoutMillis", 30_000));
                     Operator.await(
                             "the committed message of " + sdk, () -> contains(consumer.receiveOnce(32), "after"));
                 }));
@@ -131,13 +130,6 @@ final class SdkFailoverIT {
                 String name = sdk + (fifo ? "-fifo" : "-normal");
                 Fields connection =
                         Fields.of("endpoints", sdk.endpoints(cluster)).with("fifo", fifo);
-                // A cold broker on a busy machine may miss the default timeout of the stream's first send.
-                String warmUp = name + "-warm-up";
-                operator.createTopic(warmUp, 1, Map.of());
-                SdkClient producer = drivers.get(sdk).start("producer", connection.with("topic", warmUp));
-                for (int i = 0; i < 5; i++) {
-                    producer.sendUntilAcknowledged(Fields.message(warmUp, "first"));
-                }
                 streams.put(name, NumberedStream.start(operator, drivers.get(sdk), connection, name, fifo));
             }
         }

@@ -146,7 +146,7 @@ final class SdkFixture implements AutoCloseable {
         }
 
         SdkClient simple(Fields settings) throws InterruptedException {
-            return start("simple", settings.with("awaitMillis", 1000));
+            return start("simple", settings.with(sdk.shortPolls()));
         }
 
         SdkClient push(Fields settings) throws InterruptedException {
