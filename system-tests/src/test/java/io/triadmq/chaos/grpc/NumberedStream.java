@@ -79,7 +79,7 @@ final class NumberedStream implements AutoCloseable {
         Fields settings = connection.with("topic", name);
         NumberedStream stream = new NumberedStream(
                 driver.start("producer", settings), driver.start("push", settings.with("group", name)), name, fifo);
-        stream.producer.send(stream.message(WRITERS, 0));
+        stream.producer.sendUntilAcknowledged(stream.message(WRITERS, 0));
         stream.consumer.next(1);
         for (int i = 0; i < WRITERS; i++) {
             int writer = i;
