@@ -165,6 +165,8 @@ jvm_options() { # heap MiB
     # Each thread that reads or writes a file keeps a direct buffer as large as its largest transfer, for ever; larger
     # ones are freed after use.
     printf '%s\n' -Djdk.nio.maxCachedBufferSize=262144
+    # Netty's leak detector records stack traces, which costs about 2 % of a busy broker's CPU.
+    printf '%s\n' -Dio.netty.leakDetection.level=disabled
     java_options
 }
 

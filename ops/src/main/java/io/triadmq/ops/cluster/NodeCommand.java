@@ -28,6 +28,7 @@ final class NodeCommand {
         command.add("-XX:ReservedCodeCacheSize=96m");
         command.addAll(List.of("-XX:FreqInlineSize=100", "-XX:MaxInlineLevel=9", "-XX:InlineSmallCode=1000"));
         command.add("-Djdk.nio.maxCachedBufferSize=262144");
+        command.add("-Dio.netty.leakDetection.level=disabled");
         command.addAll(byVersion(jvm.javaHome()));
         command.addAll(ClassArchive.of(jvm).map(ClassArchive::options).orElse(List.of()));
         command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
