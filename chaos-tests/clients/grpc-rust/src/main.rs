@@ -176,7 +176,7 @@ impl Consumer {
         Ok(count)
     }
 
-    async fn consume_forever(self) {
+    async fn consume_forever(self: Arc<Self>) {
         loop {
             if let Err(error) = self.consume_batch().await {
                 eprintln!("{}: {error}", self.name);
@@ -185,12 +185,15 @@ impl Consumer {
         }
     }
 
-    async fn consume_batch(&self) -> Result<()> {
+    /// Acknowledges in parallel, to keep up with several producers.
+    async fn consume_batch(self: &Arc<Self>) -> Result<()> {
+        let mut acks = tokio::task::JoinSet::new();
         for message in self.sdk.receive(&self.topic, &self.filter).await? {
             report(&self.name, &message);
-            self.ack_with_retries(&message).await?;
+            let consumer = self.clone();
+            acks.spawn(async move { consumer.ack_with_retries(&message).await });
         }
-        Ok(())
+        acks.join_all().await.into_iter().collect()
     }
 
     /// The SDK spreads its calls over dead nodes too, and retries none.
@@ -236,7 +239,7 @@ impl Driver {
             "producer" => self.producers.put(client, start_producer(&command).await?),
             "simple" => self.consumers.put(client, Consumer::start(&command).await?),
             "push" => {
-                tokio::spawn(Consumer::start(&command).await?.consume_forever());
+                tokio::spawn(Arc::new(Consumer::start(&command).await?).consume_forever());
             }
             "send" => {
                 let id = send(&self.producers.get(&client), &command).await?;
