@@ -35,8 +35,8 @@ public final class Headline {
     /** The lines that go with the verdict: date and commit, rate, power cuts, losses. */
     public static List<String> facts(Report report) {
         List<String> lines = new ArrayList<>();
-        lines.add("started " + report.diary().started() + ", commit "
-                + report.diary().commit() + ", " + report.spec().flush() + "_FLUSH");
+        lines.add("started " + report.diary().started() + ", " + report.diary().origin() + ", "
+                + report.spec().flush() + "_FLUSH");
         report.diary()
                 .acknowledgedPerSecond()
                 .ifPresent(rate -> lines.add(

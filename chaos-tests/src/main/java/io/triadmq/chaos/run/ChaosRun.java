@@ -111,6 +111,7 @@ public final class ChaosRun {
                     RunDiary.STARTED,
                     Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
             whole.nemesis(RunDiary.COMMIT, Origin.commit());
+            whole.nemesis(RunDiary.VERSION, Origin.version());
             whole.nemesis(RunDiary.PHASE, "start of the nodes");
             try (ChaosCluster cluster = ChaosCluster.start(chaosSpec())) {
                 cluster.nodes().clientAccess().ifPresent(ClientAccess::useInThisJvm);

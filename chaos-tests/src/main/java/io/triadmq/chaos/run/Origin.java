@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** Finds the commit that a run tests. */
 public final class Origin {
@@ -14,6 +15,11 @@ public final class Origin {
     /** The commit of the checkout that the triad script belongs to; without the script, of the working directory. */
     public static String commit() throws InterruptedException {
         return commitOf(Path.of(System.getProperty("triad.home", "")).toAbsolutePath());
+    }
+
+    /** The version in the harness's jar. */
+    public static String version() {
+        return Objects.requireNonNullElse(Origin.class.getPackage().getImplementationVersion(), UNKNOWN);
     }
 
     /** The short hash, with {@code -dirty} for uncommitted changes; {@link #UNKNOWN} without git or a checkout. */

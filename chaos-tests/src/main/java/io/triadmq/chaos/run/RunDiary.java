@@ -37,6 +37,9 @@ public final class RunDiary implements Consumer<Operation> {
     /** Likewise; value: the commit under test. */
     public static final String COMMIT = "commit";
 
+    /** Likewise; value: the version of the harness. */
+    public static final String VERSION = "version";
+
     /** The part in which clients begin no more operations. */
     public static final String LOAD_ENDS = "end of the load";
 
@@ -57,9 +60,12 @@ public final class RunDiary implements Consumer<Operation> {
     private final List<String> troubles = new ArrayList<>();
     private String started = Origin.UNKNOWN;
     private String commit = Origin.UNKNOWN;
+    private String version = Origin.UNKNOWN;
     private int withoutEffect;
     private boolean incomplete;
     private boolean leaderless;
+    private boolean recoveryUnseen;
+    private boolean slowElections;
     private long acknowledged;
     private long endNanos;
 
@@ -99,6 +105,9 @@ public final class RunDiary implements Consumer<Operation> {
                 leaderless = true;
                 troubles.add(String.valueOf(operation.value()));
             }
+            case RunningCluster.RECOVERY_UNSEEN -> recoveryUnseen = true;
+            case RunningCluster.SLOW_ELECTIONS -> slowElections = true;
+            case VERSION -> version = String.valueOf(operation.value());
             case ACKED -> acknowledged = operation.value() instanceof Long count ? count : 0;
             case PHASE -> phases.put(String.valueOf(operation.value()), operation.time());
             case STARTED -> started = String.valueOf(operation.value());
@@ -152,6 +161,14 @@ public final class RunDiary implements Consumer<Operation> {
         return incomplete;
     }
 
+    boolean isRecoveryUnseen() {
+        return recoveryUnseen;
+    }
+
+    boolean hasSlowElections() {
+        return slowElections;
+    }
+
     boolean endedLeaderless() {
         return leaderless;
     }
@@ -177,6 +194,13 @@ public final class RunDiary implements Consumer<Operation> {
     /** The commit that was tested, or "unknown". */
     public String commit() {
         return commit;
+    }
+
+    /** The commit in words, or the version for a run from a release archive. */
+    public String origin() {
+        return commit.equals(Origin.UNKNOWN) && !version.equals(Origin.UNKNOWN)
+                ? "version " + version
+                : "commit " + commit;
     }
 
     /** How long each part of the run took, in order, milliseconds; empty for runs of former versions. */

@@ -28,6 +28,18 @@ public final class RunningCluster {
     /** Operation of the nemesis: a broker group lacked a leader during the read-back, so consumers could not finish. */
     public static final String LEADERLESS = "leaderless";
 
+    /** Operation of the nemesis: the run did not see the cluster serve with all nodes after its last fault. */
+    public static final String RECOVERY_UNSEEN = "recovery-unseen";
+
+    /** Operation of the nemesis: a broker's election timeout is above {@link #ELECTION_TIMEOUT_MILLIS}. */
+    public static final String SLOW_ELECTIONS = "slow-elections";
+
+    /** The brokers' default, which the limits on a failover assume. */
+    public static final long ELECTION_TIMEOUT_MILLIS = 1_000;
+
+    private static final Set<String> OF_FAILOVER_TIME =
+            Set.of("availability", "progress-in-minority-faults", "commit-shows-in-time");
+
     /** Their limits hold for the harness's own faults and default timeouts. */
     private static final Set<String> LEFT_OUT = Set.of("short-waits", "follower-slows-nobody");
 
@@ -46,6 +58,13 @@ public final class RunningCluster {
     private static Result limit(String workload, Result result, RunDiary diary) {
         if (diary.isIncomplete() && !result.isBroken() && OF_EVERY_REPLICA.contains(result.promise())) {
             return notJudged(result, "not every replica was read");
+        }
+        if (diary.isRecoveryUnseen() && result.promise().equals("recovers-by-itself")) {
+            return notJudged(result, "the run saw no recovery from its last fault");
+        }
+        if (diary.hasSlowElections() && OF_FAILOVER_TIME.contains(result.promise())) {
+            return notJudged(
+                    result, "its limit assumes an electionTimeout of at most " + ELECTION_TIMEOUT_MILLIS + " ms");
         }
         // A commit that waits for a transaction check reaches the replicas' queues only through a leader.
         boolean needsLeader = result.promise().equals("acked-is-delivered")

@@ -21,7 +21,7 @@ final class FaultInjector {
     private static final Duration CALM = Duration.ofSeconds(2);
     private static final Duration POLL = Duration.ofMillis(200);
     /** Acknowledgements of each workload that show that the cluster serves again. */
-    private static final long PROOF_OF_LIFE = 10;
+    static final long PROOF_OF_LIFE = 10;
 
     private final LiveCluster cluster;
     private final FaultCommands commands;
@@ -165,15 +165,20 @@ final class FaultInjector {
         String late = timeout.toSeconds() + " s after fault " + count + " was undone, ";
         Map<String, String> unready = cluster.awaitWhole(timeout);
         if (!unready.isEmpty()) {
-            throw new IOException(late + LiveCluster.inWords(unready));
+            throw notRecovered(late + LiveCluster.inWords(unready));
         }
         List<String> waiting = acks.awaitMore(PROOF_OF_LIFE, timeout);
         if (!waiting.isEmpty()) {
-            throw new IOException(late + "nothing is acknowledged to " + String.join(", ", waiting));
+            throw notRecovered(late + "nothing is acknowledged to " + String.join(", ", waiting));
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - undone);
         monitor.recovered(millis);
         screen.note("fault " + count + " ended, all nodes recovered after " + millis + " ms");
+    }
+
+    private IOException notRecovered(String problem) {
+        monitor.recoveryUnseen(problem);
+        return new IOException(problem);
     }
 
     private boolean stopsWithin(Duration time) throws InterruptedException {

@@ -7,6 +7,7 @@ import io.triadmq.chaos.nemesis.FaultKind;
 import io.triadmq.chaos.nemesis.FaultLog;
 import io.triadmq.chaos.run.Histories;
 import io.triadmq.chaos.run.RunScreen;
+import io.triadmq.chaos.run.RunningCluster;
 import io.triadmq.chaos.workload.TermWorkload;
 import io.triadmq.protocol.command.NodeStatus;
 import java.util.ArrayList;
@@ -156,6 +157,11 @@ final class FaultMonitor implements AutoCloseable {
         victim = null;
         recoveredAt = histories.now();
         noteRecovery(millis);
+    }
+
+    /** Keeps earlier recoveries from standing for the whole run. */
+    void recoveryUnseen(String why) {
+        histories.nemesis(RunningCluster.RECOVERY_UNSEEN, why, Map.of());
     }
 
     /** Later faults still excuse redeliveries, but do not make the run conclusive. */

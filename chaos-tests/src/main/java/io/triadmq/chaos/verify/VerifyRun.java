@@ -12,7 +12,6 @@ import io.triadmq.chaos.run.RunDiary;
 import io.triadmq.chaos.run.RunScreen;
 import io.triadmq.chaos.run.RunSpec;
 import io.triadmq.chaos.run.RunningCluster;
-import io.triadmq.chaos.workload.ReplicaAddress;
 import io.triadmq.chaos.workload.Target;
 import io.triadmq.chaos.workload.Workload;
 import io.triadmq.chaos.workload.Workloads;
@@ -75,10 +74,19 @@ public final class VerifyRun {
     public void run() throws Exception {
         try (histories;
                 Admin admin = new Admin(cluster.nameServers(), ADMIN_TIMEOUT)) {
-            Duration commitLimit = commitLimit(admin);
+            List<Map<String, String>> settings = cluster.replicas().stream()
+                    .map(node -> admin.nodes().settings(node.address()))
+                    .toList();
+            Duration commitLimit = commitLimit(settings);
             HistoryWriter whole = histories.open(Judgement.CLUSTER);
             RunResources resources = new RunResources(admin, spec.groups());
             describe(whole, resources);
+            if (settings.stream()
+                    .anyMatch(node -> Long.parseLong(
+                                    node.getOrDefault("electionTimeout", "0").strip())
+                            > RunningCluster.ELECTION_TIMEOUT_MILLIS)) {
+                note(RunningCluster.SLOW_ELECTIONS, "electionTimeout is above its default, so waits are not judged");
+            }
             try (FaultMonitor monitor = new FaultMonitor(cluster, histories, whole.newProcess(), screen)) {
                 AckMeter acks = startLoad(resources, commitLimit);
                 monitor.start();
@@ -102,10 +110,9 @@ public final class VerifyRun {
     }
 
     /** How long a commit that needs a transaction check may take, by the slowest broker's settings. */
-    private Duration commitLimit(Admin admin) {
+    private static Duration commitLimit(List<Map<String, String>> brokers) {
         long millis = 0;
-        for (ReplicaAddress node : cluster.replicas()) {
-            Map<String, String> settings = admin.nodes().settings(node.address());
+        for (Map<String, String> settings : brokers) {
             millis = Math.max(
                     millis,
                     Long.parseLong(settings.get("transactionTimeOut"))
@@ -118,6 +125,7 @@ public final class VerifyRun {
         whole.nemesis(
                 RunDiary.STARTED, Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
         whole.nemesis(RunDiary.COMMIT, Origin.commit());
+        whole.nemesis(RunDiary.VERSION, Origin.version());
         whole.nemesis(RunDiary.STAGE, "NameServers: " + cluster.nameServers());
         for (String group : cluster.groups()) {
             GroupView view = cluster.latest(group);
@@ -179,6 +187,7 @@ public final class VerifyRun {
         try {
             if (file == null) {
                 stop.await(spec.length().toMillis(), TimeUnit.MILLISECONDS);
+                requireService(monitor, acks);
             } else {
                 FaultCommands commands = new FaultCommands(file, directory.resolve("faults.log"), options.timeout());
                 new FaultInjector(cluster, commands, monitor, screen, stop, options.timeout())
@@ -191,6 +200,24 @@ public final class VerifyRun {
             note(RunDiary.TROUBLE, String.valueOf(e.getMessage()));
         } finally {
             progress.shutdown();
+        }
+    }
+
+    /** Nodes that answer may still refuse every send. A node that is down is left to the read-back. */
+    private void requireService(FaultMonitor monitor, AckMeter acks) throws IOException, InterruptedException {
+        for (String group : cluster.groups()) {
+            GroupView view = cluster.survey(group);
+            if (!view.statuses().keySet().containsAll(view.members().keySet())) {
+                monitor.recoveryUnseen("a node of " + group + " was down at the end of the load");
+                return;
+            }
+        }
+        List<String> waiting = acks.awaitMore(FaultInjector.PROOF_OF_LIFE, options.timeout());
+        if (!waiting.isEmpty()) {
+            String problem = "in the last " + options.timeout().toSeconds()
+                    + " s of the load, too little was acknowledged to " + String.join(", ", waiting);
+            monitor.recoveryUnseen(problem);
+            throw new IOException(problem);
         }
     }
 
