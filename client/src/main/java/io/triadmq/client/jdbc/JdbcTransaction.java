@@ -240,20 +240,30 @@ public final class JdbcTransaction implements AutoCloseable {
      * messages and {@link #prepare} was not called.
      *
      * @throws IllegalStateException if the connection was committed without {@link #prepare}; this method first sends the messages,
-     *     outside the commit order
+     *     outside the commit order. Also if {@link #prepare} was not called and the outcome cannot be read; nothing is sent then
      */
     @Override
     public void close() {
         if (phase == Phase.ENDED) {
             return;
         }
-        boolean unprepared = phase == Phase.OPEN;
+        boolean unsent = phase == Phase.OPEN && buffer.hasRow() && !buffer.isEmpty();
         CompletableFuture<Resolution> outcome = lookUpOutcome();
         end(outcome);
-        // No broker knows an unprepared transaction. It has a row, which the lookup sets to ROLLBACK, only if it
-        // committed.
-        if (unprepared && outcome.join() == Resolution.ROLLBACK) {
+        if (unsent && outcome.join() == Resolution.COMMIT) {
             throw sendAfterCommit();
+        }
+        if (unsent && outcome.join() == Resolution.UNKNOWN) {
+            throw new IllegalStateException(
+                    "transaction " + id
+                            + " ended without prepare(), and its outcome cannot be read. Its messages were not sent; if it was committed, send them again");
+        }
+    }
+
+    /** Replaces {@link #close} after a rollback, and never blocks. A prepared transaction still ends as the database has decided. */
+    public void closeAfterRollback() {
+        if (phase != Phase.ENDED) {
+            end(lookUpOutcome());
         }
     }
 

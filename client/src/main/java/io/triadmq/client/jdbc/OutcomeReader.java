@@ -45,6 +45,7 @@ final class OutcomeReader implements AutoCloseable {
 
     /** What a request does if the transaction has no committed row. */
     enum IfMissing {
+        /** For a transaction that was never prepared: inserts nothing, and gives COMMIT if it has a row, else ROLLBACK. */
         IGNORE,
         DECIDE_ONCE,
         DECIDE_UNTIL_TIMEOUT
@@ -153,8 +154,11 @@ final class OutcomeReader implements AutoCloseable {
                         table.read(connection(), part.stream().map(Request::id).toList());
                 for (Request request : part) {
                     Resolution outcome = found.getOrDefault(request.id, Resolution.UNKNOWN);
-                    if (outcome != Resolution.UNKNOWN
-                            || (request.ifMissing == IfMissing.IGNORE && !found.containsKey(request.id))) {
+                    if (request.ifMissing == IfMissing.IGNORE) {
+                        if (!found.containsKey(request.id)) {
+                            request.outcome.complete(Resolution.ROLLBACK);
+                        }
+                    } else if (outcome != Resolution.UNKNOWN) {
                         request.outcome.complete(outcome);
                     }
                 }
@@ -170,7 +174,9 @@ final class OutcomeReader implements AutoCloseable {
             return;
         }
         try {
-            Resolution outcome = table.decide(connection(), request.id);
+            Resolution outcome = request.ifMissing == IfMissing.IGNORE
+                    ? endUnprepared(request.id)
+                    : table.decide(connection(), request.id);
             if (outcome != Resolution.UNKNOWN || request.ifMissing != IfMissing.DECIDE_UNTIL_TIMEOUT) {
                 request.outcome.complete(outcome);
             } else if (arrived.isEmpty()) {
@@ -179,6 +185,15 @@ final class OutcomeReader implements AutoCloseable {
         } finally {
             keepIfUndecided(request);
         }
+    }
+
+    /** Reads the row again, because the query for the whole batch may have failed. */
+    private Resolution endUnprepared(String id) throws SQLException {
+        if (table.read(connection(), List.of(id)).isEmpty()) {
+            return Resolution.ROLLBACK;
+        }
+        table.decide(connection(), id);
+        return Resolution.COMMIT;
     }
 
     private void keepIfUndecided(Request request) {

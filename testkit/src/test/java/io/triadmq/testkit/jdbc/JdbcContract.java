@@ -132,6 +132,56 @@ abstract class JdbcContract extends JdbcFixture {
     }
 
     @Test
+    void unpreparedRollback_isNoCommit_whenTheFirstLookUpFails() throws Exception {
+        AtomicBoolean failsOnce = new AtomicBoolean();
+        DataSource flaky = intercept(DataSource.class, pool, "getConnection", () -> {
+            if (failsOnce.getAndSet(false)) {
+                throw new SQLException("the database is down", "08001");
+            }
+            return pool.getConnection();
+        });
+        try (JdbcProducer sender = builder(topic, pool).checkDataSource(flaky).build();
+                Connection connection = begin()) {
+            JdbcTransaction tx = sender.join(connection);
+            tx.send(message("rolled back"));
+            connection.rollback();
+            failsOnce.set(true);
+            tx.close();
+        }
+        expectDelivered();
+    }
+
+    @Test
+    void unpreparedRollback_thatTheCallerKnows_needsNoDatabase() throws Exception {
+        AtomicBoolean down = new AtomicBoolean();
+        try (JdbcProducer sender = builder(topic, pool)
+                        .checkDataSource(failingWhile(down))
+                        .closeTimeout(Duration.ofMillis(1))
+                        .build();
+                Connection connection = begin();
+                JdbcTransaction tx = sender.join(connection)) {
+            tx.send(message("rolled back"));
+            connection.rollback();
+            down.set(true);
+            tx.closeAfterRollback();
+        }
+        expectDelivered();
+    }
+
+    @Test
+    void unpreparedCommit_failsTheClose_whenItsOutcomeCannotBeRead() throws Exception {
+        try (Connection connection = begin()) {
+            JdbcTransaction tx;
+            try (JdbcProducer sender = builder(topic, pool).build()) {
+                tx = sender.join(connection);
+                tx.send(message("committed"));
+                connection.commit();
+            }
+            expectError("were not sent", tx::close);
+        }
+    }
+
+    @Test
     void commitThatThrows_endsAsTheDatabaseDecided() throws Exception {
         commitAndFail("answer lost", true);
         SQLException failure = assertThrows(SQLException.class, () -> commitAndFail("request lost", false));

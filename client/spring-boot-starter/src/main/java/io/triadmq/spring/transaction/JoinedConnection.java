@@ -60,9 +60,14 @@ final class JoinedConnection {
     void rollBack() {
         try {
             connection.rollback();
+            closeAfterRollback();
         } catch (SQLException e) {
             throw translate("rolling back", e);
         }
+    }
+
+    void closeAfterRollback() {
+        transaction.closeAfterRollback();
     }
 
     void close() {

@@ -101,9 +101,12 @@ final class TrackedTransaction implements TransactionSynchronization, PriorityOr
         resolve();
     }
 
-    /** Ignores the status: Spring reports a rollback after a commit that failed with an unknown outcome. */
+    /** The status does not decide the outcome: Spring reports a rollback after a commit that failed with an unknown outcome. */
     @Override
     public void afterCompletion(int completion) {
+        if (joined != null && completion == STATUS_ROLLED_BACK) {
+            joined.closeAfterRollback();
+        }
         resolve();
     }
 
