@@ -6,7 +6,10 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.QueueContent;
 import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.client.admin.Transactions;
 import io.triadmq.ops.cluster.ClusterException;
+import io.triadmq.protocol.transaction.PendingMessage;
+import io.triadmq.protocol.transaction.TransactionFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +33,7 @@ public final class PerfResources {
     }
 
     /** Names the run's producer group, consumer group and tag. */
-    String name() {
+    public String name() {
         return name;
     }
 
@@ -49,10 +52,30 @@ public final class PerfResources {
         } else if (admin.route(topic()).isEmpty()) {
             throw new ClusterException("there is no topic " + topic() + "; leave --topic out to use a temporary one");
         }
+        if (spec.topic() != null
+                && spec.type() == PerfSpec.Type.TRANSACTIONAL
+                && spec.test() != PerfSpec.Test.CONSUME) {
+            deletions.put(
+                    "triad transaction list --producer-group " + name + ", then triad transaction rollback ID",
+                    this::rollBackPending);
+        }
         if (spec.test() != PerfSpec.Test.SEND) {
             deletions.put(
                     "triad group delete " + name, () -> admin.consumerGroups().delete(name, true));
             admin.consumerGroups().put(GroupSpec.of(name));
+        }
+    }
+
+    /** No producer is left to answer the checks of the run's half messages. */
+    private void rollBackPending() {
+        Transactions.Page pending =
+                admin.transactions().list(new TransactionFilter(null, topic(), name, null), Integer.MAX_VALUE);
+        admin.transactions()
+                .rollback(pending.messages().stream()
+                        .filter(message -> !message.state().equals(PendingMessage.WAITING))
+                        .toList());
+        if (!pending.failures().isEmpty()) {
+            throw pending.failures().values().iterator().next();
         }
     }
 

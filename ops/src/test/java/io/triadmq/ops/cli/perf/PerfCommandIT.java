@@ -7,9 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.admin.QueueProgress;
+import io.triadmq.client.produce.Resolution;
+import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.ops.cli.OneBrokerFixture;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.perf.PerfResources;
+import io.triadmq.ops.perf.PerfSpec;
+import io.triadmq.protocol.transaction.TransactionFilter;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,6 +84,40 @@ final class PerfCommandIT extends OneBrokerFixture {
 
         assertEquals(List.of(0, 1, 0), outcomes(result));
         assertTrue(result.path("p99Millis").isNull());
+    }
+
+    @Test
+    void cleanUp_rollsBackOnlyTheRunsHalfMessages() {
+        PerfResources resources = new PerfResources(
+                admin,
+                new PerfSpec(
+                        PerfSpec.Test.SEND,
+                        PerfSpec.Type.TRANSACTIONAL,
+                        "Orders",
+                        1,
+                        8,
+                        1,
+                        0,
+                        1,
+                        1,
+                        Duration.ZERO,
+                        PATIENCE));
+        resources.create();
+        for (String group : List.of(resources.name(), "payments")) {
+            try (TransactionProducer sender = TransactionProducer.builder(group)
+                    .nameServers(cluster.nameServers())
+                    .check((message, id) -> Resolution.UNKNOWN)
+                    .build()) {
+                sender.send(message("Orders", "x"), (message, id) -> Resolution.UNKNOWN);
+            }
+        }
+
+        assertEquals(List.of(), resources.delete());
+        assertEquals(
+                List.of("payments"),
+                admin.transactions().list(TransactionFilter.ALL, 10).messages().stream()
+                        .map(message -> message.producerGroup())
+                        .toList());
     }
 
     @Test
