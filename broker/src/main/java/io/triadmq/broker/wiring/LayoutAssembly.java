@@ -22,6 +22,7 @@ import io.triadmq.broker.service.pull.QueueReader;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.cluster.ClusterSetting;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -82,7 +83,9 @@ final class LayoutAssembly {
                 participant,
                 peers);
         services.topics.keepOrderWith(new TopicUpdates(own, state, store, placements, coordinator, peers));
-        services.layouts.fence().holdWhile(new LostChanges(state.losses(), placements, coordinator, peers)::holds);
+        LostChanges lost = new LostChanges(state.losses(), placements, coordinator, peers);
+        services.layouts.fence().holdWhile(lost::holds);
+        services.conditions.watch(() -> state.leadership().current().leading() ? lost.conditions() : List.of());
         BarrierReleases releases = new BarrierReleases(state, store, placements);
         LayoutMonitor monitor = new LayoutMonitor(
                 state,

@@ -246,8 +246,8 @@ public final class LayoutMonitor {
                     age(wait, wait.value()) >= STUCK_BARRIER_MILLIS ? NodeCondition.ERROR : NodeCondition.WARNING,
                     "consumer group " + group + " gets the newer messages of topic " + topic
                             + " only in key order, and waits for " + wait.value(),
-                    "remove the cause, or give up the order with triad topic barriers " + topic + " --release "
-                            + group)));
+                    "remove the cause (a pull consumer must commit its offsets to the brokers), or give up the order with triad topic barriers "
+                            + topic + " --release " + group)));
         });
         return conditions;
     }

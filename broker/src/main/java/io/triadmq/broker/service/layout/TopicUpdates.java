@@ -56,7 +56,7 @@ public final class TopicUpdates implements TopicService.KeyOrder {
                         : LayoutStore.DONE)
                 .handle((changed, failure) -> {
                     // A stored layout holds the keys in place until LayoutMonitor has adopted the update.
-                    if (failure != null && store.get(name).epoch() == 0) {
+                    if (failure != null && (store.get(name).epoch() == 0 || addsFencedQueues(wanted))) {
                         throw new RefusedException(
                                 Cause.NOT_READY,
                                 "the update of topic " + name + " cannot keep its key order: "
@@ -65,6 +65,14 @@ public final class TopicUpdates implements TopicService.KeyOrder {
                     }
                     return withLateQueue(wanted);
                 });
+    }
+
+    /** The route would offer queues that {@link SendFence} refuses to RocketMQ's producers. */
+    private boolean addsFencedQueues(TopicSettings wanted) {
+        TopicSettings before = state.topics().get(wanted.name());
+        return (before == null || wanted.writeQueues() > before.writeQueues())
+                && wanted.writeQueues()
+                        > QueueLayout.parse(store.get(wanted.name()).layout()).queuesIn(ownGroup);
     }
 
     private boolean mayMoveKeys(TopicSettings wanted) {

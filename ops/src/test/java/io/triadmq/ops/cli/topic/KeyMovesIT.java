@@ -137,6 +137,8 @@ final class KeyMovesIT {
     @Test
     void whileABrokerGroupIsDown_anUpdateThatMovesKeysIsRefused() throws Exception {
         fifoWithBacklog("Halved", "a", "b").close();
+        fifoWithBacklog("Changed", "a", "b").close();
+        admin.layouts().change("Changed", Map.of("a", 2, "b", 1), Duration.ZERO);
         cluster.kill("b");
         cluster.until("routes without b", () -> admin.routes("Halved").stream()
                 .allMatch(route -> route.queueDatas().size() == 1));
@@ -145,6 +147,10 @@ final class KeyMovesIT {
                 .toString();
         assertTrue(refusal.contains("cannot keep its key order: broker group b"), refusal);
         assertEquals(Map.of("a", 1, "b", 1), admin.layouts().of("Halved"));
+        refusal = assertThrows(
+                        RequestFailedException.class, () -> admin.putTopic(TopicSpec.of("Changed", 3), List.of("a")))
+                .toString();
+        assertTrue(refusal.contains("cannot keep its key order"), refusal);
     }
 
     @Test
