@@ -22,7 +22,10 @@ public final class ClientEngines {
     /** @throws IOException naming the file that cannot be used */
     public static ClientEngines load(ClientTls settings) throws IOException {
         boolean verifies = settings.verification() != Verification.NONE;
-        return new ClientEngines(settings, ReloadingSslContext.load(settings.files(), verifies, null));
+        ClientEngines engines = new ClientEngines(settings, ReloadingSslContext.load(settings.files(), verifies, null));
+        // On a busy machine, loading the native library would use up the first request's timeout.
+        engines.remoting.boringSsl();
+        return engines;
     }
 
     /**
