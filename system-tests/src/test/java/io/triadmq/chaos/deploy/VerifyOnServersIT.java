@@ -94,8 +94,8 @@ final class VerifyOnServersIT {
 
     @ParameterizedTest
     @CsvSource({
-        "ack-before-quorum, value \\S+ was acknowledged .* is missing on broker-a-n",
-        "forget-sequences, value \\S+ is duplicated at offset"
+        "ack-before-quorum, message \\d+. was acknowledged .* is missing on broker-a-n",
+        "forget-sequences, message \\d+. is duplicated at offset"
     })
     void plantedBug_exitsWith7_andNamesTheMessages(String bug, String evidence) throws Exception {
         try (Lan lan = Lan.create(directory, release)) {
