@@ -15,7 +15,7 @@ final class GracefulStop implements AutoCloseable {
         hook = new Thread(
                 () -> {
                     requested.countDown();
-                    screen.note("interrupted: the run undoes its fault, reads back, cleans up and judges");
+                    screen.note("interrupted: the run undoes any fault, reads back, cleans up and judges");
                     Runtime.getRuntime().halt(exitCode.join());
                 },
                 "chaos-stop");

@@ -95,7 +95,8 @@ final class RunResources implements Deployment {
     }
 
     void showDeleteCommands(RunScreen screen) {
-        screen.note("to delete what the run has left:");
+        screen.note(
+                "to delete what the run has left, roll back its open transactions (triad transaction list), and run:");
         consumerGroups.forEach(group -> screen.note("  triad group delete " + group));
         topics.forEach(topic -> screen.note("  triad topic delete " + topic));
     }

@@ -39,7 +39,6 @@ public final class VerifyRun {
     /** A message that has not arrived counts as lost, so a short --timeout must not shorten this wait. */
     private static final Duration LEAST_DELIVERY_WAIT = Duration.ofSeconds(30);
 
-    private static final Duration LEADERLESS_WAIT = Duration.ofSeconds(2);
     /** Acknowledged before the first fault, so that there is something to lose. */
     private static final long WARM_UP = 100;
 
@@ -53,6 +52,9 @@ public final class VerifyRun {
     private final CountDownLatch stop;
     private final Histories histories;
     private final Map<Workload, Workload.Load> loads = new LinkedHashMap<>();
+
+    /** Nothing could be read back, so each request of a clean-up would only time out. */
+    private boolean clusterDown;
 
     /** @param stop counting it down ends the load early */
     public VerifyRun(
@@ -99,8 +101,9 @@ public final class VerifyRun {
                 readBack(resources, Collections.max(List.of(commitLimit, options.timeout(), LEAST_DELIVERY_WAIT)));
                 whole.nemesis(RunDiary.PHASE, RunDiary.ENDING);
             } finally {
-                loads.values().forEach(Workload.Load::close);
-                if (options.keep()) {
+                screen.note("closing the clients");
+                Together.each(loads.values(), Workload.Load::close);
+                if (options.keep() || clusterDown) {
                     resources.showDeleteCommands(screen);
                 } else {
                     resources.delete(screen);
@@ -229,12 +232,15 @@ public final class VerifyRun {
                 .filter(node -> !unready.containsKey(node.name()))
                 .toList());
         boolean led = checkLeaders();
-        boolean worthWaiting = led || !resources.replicas().isEmpty();
+        clusterDown = !led && resources.replicas().isEmpty();
+        if (clusterDown) {
+            return;
+        }
         screen.note("reading back " + resources.replicas().size() + " replicas; waiting up to " + wait.toSeconds()
                 + " s for transaction checks and consumers");
         List<Long> terms = terms();
         long begin = System.nanoTime();
-        new ReadingBack(loads, histories).run(worthWaiting ? wait : LEADERLESS_WAIT, RunningCluster.INCOMPLETE);
+        new ReadingBack(loads, histories).run(wait, RunningCluster.INCOMPLETE);
         boolean timedOut = System.nanoTime() - begin >= wait.toNanos();
         if (led && checkLeaders() && timedOut && !terms.equals(terms())) {
             note(RunningCluster.LEADERLESS, "a failover interrupted the read-back, and its time ran out");

@@ -4,7 +4,7 @@ import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodePlan;
 import java.util.List;
 
-/** What the workloads {@code log}, {@code queue} and {@code transactions} need of a cluster, whoever started it. */
+/** What the workloads {@code log}, {@code queue} and {@code transactions} need of a cluster, local or remote. */
 public interface Deployment {
     int brokerGroupCount();
 

@@ -115,6 +115,22 @@ final class ChaosVerifyIT {
         assertContains(run.endWith(3), "had no leader at the end", "triad topic delete triad-verify-");
     }
 
+    @Test
+    @Tag("long")
+    void allBrokersDownAtTheEnd_isUnknown_withoutAReadBack() throws Exception {
+        start(1);
+        Program run = verify("--timeout=3");
+        run.awaitOutput("the load is running");
+        for (NodePlan node : cluster.brokersOf("broker-a")) {
+            cluster.kill(node.name());
+        }
+        interrupt(run);
+
+        String output = run.endWith(3);
+        assertContains(output, "had no leader at the end", "triad topic delete triad-verify-");
+        assertFalse(output.contains("reading back"), output);
+    }
+
     private void start(int groups) throws Exception {
         cluster = LocalCluster.start(ClusterSpec.in(directory.resolve("cluster"))
                 .groups(groups)

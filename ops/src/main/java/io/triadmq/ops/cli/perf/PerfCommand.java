@@ -127,6 +127,9 @@ public final class PerfCommand implements Callable<Integer> {
                 PerfResult result =
                         new PerfRun(nameServers.addresses(), spec, resources, () -> stopped, this::inform).run();
                 output.show(details(spec, resources.topic(), result));
+                if (result.window().nanos() < TimeUnit.SECONDS.toNanos(1)) {
+                    inform("Warning: the measurement lasted less than 1 s, so its rate is unreliable.");
+                }
                 if (result.problem() != null) {
                     throw new CommandFailure(result.problem());
                 }
