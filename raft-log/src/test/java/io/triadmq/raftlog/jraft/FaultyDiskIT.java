@@ -292,7 +292,7 @@ final class FaultyDiskIT {
     @Test
     void entryThatIsReadWhileRetentionMovesOn_isStillThere() throws Exception {
         try (Group group = group(FlushMode.SYNC)) {
-            group.mustAppend("-".repeat(7_000), 30);
+            group.mustAppend("-".repeat(3_000), 80); // more entries than the storage keeps in memory
             int node = group.awaitLeader();
             CountDownLatch reading = new CountDownLatch(1);
             CountDownLatch released = new CountDownLatch(1);
@@ -307,7 +307,7 @@ final class FaultyDiskIT {
             field.setAccessible(true);
             LogManager logs = (LogManager) field.get(group.log(node).node());
             CompletableFuture<LogEntry> read = inThread("replicator", () -> logs.getEntry(3));
-            reading.await();
+            Group.awaitTrue("the read from disk", () -> reading.getCount() == 0);
             CompletableFuture<Long> deleted =
                     inThread("retention", () -> group.log(node).deleteBefore(Long.MAX_VALUE));
             assertThrows(TimeoutException.class, () -> deleted.get(1, TimeUnit.SECONDS));
