@@ -14,15 +14,15 @@ final class TargetsPreset {
             Report.OURS_SECURE, "pair", "kafka", "unreplicated", "pair-proxy", "dledger-batch-push", "pair-secure");
     static final Duration PRE_WARM = Duration.ofSeconds(60);
 
-    /** The gRPC row is the last, because its code changes what the JIT has compiled for the others. */
+    /** {@link Row#TX_1K} says why it is late. The gRPC row is the last, because its code changes what the JIT has compiled for the others. */
     private static final List<Row> ROWS = List.of(
             Row.ORDERED_SYNC_1K,
             Row.ORDERED_ASYNC_1K,
-            Row.TX_1K,
             Row.SYNC_128_1K,
             Row.ASYNC_1K,
             Row.BATCH_1K,
             Row.E2E_500,
+            Row.TX_1K,
             Row.GRPC_SEND_1K);
 
     private TargetsPreset() {}

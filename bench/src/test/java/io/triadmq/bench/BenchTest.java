@@ -14,7 +14,7 @@ import picocli.CommandLine;
 
 class BenchTest {
     @Test
-    void targets_startWithOrderAndTransactions_andGiveSecureSystemsOneRow() {
+    void targets_startWithOrder_endWithTransactions_andGiveSecureSystemsOneRow() {
         Map<String, List<Row>> plan = plan("--targets");
 
         for (String system : List.of("pair", "unreplicated", "dledger-batch-push")) {
@@ -22,11 +22,11 @@ class BenchTest {
                     List.of(
                             Row.ORDERED_SYNC_1K,
                             Row.ORDERED_ASYNC_1K,
-                            Row.TX_1K,
                             Row.SYNC_128_1K,
                             Row.ASYNC_1K,
                             Row.BATCH_1K,
-                            Row.E2E_500),
+                            Row.E2E_500,
+                            Row.TX_1K),
                     plan.remove(system));
         }
         for (String system : List.of("triadmq-secure", "triadmq-secure-sync", "pair-secure-sync")) {
@@ -41,6 +41,13 @@ class BenchTest {
         TargetsPreset.PEERS.forEach(peer -> parts.putAll(plan("--targets --peers-only --peers " + peer)));
 
         assertEquals(plan("--targets"), parts);
+    }
+
+    @Test
+    void transactions_comeAfterAPeersOtherRows() {
+        assertEquals(
+                Map.of("pair", List.of(Row.E2E_500, Row.CONSUME_1K, Row.IDLE, Row.TX_1K)),
+                plan("--peers-only --peers pair --flush async --rows tx-1k,e2e-500,consume-1k,idle"));
     }
 
     @Test

@@ -274,7 +274,7 @@ public final class Session implements AutoCloseable {
 
     /** Everything is cold in a session's first row; with the second client in it only that client is. */
     private Duration longestWarmUp(Row row, GeneratorProcess generator) {
-        if (row.isGrpc() || row.needsDatabase()) {
+        if (row.isGrpc() || row.needsDatabase() || row == Row.TX_1K) {
             return effort.firstWarmUp(); // no other row runs this code, in the servers or in the generator
         }
         if (preWarmed.contains(row)) {
