@@ -70,9 +70,10 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
                 return first.getValue();
             }
         }
-        return words.isEmpty() || words.length() > 46
-                ? row
-                : words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);
+        if (words.isEmpty() || words.length() > 46) {
+            return row;
+        }
+        return words.startsWith("gRPC") ? words : words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);
     }
 
     /** Latency and CPU at 500 messages per second. */
