@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Compares whom clients take for a leader with who leads, by what brokers say of themselves (see {@link TermsNeverFall}).
  * Routes have no terms, and while a group has no leader they name any member, which forwards: so a route that is older than
  * the one before shows only beside a leader that was there before it and still is after it. Not judged while a fault keeps
- * NameServers from hearing of leaders, or clients from hearing of them.
+ * NameServers from hearing of leaders, or clients from hearing of them. A paused leader sends no claims, and may still
+ * report its old term when it resumes, so routes need not name it during the pause.
  */
 public final class LeaderIsKnown implements Checker {
     /** An operation of this name ends with {@link #told}. */
@@ -40,6 +41,7 @@ public final class LeaderIsKnown implements Checker {
     private final Set<String> nameServers = new HashSet<>();
     private final Map<String, Reign> reigns = new HashMap<>();
     private final Map<String, List<Doubt>> doubts = new HashMap<>();
+    private final Map<String, Long> pausedUntil = new HashMap<>();
     private boolean connected = true;
     private long connectedSince;
 
@@ -62,6 +64,7 @@ public final class LeaderIsKnown implements Checker {
     @Override
     public void see(Operation operation) {
         if (operation.isNemesis()) {
+            followPauses(operation);
             follow(operation);
         } else if (operation.type() == OpType.OK && operation.value() instanceof Map<?, ?> said) {
             String group = String.valueOf(said.get(Keyword.of("group")));
@@ -70,6 +73,15 @@ public final class LeaderIsKnown implements Checker {
             } else if (said.get(Keyword.of("term")) instanceof Long term) {
                 boolean serves = Boolean.TRUE.equals(said.get(Keyword.of("serving")));
                 observed(operation.time(), group, term, serves ? String.valueOf(said.get(Keyword.of("node"))) : null);
+            }
+        }
+    }
+
+    private void followPauses(Operation operation) {
+        boolean begins = operation.f().equals(FaultKind.PAUSE.begin());
+        if (begins || operation.f().equals(FaultKind.PAUSE.end())) {
+            for (String node : String.valueOf(operation.value()).split(",", -1)) {
+                pausedUntil.put(node, begins ? Long.MAX_VALUE : operation.time());
             }
         }
     }
@@ -112,6 +124,7 @@ public final class LeaderIsKnown implements Checker {
         if (reign == null
                 || reign.leader() == null
                 || !connected
+                || operation.time() - pausedUntil.getOrDefault(reign.leader(), 0L) < LEARN_NANOS
                 || operation.time() - Math.max(reign.since(), connectedSince) < LEARN_NANOS) {
             return;
         }

@@ -71,6 +71,31 @@ final class LeaderIsKnownTest {
         assertEquals(Status.BROKEN, checker.result().status());
     }
 
+    @Test
+    void pausedLeader_needNotBeNamed_untilItHasResumed() {
+        serves(0, "n0", 3);
+        fault(5, "pause", "n2,n0", FaultWindows.BEGIN);
+        told(9, "n1");
+        serves(13, "n0", 3);
+        fault(13.1, "resume", "n2,n0", "end");
+        told(14, "n1");
+        serves(18, "n0", 3);
+        assertEquals(Status.NOT_JUDGED, checker.result().status());
+        told(19, "n1");
+        serves(23, "n0", 3);
+        assertEquals(Status.BROKEN, checker.result().status());
+    }
+
+    @Test
+    void successorOfAPausedLeader_mustBeNamed() {
+        serves(0, "n0", 3);
+        fault(5, "pause", "n0", FaultWindows.BEGIN);
+        serves(7, "n1", 4);
+        told(11, "n0");
+        serves(15, "n1", 4);
+        assertEquals(Status.BROKEN, checker.result().status());
+    }
+
     private void serves(double time, String node, long term) {
         see(
                 time,
