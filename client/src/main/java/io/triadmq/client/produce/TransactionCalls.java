@@ -14,6 +14,7 @@ import io.triadmq.protocol.command.TriadCode.TransactionField;
 import io.triadmq.protocol.message.SysFlag;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -30,6 +31,9 @@ final class TransactionCalls {
     private final long firstCheckMillis;
     private final long peaceMillis;
     private final Map<String, ResolutionBatcher> batchers = new ConcurrentHashMap<>();
+
+    /** Commits of ordered messages that got no answer. Bounded by the sending threads, through {@link #confirmEarlierCommits}. */
+    private final Set<Half> unconfirmed = ConcurrentHashMap.newKeySet();
 
     /** A half message that is stored. */
     record Half(String brokerName, long position, String transactionId) {}
@@ -74,6 +78,30 @@ final class TransactionCalls {
         throw new SendUnknownException("message " + half.transactionId
                 + " is stored, but its transaction could not begin; a transaction check will resolve it: "
                 + (undone == null ? "no answer in time" : undone.code() + " " + undone.remark()));
+    }
+
+    void addUnconfirmedCommit(Half half) {
+        unconfirmed.add(half);
+    }
+
+    /**
+     * Retries the unconfirmed commits at the broker group of {@code next}, which would otherwise overtake them.
+     *
+     * @throws SendUnknownException if one still gets no answer; the transaction of {@code next} must not run
+     */
+    void confirmEarlierCommits(Half next) {
+        for (Half earlier : unconfirmed) {
+            if (!earlier.brokerName.equals(next.brokerName)) {
+                continue;
+            }
+            if (answerTo(resolve(earlier, Resolution.COMMIT, false)) == null) {
+                var unused = resolve(next, Resolution.ROLLBACK, false);
+                throw new SendUnknownException("message " + next.transactionId
+                        + " is stored, but its transaction did not run, because the commit of the earlier message "
+                        + earlier.transactionId + " is not confirmed");
+            }
+            unconfirmed.remove(earlier);
+        }
     }
 
     private @Nullable Command answerTo(CompletableFuture<Command> call) {

@@ -143,13 +143,15 @@ public final class TransactionProducer implements AutoCloseable {
             running.named(id);
             long sentAt = ClientRuntime.monotonicMillis();
             producer.launch(send);
-            return finish(message, Outbox.await(send), sentAt, local);
+            boolean ordered = address.queue() != null || message.shardingKey() != null;
+            return finish(message, Outbox.await(send), sentAt, ordered, local);
         } finally {
             running.end(id);
         }
     }
 
-    private TransactionResult finish(Message message, SendResult half, long sentAt, LocalTransaction local) {
+    private TransactionResult finish(
+            Message message, SendResult half, long sentAt, boolean ordered, LocalTransaction local) {
         long position = HalfProducer.positionOf(half);
         if (position < 0) {
             throw new SendUnknownException("message " + half.msgId()
@@ -158,6 +160,9 @@ public final class TransactionProducer implements AutoCloseable {
         SendResult stored = new SendResult(
                 half.status(), half.msgId(), half.offsetMsgId(), half.messageQueue(), -1, half.duplicate());
         Half place = new Half(half.messageQueue().brokerName(), position, half.msgId());
+        if (ordered) {
+            calls.confirmEarlierCommits(place);
+        }
         calls.announce(place, sentAt);
         Resolution wanted = Resolution.of(execute(local, message, half.msgId()));
         if (wanted == Resolution.UNKNOWN) {
@@ -179,6 +184,9 @@ public final class TransactionProducer implements AutoCloseable {
                     confirmed == Resolution.COMMIT ? resolved.fields().longOr("queueOffset", -1) : -1;
             return new TransactionResult(stored, half.msgId(), wanted, confirmed, queueOffset);
         } catch (RequestFailedException e) {
+            if (ordered && wanted == Resolution.COMMIT) {
+                calls.addUnconfirmedCommit(place);
+            }
             LOG.warn(
                     "the resolution of {} is not confirmed, a check will resolve it: {}", half.msgId(), e.getMessage());
             return new TransactionResult(stored, half.msgId(), wanted, Resolution.UNKNOWN, -1);

@@ -18,8 +18,10 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.message.MessageRecordBuilder;
+import io.triadmq.protocol.message.SysFlag;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -33,8 +35,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What applications say of their transactions, and what brokers are told. */
 @Timeout(60)
@@ -204,6 +209,52 @@ class TransactionProducerTest {
                     () -> producer.send(
                             new Message("orders", new byte[1]), (message, id) -> fail("the local transaction ran")));
             assertEquals(List.of("first"), ran);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void unconfirmedCommit_isNotOvertaken_byTheNextOfItsKeyOrQueue(boolean byKey) throws Exception {
+        AtomicInteger code = new AtomicInteger(ResponseCode.SERVICE_NOT_AVAILABLE);
+        List<String> committed = new CopyOnWriteArrayList<>();
+        List<String> ran = new ArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(1);
+                TransactionProducer producer = TransactionProducer.builder("p")
+                        .nameServers(cluster.nameServers())
+                        .resolveTimeout(Duration.ofSeconds(1))
+                        .firstCheckAfter(Duration.ofMinutes(10))
+                        .check((message, id) -> Resolution.UNKNOWN)
+                        .build()) {
+            cluster.createTopic("orders", 1);
+            cluster.node(0).endTransactions(request -> {
+                int answer = code.get();
+                int kind = request.fields().intOr("commitOrRollback", 0);
+                if (answer == ResponseCode.SUCCESS && kind == SysFlag.TRANSACTION_COMMIT) {
+                    committed.add(request.fields().get("msgId"));
+                }
+                return Command.response(request, answer).with("commitOrRollback", kind);
+            });
+            LocalTransaction commit = (message, id) -> {
+                ran.add(id);
+                return Resolution.COMMIT;
+            };
+            Message order = new Message("orders", new byte[1]);
+            Supplier<TransactionResult> send = () -> byKey
+                    ? producer.send(order.withShardingKey("k"), commit)
+                    : producer.send(order, producer.queues("orders").get(0), commit);
+
+            assertEquals(Resolution.UNKNOWN, send.get().confirmed());
+            assertThrows(SendUnknownException.class, send::get);
+            assertEquals(1, ran.size());
+            Message unordered = new Message("orders", new byte[1]);
+            assertEquals(
+                    Resolution.UNKNOWN,
+                    producer.send(unordered, (message, id) -> null).local());
+
+            code.set(ResponseCode.SUCCESS);
+            assertEquals(Resolution.COMMIT, send.get().confirmed());
+            assertEquals(Resolution.COMMIT, send.get().confirmed());
+            assertEquals(ran, committed);
         }
     }
 
