@@ -129,6 +129,9 @@ public final class ClusterCatalog {
 
     /** Says whether a topic without a route does not exist, or lives on broker groups that are down. */
     public String whyNoRoute(String topic) {
+        if (catalog.registered().isEmpty()) {
+            return "cannot look up topic " + topic + ": the NameServers know no broker group";
+        }
         Set<String> holders =
                 offlineGroups().isEmpty() ? Set.of() : offline(topic).keySet();
         return holders.isEmpty() ? "there is no topic " + topic : isDown(topic, holders);

@@ -48,7 +48,9 @@ public final class TopicSearch {
                     certainAt = Math.min(certainAt, clock.getAsLong() + OTHER_BROKERS_MILLIS);
                 } else {
                     unknown = new RequestFailedException(
-                            0, "no broker has reported to NameServer " + routes.nameServers() + " yet");
+                            0,
+                            "no broker has reported to NameServer " + routes.nameServers()
+                                    + " yet, or all brokers are down");
                 }
             } catch (RequestFailedException e) {
                 unknown = e;

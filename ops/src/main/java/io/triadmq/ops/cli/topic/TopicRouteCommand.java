@@ -42,7 +42,8 @@ final class TopicRouteCommand implements Callable<Integer> {
         try (Admin admin = nameServers.admin()) {
             TopicRouteData route = admin.route(topic)
                     .orElseThrow(() -> new CommandFailure(
-                            !admin.catalog().offlineGroups().isEmpty()
+                            admin.groups().isEmpty()
+                                            || !admin.catalog().offlineGroups().isEmpty()
                                     ? admin.catalog().whyNoRoute(topic)
                                     : "there is no topic " + topic + "; create it with: triad topic create " + topic));
             output.show(listing(route));

@@ -7,6 +7,7 @@ import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.cli.output.ExitCode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,10 @@ final class TakenBrokerNameIT {
             cluster.stopFirst();
             assertEquals(ExitCode.FAILED, cluster.run("status"));
             assertTrue(cluster.err().contains("no broker group is registered"), cluster.err());
+            for (String command : List.of("message list Orders", "topic route Orders")) {
+                assertEquals(ExitCode.FAILED, cluster.run(command.split(" ", -1)));
+                assertTrue(cluster.err().contains("the NameServers know no broker group"), cluster.err());
+            }
 
             cluster.join("broker-a", root.resolve("real"));
             cluster.runUntilDone("topic", "route", "Orders");
