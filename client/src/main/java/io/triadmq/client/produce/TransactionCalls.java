@@ -13,6 +13,7 @@ import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.TransactionField;
 import io.triadmq.protocol.message.SysFlag;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +91,9 @@ final class TransactionCalls {
      * @throws SendUnknownException if one still gets no answer; the transaction of {@code next} must not run
      */
     void confirmEarlierCommits(Half next) {
-        for (Half earlier : unconfirmed) {
+        Iterator<Half> commits = unconfirmed.iterator();
+        while (commits.hasNext()) {
+            Half earlier = commits.next();
             if (!earlier.brokerName.equals(next.brokerName)) {
                 continue;
             }
@@ -100,7 +103,7 @@ final class TransactionCalls {
                         + " is stored, but its transaction did not run, because the commit of the earlier message "
                         + earlier.transactionId + " is not confirmed");
             }
-            unconfirmed.remove(earlier);
+            commits.remove();
         }
     }
 
