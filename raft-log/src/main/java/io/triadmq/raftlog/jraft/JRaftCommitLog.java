@@ -282,6 +282,16 @@ public final class JRaftCommitLog<R> implements CommitLog<R> {
         return room == Long.MAX_VALUE ? 0 : 1 - room / (double) config.segmentBytes();
     }
 
+    /** A removal tells the operator to stop the node, so the status reports it only when a restart will know of it. */
+    private Admission.@Nullable Wait currentWait() {
+        if (seat() != Roster.Seat.REMOVED) {
+            return replica.admission.blockedBy();
+        }
+        return replica.rosterWatch.hasPublishedRemoval()
+                ? new Admission.Wait(List.of(), AdmissionReport.removed())
+                : null;
+    }
+
     @Override
     public LogStatus status() {
         State state = node.getNodeState();
@@ -290,9 +300,7 @@ public final class JRaftCommitLog<R> implements CommitLog<R> {
         long applied = active
                 ? node.gauges().appliedIndex()
                 : replica.applier.applied().logIndex();
-        Admission.Wait wait = seat() == Roster.Seat.REMOVED
-                ? new Admission.Wait(List.of(), AdmissionReport.removed())
-                : replica.admission.blockedBy();
+        Admission.Wait wait = currentWait();
         return new LogStatus(
                 config.selfId(),
                 role(state),

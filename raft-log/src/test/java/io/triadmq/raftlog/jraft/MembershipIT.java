@@ -23,6 +23,8 @@ import io.triadmq.raftlog.jraft.base.Membership;
 import io.triadmq.raftlog.jraft.node.GroupNode;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +134,29 @@ class MembershipIT {
             group.promote(2);
             group.awaitVoters(0, 1, 2, 3);
             group.assertNothingLost();
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void reportedRemoval_survivesACrash() throws Exception {
+        try (ChangingGroup group = new ChangingGroup(root, 3).found(3)) {
+            group.crash(2);
+            group.remove(2);
+            group.awaitVoters(0, 1);
+            group.crash(1);
+            Peer silent = group.nodes.peer(1);
+            // A member that never answers keeps the round of probes open after the answer of n0.
+            try (ServerSocket socket = new ServerSocket()) {
+                socket.bind(new InetSocketAddress(silent.host(), silent.port()));
+                group.start(2);
+                group.awaitWait(2, "was removed");
+                group.crash(2, 0);
+            }
+
+            group.start(2);
+
+            assertEquals(Seat.REMOVED, group.nodes.log(2).seat());
         }
     }
 

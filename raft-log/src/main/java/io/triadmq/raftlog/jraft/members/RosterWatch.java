@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores each change of the roster and tells the listeners. Also probes the other members every second: that spreads new
- * addresses and identities, and tells a node that it was removed. All state belongs to one thread.
+ * addresses and identities, and tells a node that it was removed. One thread writes all state.
  */
 public final class RosterWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RosterWatch.class);
@@ -41,7 +41,7 @@ public final class RosterWatch {
     private final List<Consumer<Roster>> listeners = new ArrayList<>();
 
     private @Nullable Roster published;
-    private Seat publishedSeat = Seat.SEEKING;
+    private volatile Seat publishedSeat = Seat.SEEKING;
 
     /** @param network for calls that may block while they connect */
     public RosterWatch(Peers peers, RosterFile file, IdentityGuard identity, GroupNode node, Executor network) {
@@ -73,6 +73,11 @@ public final class RosterWatch {
             listeners.add(listener);
             tell(listener, roster);
         });
+    }
+
+    /** Whether this node was removed and has stored that, as far as the disk allows. Any thread. */
+    public boolean hasPublishedRemoval() {
+        return publishedSeat == Seat.REMOVED;
     }
 
     /** Waits for a write of the roster file, so that none follows the stop of the node. */
