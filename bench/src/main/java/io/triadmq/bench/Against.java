@@ -50,8 +50,8 @@ public final class Against implements Callable<Integer> {
             split = ",",
             paramLabel = "ROW",
             defaultValue = "sync-128-1k,async-1k,consume-1k",
-            description = "Those of bench/run, but for idle, failover, query-flood and many-topics"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "Those of bench/run, but for idle, failover, query-flood, many-topics, many-clients,"
+                    + " deep-backlog, grpc-receive-1k, jdbc-1k and outbox-1k (default: ${DEFAULT-VALUE}).")
     private List<String> rows = new ArrayList<>();
 
     @Option(names = "--client", paramLabel = "NAME", description = "Only this one: stock or own.")
@@ -181,24 +181,29 @@ public final class Against implements Callable<Integer> {
         try {
             List<Row> wanted = rows.stream().map(Row::of).toList();
             Turns.check(wanted, rounds, onlyClient != Client.OWN);
+            if (secure && hasGrpcRow()) {
+                throw new IllegalArgumentException("the gRPC load has no credentials; leave --secure out");
+            }
             return wanted;
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(commandLine, e.getMessage(), e);
         }
     }
 
+    private boolean hasGrpcRow() {
+        return rows.stream().map(Row::of).anyMatch(Row::isGrpc);
+    }
+
     private TriadCluster start(
             Build build, List<String> flags, String name, boolean secured, DataDirectory data, RpcClient rpc)
             throws InterruptedException {
         JvmSpec jvm = build.jvm(heap);
-        TriadCluster cluster = new TriadCluster(
-                3,
-                syncFlush,
-                secured,
-                jvm.withArguments(
-                        Stream.concat(jvm.arguments().stream(), flags.stream()).toList()),
-                data.path().resolve(name),
-                rpc);
+        JvmSpec flagged = jvm.withArguments(
+                Stream.concat(jvm.arguments().stream(), flags.stream()).toList());
+        Path home = data.path().resolve(name);
+        TriadCluster cluster = hasGrpcRow()
+                ? TriadCluster.withGrpc(3, syncFlush, flagged, home, rpc)
+                : new TriadCluster(3, syncFlush, secured, flagged, home, rpc);
         data.started(cluster);
         return cluster;
     }
@@ -211,6 +216,9 @@ public final class Against implements Callable<Integer> {
         }
         if (onlyClient != Client.STOCK) {
             clients.add(build.client());
+        }
+        if (hasGrpcRow()) {
+            clients.add(SystemUnderTest.grpcClient(peerLibraries));
         }
         return new Session(
                 cluster,

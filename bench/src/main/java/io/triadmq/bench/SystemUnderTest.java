@@ -186,14 +186,18 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
             clients.add(Build.own().client());
         }
         if (rows.stream().anyMatch(Row::isGrpc)) {
-            clients.add(new LoadClient(
-                    LoadClient.GRPC, GRPC_CLIENT, generatorWith(peerLibraries.resolveSibling(GRPC_SDK_LIBRARIES))));
+            clients.add(grpcClient(peerLibraries));
         }
         return clients;
     }
 
     static LoadClient stockClient(Path peerLibraries) {
         return new LoadClient("stock", STOCK_CLIENT, generatorWith(peerLibraries));
+    }
+
+    static LoadClient grpcClient(Path peerLibraries) {
+        return new LoadClient(
+                LoadClient.GRPC, GRPC_CLIENT, generatorWith(peerLibraries.resolveSibling(GRPC_SDK_LIBRARIES)));
     }
 
     /** A class path without TriadMQ's libraries, some of which have the same class names as a client's. */

@@ -108,7 +108,7 @@ public enum Row {
                 && this != FAILOVER
                 && this != QUERY_FLOOD
                 && this != MANY_TOPICS
-                && !isGrpc()
+                && this != GRPC_RECEIVE_1K
                 && !needsDatabase()
                 && !isScale();
     }

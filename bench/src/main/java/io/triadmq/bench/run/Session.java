@@ -80,8 +80,7 @@ public final class Session implements AutoCloseable {
         for (int i : clientsOf(row)) {
             Result result = newResult(row, i);
             try {
-                // The gRPC SDK cannot create a topic.
-                measure(row, newTopic(row, row.isGrpc() ? stock() : generators.get(i)), generators.get(i), result);
+                measure(row, newTopic(row, generators.get(i)), generators.get(i), result);
             } catch (InterruptedException e) {
                 throw e;
             } catch (Exception e) {
@@ -152,7 +151,8 @@ public final class Session implements AutoCloseable {
         rowsBegun.add(row);
         topics++;
         String topic = "bench-" + topics; // stored with every message, so as long as an application's
-        generator.call(Fields.of("create").with("topic", topic).with("queues", row.queues()));
+        GeneratorProcess creator = row.isGrpc() ? stock() : generator; // the gRPC SDK cannot create a topic
+        creator.call(Fields.of("create").with("topic", topic).with("queues", row.queues()));
         return topic;
     }
 

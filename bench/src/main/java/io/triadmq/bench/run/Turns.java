@@ -32,7 +32,7 @@ public final class Turns {
                 throw new IllegalArgumentException(
                         "row " + row.key() + " cannot take turns; use bench/run in both checkouts");
             }
-            if (row.needsStockClient() && !withStockClient) {
+            if ((row.needsStockClient() || row.isGrpc()) && !withStockClient) {
                 throw new IllegalArgumentException("row " + row.key() + " needs the stock client; leave --client out");
             }
         }

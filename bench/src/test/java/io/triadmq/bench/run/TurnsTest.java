@@ -52,6 +52,8 @@ class TurnsTest {
         assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.ASYNC_1K, Row.FAILOVER), 9, true));
         assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.ASYNC_1K), Rounds.LEAST - 1, true));
         assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.RETRY_1K), 9, false));
-        Turns.check(List.of(Row.RETRY_1K), 9, true);
+        assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.GRPC_SEND_1K), 9, false));
+        assertThrows(IllegalArgumentException.class, () -> Turns.check(List.of(Row.GRPC_RECEIVE_1K), 9, true));
+        Turns.check(List.of(Row.RETRY_1K, Row.GRPC_SEND_1K), 9, true);
     }
 }
