@@ -1,0 +1,26 @@
+package io.triadmq.bench.load;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.zip.DeflaterOutputStream;
+import org.junit.jupiter.api.Test;
+
+class JsonBodiesTest {
+    @Test
+    void bodies_areJsonOfTheGivenSize_andCompressLikeRealEvents() throws IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (DeflaterOutputStream out = new DeflaterOutputStream(compressed)) {
+            for (int number = 0; number < 64; number++) {
+                byte[] body = JsonBodies.body(number, 1024);
+                assertEquals(1024, body.length);
+                assertFalse(new JsonMapper().readTree(body).path("items").isEmpty());
+                out.write(body);
+            }
+        }
+        assertEquals(4.5, 64 * 1024.0 / compressed.size(), 1);
+    }
+}
