@@ -58,8 +58,14 @@ final class TopicListHandlers {
     private void groups(Connection connection, Command request, Responder responder) {
         byte[] groups = RouteBodies.cluster(registry.routes(), audiences.ofClusterInfo(connection))
                 .toJson();
-        responder.respond(Command.response(request, ResponseCode.SUCCESS)
-                .with(NameConflict.REFUSED_NODES, refused.text())
+        Command response = Command.response(request, ResponseCode.SUCCESS);
+        long origin = request.fields().longOr(NameConflict.ORIGIN, 0);
+        if (origin != 0) {
+            response.with(
+                    NameConflict.NEWEST_GENERATION,
+                    registry.newestGeneration(request.fields().required("brokerName"), origin));
+        }
+        responder.respond(response.with(NameConflict.REFUSED_NODES, refused.text())
                 .with(RouteRules.GUESTS, refused.guests())
                 .withBody(groups));
     }

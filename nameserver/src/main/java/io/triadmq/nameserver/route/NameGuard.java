@@ -90,7 +90,7 @@ final class NameGuard {
     }
 
     private static boolean isRestoredFrom(Claim restored, Claim original) {
-        return restored.identity().founded() > original.identity().founded()
+        return restored.identity().founded() != original.identity().founded()
                 && IdentityRule.compare(restored.identity(), original.identity()) == Verdict.SUPERSEDES;
     }
 
@@ -125,6 +125,12 @@ final class NameGuard {
         firstClaims.put(family, new FirstClaim(claim, nowNanos));
         generations.put(family, claim.identity());
         return true;
+    }
+
+    /** 0 if no recovered or restored generation of the broker group has registered. */
+    long newestGeneration(String group, long origin) {
+        GroupIdentity newest = generations.get(new Family(group, origin));
+        return newest == null ? 0 : newest.generation();
     }
 
     private void requireNewestGeneration(Claim claim) {

@@ -2,6 +2,7 @@ package io.triadmq.nameserver.route;
 
 import io.triadmq.protocol.cluster.ClusterClaim;
 import io.triadmq.protocol.cluster.RouteRules;
+import io.triadmq.protocol.command.NameConflict;
 import io.triadmq.protocol.env.Ordered;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -295,6 +296,11 @@ public final class Registry {
         clusters.forget(group);
         clusters.expire();
         publish();
+    }
+
+    /** See {@link NameConflict#NEWEST_GENERATION}. */
+    public synchronized long newestGeneration(String group, long origin) {
+        return names.newestGeneration(group, origin);
     }
 
     /** See {@link ClusterClaim#OUTSIDER}. */

@@ -11,6 +11,7 @@ import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.BrokerData;
 import io.triadmq.protocol.body.ClusterInfo;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.NameConflict;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /** Looks for the broker group of a backup, and lets the {@link IdentityRule} decide what a restore makes. Blocks. For one run. */
@@ -39,10 +41,14 @@ final class OriginalSearch {
     private final Set<String> registered = new TreeSet<>();
     private boolean nameServerAnswered;
 
+    /** The newest generation that the backup or a NameServer knows. Its time may be later than the restored group's clock. */
+    private long predecessor;
+
     OriginalSearch(RpcClient rpc, Manifest manifest, BrokerConfig config) {
         this.rpc = rpc;
         this.manifest = manifest;
         this.config = config;
+        predecessor = new GroupIdentity(manifest.groupId(), manifest.founded(), 0, false).generation();
     }
 
     /**
@@ -54,7 +60,8 @@ final class OriginalSearch {
      */
     String groupId(String hash, boolean replace, Progress progress) throws InterruptedException {
         String name = config.identity().group();
-        String successor = GroupIdentity.successorId(replace ? GroupIdentity.replacing(hash) : hash, manifest.origin());
+        LongFunction<String> successor = known ->
+                GroupIdentity.successorId(replace ? GroupIdentity.replacing(hash) : hash, manifest.origin(), known);
         String copy = GroupIdentity.copyId(hash, manifest.origin());
         boolean renamed = !name.equals(manifest.group());
         askNameServers();
@@ -77,7 +84,8 @@ final class OriginalSearch {
                     || !status.group().equals(name)
                     || status.role().equals("REMOVED")) {
                 registered.remove(node.getKey());
-            } else if (config.identity().replicated() && (id.equals(successor) || id.equals(copy))) {
+            } else if (config.identity().replicated()
+                    && (id.equals(successor.apply(GroupIdentity.predecessorOf(id))) || id.equals(copy))) {
                 return id; // another node of this restore has started already
             } else if (isOriginal(status)) {
                 originals.add(node.getKey());
@@ -92,7 +100,7 @@ final class OriginalSearch {
                         "broker group " + name + " still runs at "
                                 + String.join(", ", registered.isEmpty() ? originals : registered)
                                 + "; stop all its nodes first. For a rehearsal, use --rename, or separate NameServers that run. Nothing was written");
-            case SUCCESSOR -> renamed ? copy : successor;
+            case SUCCESSOR -> renamed ? copy : successor.apply(predecessor);
             case COPY -> {
                 if (!renamed) {
                     progress.warn(
@@ -127,11 +135,16 @@ final class OriginalSearch {
             Command answer = Environment.current()
                     .join(rpc.invoke(
                                     nameServer,
-                                    Command.request(RequestCode.GET_BROKER_CLUSTER_INFO),
+                                    Command.request(RequestCode.GET_BROKER_CLUSTER_INFO)
+                                            .with(
+                                                    "brokerName",
+                                                    config.identity().group())
+                                            .with(NameConflict.ORIGIN, manifest.origin()),
                                     RemoteCluster.PATIENCE)
                             .exceptionally(silent -> null));
             if (answer != null && answer.code() == ResponseCode.SUCCESS) {
                 nameServerAnswered = true;
+                predecessor = Math.max(predecessor, answer.fields().longOr(NameConflict.NEWEST_GENERATION, 0));
                 BrokerData group = BodyCodec.decode(answer.body(), ClusterInfo.class)
                         .brokerAddrTable()
                         .get(config.identity().group());

@@ -19,6 +19,15 @@ public final class NameConflict {
     /** Field of the answer to GET_BROKER_CLUSTER_INFO: one line for each broker node that is refused; absent when none is. */
     public static final String REFUSED_NODES = "refusedNodes";
 
+    /**
+     * Field of the answer to a GET_BROKER_CLUSTER_INFO that has {@code brokerName} and {@link #ORIGIN}: the newest
+     * {@linkplain GroupIdentity#generation generation} of that broker group that has ever registered.
+     */
+    public static final String NEWEST_GENERATION = "newestGeneration";
+
+    /** See {@link GroupIdentity#origin}. */
+    public static final String ORIGIN = "origin";
+
     /** Field of the answer to a refused claim: {@code true} when another node runs as the same member. */
     public static final String CLONE = "clone";
 

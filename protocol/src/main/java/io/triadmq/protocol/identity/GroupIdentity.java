@@ -3,6 +3,7 @@ package io.triadmq.protocol.identity;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,8 +28,16 @@ public record GroupIdentity(String groupId, long founded, long recovered, boolea
     /** Two more digits than the 16 of any other restore, so older releases still see a successor. */
     private static final String REPLACING = "ff";
 
-    private static final Pattern REPLACEMENT = Pattern.compile("restored-" + REPLACING + "\\p{XDigit}{16}-\\d+");
+    /** Twelve more digits of the hash, so older releases still see a successor: the generation that the restore knew of. */
+    private static final String PREDECESSOR = "(\\p{XDigit}{12})";
+
+    private static final Pattern REPLACEMENT =
+            Pattern.compile("restored-" + REPLACING + "\\p{XDigit}{16}" + PREDECESSOR + "?-\\d+");
+
     private static final Pattern SUCCESSOR = Pattern.compile("restored-\\p{XDigit}+-(\\d{1,18})");
+
+    private static final Pattern WITH_PREDECESSOR =
+            Pattern.compile("restored-(?:" + REPLACING + ")?\\p{XDigit}{16}" + PREDECESSOR + "-\\d+");
 
     /** An identity as of {@code nowMillis}. */
     public static GroupIdentity at(long nowMillis, String groupId, long founded, long recovered) {
@@ -40,6 +49,18 @@ public record GroupIdentity(String groupId, long founded, long recovered, boolea
     /** The id of a restored broker group that replaces its original. */
     public static String successorId(String hexHash, long origin) {
         return "restored-" + hexHash + "-" + origin;
+    }
+
+    /** As {@link #successorId(String, long)}, for a broker group that supersedes this generation whatever the clocks say. */
+    public static String successorId(String hexHash, long origin, long predecessor) {
+        return successorId(
+                predecessor == 0 ? hexHash : hexHash + String.format(Locale.ROOT, "%012x", predecessor), origin);
+    }
+
+    /** The generation that was given to {@link #successorId(String, long, long)}; else 0. */
+    public static long predecessorOf(String groupId) {
+        Matcher id = WITH_PREDECESSOR.matcher(groupId);
+        return id.matches() ? Long.parseLong(id.group(1), 16) : 0;
     }
 
     /** The id of a restored broker group that exists beside its original. */
@@ -77,10 +98,11 @@ public record GroupIdentity(String groupId, long founded, long recovered, boolea
 
     /**
      * The time of the last recovery or restore; 0 if there was none. A counter would not do, because a backup does not know of the
-     * recoveries and restores that followed it.
+     * recoveries and restores that followed it. It exceeds every generation that the recovery or restore knew of.
      */
     public long generation() {
-        return Math.max(recovered, SUCCESSOR.matcher(groupId).matches() ? founded : 0);
+        boolean restored = founded != 0 && SUCCESSOR.matcher(groupId).matches();
+        return Math.max(recovered, restored ? Math.max(founded, predecessorOf(groupId) + 1) : 0);
     }
 
     /** The generation that a recovery gives to this broker group. */
