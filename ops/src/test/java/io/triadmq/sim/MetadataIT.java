@@ -1,11 +1,13 @@
 package io.triadmq.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Histories in which a catalog without an owner loses, reorders or stalls messages, or lets a deleted user in. */
@@ -72,6 +74,28 @@ final class MetadataIT {
                 triad topic create Orders
                 wait 4 s
                 """);
+    }
+
+    @Test
+    void cutOffMember_doesNotConfirmThatADeletedTopicExists() {
+        Run run = play(TWO, ORDERS + """
+                cut broker-b off from broker-a
+                triad topic delete Orders
+                triad topic create Orders
+                """);
+        String answer = run.steps.get(run.steps.size() - 2).output();
+        assertTrue(answer.contains("cannot confirm that topic Orders exists: broker group broker-b"), answer);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"+480,+0", "+0,-480"})
+    void laterRestore_supersedesAnEarlierOne_whateverTheClocksSaid(String first, String second) {
+        String restore = """
+                set the clock of broker-b/n0 to %s minutes
+                stop broker-b and restore it
+                wait 8 s
+                """;
+        assertFlows(TWO, ORDERS + "back up broker-b\n" + restore.formatted(first) + restore.formatted(second));
     }
 
     @Test

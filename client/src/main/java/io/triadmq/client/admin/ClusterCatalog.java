@@ -38,6 +38,10 @@ public final class ClusterCatalog {
         void notDelivered(String brokerName, boolean catchesUp);
     }
 
+    private static final Comparator<CatalogStatus.Ownership> BY_AGE = Comparator.comparingLong(
+                    CatalogStatus.Ownership::epoch)
+            .thenComparingLong(CatalogStatus.Ownership::sequence);
+
     private final AdminCalls calls;
     private final CatalogCalls catalog;
 
@@ -216,11 +220,49 @@ public final class ClusterCatalog {
         return newest(copies().values());
     }
 
+    /**
+     * Has the answering members copy every change that the owner has made so far.
+     *
+     * @return why a broker group's copy may still be stale, by its name; empty while the catalog has no owner
+     */
+    public SortedMap<String, String> catchUp() {
+        SortedMap<String, CatalogStatus> copies = copies();
+        SortedMap<String, String> stale = new TreeMap<>();
+        copies.forEach((group, copy) -> {
+            CatalogStatus.Ownership own = copy.ownership();
+            if (own == null) {
+                return;
+            }
+            CatalogStatus.Ownership newest = newest(copies.values().stream()
+                            .filter(other -> other.ownership() != null
+                                    && other.ownership().clusterId().equals(own.clusterId()))
+                            .toList())
+                    .orElse(own);
+            String owner = newest.owner();
+            if (!copies.containsKey(owner)) {
+                stale.put(
+                        group,
+                        "broker group " + owner
+                                + ", which owns the catalog, does not answer; start it, or run triad broker forget "
+                                + owner + " if it is gone for good");
+            } else if (BY_AGE.compare(own, newest) < 0
+                    && catalog.status(group, true)
+                            .map(CatalogStatus::ownership)
+                            .filter(now -> BY_AGE.compare(now, newest) >= 0)
+                            .isEmpty()) {
+                stale.put(
+                        group,
+                        "broker group " + group + " cannot copy the catalog from its owner " + owner
+                                + "; see triad status");
+            }
+        });
+        return stale;
+    }
+
     static Optional<CatalogStatus.Ownership> newest(Collection<CatalogStatus> copies) {
         return copies.stream()
                 .flatMap(copy -> Stream.ofNullable(copy.ownership()))
-                .max(Comparator.comparingLong(CatalogStatus.Ownership::epoch)
-                        .thenComparingLong(CatalogStatus.Ownership::sequence));
+                .max(BY_AGE);
     }
 
     /** By the broker groups that answer and have a catalog. */

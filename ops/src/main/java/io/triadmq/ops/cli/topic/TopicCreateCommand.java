@@ -15,7 +15,6 @@ import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.protocol.body.TopicConfig;
-import io.triadmq.protocol.catalog.CatalogStatus;
 import io.triadmq.protocol.catalog.TopicUpdate;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +119,7 @@ public final class TopicCreateCommand implements Callable<Integer> {
         requireSome(readQueues);
         Map<String, String> attributeChanges = changes(attributes);
         try (Admin admin = nameServers.admin()) {
+            SortedMap<String, String> stale = admin.catalog().catchUp();
             Map<String, TopicConfig> present = admin.catalog().placement(topic);
             List<String> available = admin.catalog().availableGroups();
             List<String> allowed = targets(
@@ -142,8 +143,10 @@ public final class TopicCreateCommand implements Callable<Integer> {
             List<String> changed = targets.stream()
                     .filter(group -> !wanted.isNothing() || !present.containsKey(group))
                     .toList();
-            if (changed.isEmpty()) {
-                requireOwner(admin, available);
+            if (changed.isEmpty() && !stale.isEmpty()) {
+                // A stale copy may lack the topic's deletion, and the messages that follow would go to the trash.
+                throw new CommandFailure(
+                        "cannot confirm that topic " + topic + " exists: " + stale.get(stale.firstKey()));
             }
             TopicPlan plan = admin.planTopic(TopicChange.of(wanted, changed)
                     .withKeyOrder(
@@ -168,19 +171,6 @@ public final class TopicCreateCommand implements Callable<Integer> {
             sayOrderEntry(admin.orderEntry(topic), plan);
         }
         return ExitCode.OK;
-    }
-
-    /** Another member's copy may lack the topic's deletion, and the messages that follow would go to the trash. */
-    private void requireOwner(Admin admin, List<String> available) {
-        admin.catalog()
-                .ownership()
-                .map(CatalogStatus.Ownership::owner)
-                .filter(owner -> !available.contains(owner))
-                .ifPresent(owner -> {
-                    throw new CommandFailure("only broker group " + owner
-                            + ", which owns the catalog, can confirm that topic " + topic
-                            + " exists; start it, or run triad broker forget " + owner + " if it is gone for good");
-                });
     }
 
     /** A broker group without write queues has left the layout. It gets queues again only if the operator names it. */
