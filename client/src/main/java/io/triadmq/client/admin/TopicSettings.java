@@ -101,13 +101,20 @@ final class TopicSettings {
                 .orElseThrow(() -> new RequestFailedException(
                         ResponseCode.TOPIC_NOT_EXIST, "there is no topic " + topic + " in group " + brokerName));
         long deadline = Environment.current().nanoTime() + ROUTE_PATIENCE.toNanos();
-        while (!calls.runtime().nameServers().addresses().stream()
-                .allMatch(nameServer -> isRouted(nameServer, there, brokerName))) {
+        while (true) {
+            List<String> behind = calls.runtime().nameServers().addresses().stream()
+                    .filter(nameServer -> !isRouted(nameServer, there, brokerName))
+                    .toList();
+            if (behind.isEmpty()) {
+                return;
+            }
             if (Environment.current().nanoTime() - deadline >= 0) {
                 throw new RequestFailedException(
                         RequestFailedException.NO_ANSWER,
-                        topic + " is changed, but the NameServers do not show it yet; check with triad topic route "
-                                + topic);
+                        topic + " is changed, but NameServer " + String.join(", ", behind)
+                                + " does not show its queues in " + brokerName
+                                + ", so that NameServer's clients miss them; check the namesrvAddr of "
+                                + brokerName + ", and see triad status");
             }
             pause(topic);
         }

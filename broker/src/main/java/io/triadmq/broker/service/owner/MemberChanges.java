@@ -171,8 +171,11 @@ public final class MemberChanges {
             }
         });
         LOG.info("event=member-added group={} trashedTopics={}", group, trashed.size());
+        String former = cluster.is(group, member -> member.state() == Member.State.FORGOTTEN)
+                ? " Its queues that the cluster gave up are in its trash; see triad topic undelete --as."
+                : "";
         return trashed.isEmpty()
-                ? "It keeps its " + guest.topics().size() + " topic(s)."
+                ? "It keeps its " + guest.topics().size() + " topic(s)." + former
                 : "Its topics " + String.join(", ", trashed.subList(0, Math.min(10, trashed.size())))
                         + (trashed.size() > 10 ? " and more" : "")
                         + " go to the trash, because the cluster has or had those names; see triad topic undelete --as.";

@@ -48,7 +48,11 @@ final class TopicDeleteCommand implements Callable<Integer> {
             }
             dryRun.run(
                     "deleted topic " + topic + " with " + plan.messages()
-                            + " message(s), and its pending delayed messages",
+                            + " message(s)"
+                            + (plan.offline().isEmpty()
+                                    ? ""
+                                    : ", the uncounted ones in " + String.join(", ", plan.offline()))
+                            + ", and its pending delayed messages",
                     () -> admin.deleteTopic(topic));
         }
         return ExitCode.OK;
