@@ -249,6 +249,9 @@ final class Cluster {
                     settings().entrySet().stream().map(Object::toString).toList());
             boolean restored = triad(host, "triad backup restore " + backup + " -c " + file + options)
                     .ok();
+            group.restored |= restored;
+            group.restoredUnwitnessed |=
+                    restored && (!isNetworkWhole() || nameServers.stream().noneMatch(Machine::runs));
             Directories.delete(restored ? aside : store);
             if (!restored) {
                 Files.move(aside, store);
@@ -297,6 +300,11 @@ final class Cluster {
 
         /** Whether the operator has drained or forgotten it, so that it stays off when the faults end. */
         boolean removed;
+
+        boolean restored;
+
+        /** Whether a restored store may have started without reaching a NameServer. */
+        boolean restoredUnwitnessed;
 
         Group(String name, int subnet, int size, String nameServers) {
             this.name = name;

@@ -14,15 +14,20 @@ import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.kernel.Network;
 import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /** Offers the faults of servers, the network and clocks. */
 final class Faults implements StepMenu.Source {
+    private static final Duration WITNESS_ERROR = Duration.ofMillis(2_500);
+
     private final Cluster cluster;
     private final Simulation sim;
     private final Network network;
@@ -31,10 +36,16 @@ final class Faults implements StepMenu.Source {
     /** The sets of hosts that a partition can separate, by name. */
     private final Map<String, List<String>> sites = new LinkedHashMap<>();
 
-    private final Set<Node> wrongClocks = new HashSet<>();
+    /** By how many minutes each clock is off. */
+    private final Map<Node, Integer> clocks = new HashMap<>();
 
-    /** When a majority of a broker group's clocks was first wrong. */
-    private final Map<Group, Long> wrongSince = new LinkedHashMap<>();
+    /** The broker groups in which a majority of the clocks has been wrong. */
+    private final Set<Group> misled = new LinkedHashSet<>();
+
+    /** The broker groups that have had a majority of clocks ahead while another broker group had a clock ahead too. */
+    private final Set<Group> withFalseWitness = new HashSet<>();
+
+    private final Set<Group> rebooted = new HashSet<>();
 
     Faults(Cluster cluster) {
         this.cluster = cluster;
@@ -54,7 +65,7 @@ final class Faults implements StepMenu.Source {
             menu.offer(WAITS, text -> sim.sleep(Duration.ofSeconds(seconds)), "wait %s s", seconds);
         }
         cluster.groups.forEach(group -> offer(menu, group));
-        for (Group group : wrongSince.keySet()) {
+        for (Group group : misled) {
             menu.offer(CLOCKS, cluster::triad, "triad node confirm-clock %s", group);
         }
         cluster.nodes().forEach(node -> offer(menu, node));
@@ -91,6 +102,19 @@ final class Faults implements StepMenu.Source {
             StepMenu.Action crash = text -> group.nodes.forEach(Node::crash);
             menu.offer(GROUP_FAULTS, text -> group.stop(), "%s %s", "stop", group);
             menu.offer(GROUP_FAULTS, crash, "%s %s", "crash", group);
+            for (int minutes : List.of(-5, 0, 480)) {
+                StepMenu.Action reboot = text -> {
+                    for (Node node : group.nodes) {
+                        node.crash();
+                        sim.reboot(node.host);
+                        setClock(node, minutes);
+                    }
+                    rebooted.add(group);
+                    sim.sleep(Duration.ofSeconds(6));
+                    group.start();
+                };
+                menu.offer(CLOCKS, reboot, "reboot the machines of %s with clocks at %+d minutes", group, minutes);
+            }
         }
         sites.forEach((name, hosts) -> {
             if (!name.equals(group.name)) {
@@ -143,22 +167,39 @@ final class Faults implements StepMenu.Source {
 
     private void setClock(Node node, int minutes) {
         sim.setClockOffset(node.host, Duration.ofMinutes(minutes));
-        if (minutes == 0) {
-            wrongClocks.remove(node);
-        } else {
-            wrongClocks.add(node);
-        }
-        if (2 * node.group.nodes.stream().filter(wrongClocks::contains).count() > node.group.nodes.size()) {
-            wrongSince.putIfAbsent(node.group, sim.nanos());
+        clocks.put(node, minutes);
+        for (Group group : cluster.groups) {
+            if (isMajority(group, off -> off != 0)) {
+                misled.add(group);
+            }
+            if (isMajority(group, off -> off > 0)
+                    && clocks.entrySet().stream().anyMatch(it -> it.getKey().group != group && it.getValue() > 0)) {
+                withFalseWitness.add(group);
+            }
         }
     }
 
-    /** A start cannot tell a downtime from a majority of clocks that were set ahead. */
+    private boolean isMajority(Group group, IntPredicate minutes) {
+        return 2
+                        * group.nodes.stream()
+                                .filter(node -> minutes.test(clocks.getOrDefault(node, 0)))
+                                .count()
+                > group.nodes.size();
+    }
+
+    /**
+     * A broker group cannot tell a downtime from a wrong clock if it has lost its uptime, and at least half of its witnesses share the
+     * error. The NameServers' clocks are always right here. A time that a witness has told is exact only to a round trip.
+     */
     boolean excuses(Violation violation) {
+        Oracle.Sent message = violation.message();
         return violation.kind() == Violation.Kind.EARLY
-                && wrongSince.entrySet().stream()
-                        .anyMatch(wrong -> violation.text().contains(wrong.getKey().name)
-                                && wrong.getKey().nodes.stream().anyMatch(node -> node.since >= wrong.getValue()));
+                && message != null
+                && misled.stream()
+                        .filter(group -> violation.text().contains(group.name))
+                        .anyMatch(group -> message.due - violation.to() < WITNESS_ERROR.toNanos()
+                                || (withFalseWitness.contains(group) && (rebooted.contains(group) || group.restored))
+                                || group.restoredUnwitnessed);
     }
 
     /** The next step begins after {@link Run#STEP_PAUSE}, and most commands take a few milliseconds. */

@@ -13,6 +13,8 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.client.produce.Resolution;
+import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.kernel.SimProcess;
 import io.triadmq.sim.kernel.Simulation;
@@ -148,18 +150,121 @@ final class WrongClockIT {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, uptime", "3, uptime", "1, NameServer", "3, NameServer", "1, broker group", "3, late NameServer"})
+    void restartWithClocksAhead_firesNothingEarly_whileAnyWitnessIsRight(int size, String witness) {
+        run(witness.equals("broker group") ? List.of(size, 1) : List.of(size), Duration.ZERO, () -> {
+            Cluster.Machine nameServer = cluster.nameServers.get(0);
+            send("in the downtime", Duration.ofSeconds(18));
+            send("after it", Duration.ofSeconds(45));
+            sendAt("at a time", Duration.ofHours(2));
+            pass(1);
+            nodes.forEach(Node::crash);
+            if (witness.equals("late NameServer")) {
+                nameServer.crash();
+            } else if (!witness.equals("NameServer")) {
+                sim.setClockOffset(nameServer.host, EIGHT_HOURS);
+            }
+            pass(17);
+            if (witness.equals("uptime")) {
+                restart(EIGHT_HOURS);
+                sim.setClockOffset(nameServer.host, Duration.ZERO);
+            } else if (witness.equals("broker group")) {
+                // The NameServer runs on the broker's machine.
+                sim.reboot(nodes.get(0).host);
+                sim.shareMachine(nameServer.host, nodes.get(0).host);
+                nameServer.crash();
+                nameServer.start();
+                pass(1);
+                restart(EIGHT_HOURS);
+            } else {
+                if (!nameServer.runs()) {
+                    sim.after(Duration.ofSeconds(5), nameServer::start);
+                }
+                reboot(EIGHT_HOURS);
+            }
+            pass(70);
+            assertOnTime();
+            assertStampIsRight(send("stamped", null));
+            assertFails("triad status", "triad node confirm-clock broker-a");
+        });
+    }
+
+    @Test
+    void rebootWithoutNameServers_serves_andCountsTheDowntimeOnceOneAnswers() {
+        run(List.of(1), Duration.ZERO, () -> {
+            send("before", Duration.ofSeconds(50));
+            pass(1);
+            cluster.nameServers.forEach(Cluster.Machine::crash);
+            nodes.forEach(Node::crash);
+            pass(20);
+            reboot(Duration.ZERO);
+            send("meanwhile", Duration.ofSeconds(30));
+            nodes.forEach(Node::crash);
+            cluster.nameServers.forEach(Cluster.Machine::start);
+            reboot(Duration.ZERO);
+            pass(35);
+            assertOnTime();
+            succeed("triad status");
+        });
+    }
+
+    @Test
+    void clockThatIsCorrectedByAReboot_isNoDowntime() {
+        run(List.of(1), EIGHT_HOURS.negated(), () -> {
+            send("in two hours", Duration.ofHours(2));
+            send("soon", Duration.ofSeconds(80));
+            pass(1);
+            reboot(Duration.ZERO);
+            pass(85);
+            assertOnTime();
+            assertStampIsRight(send("stamped", null));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, -8})
+    void delayedTransaction_thatIsOpenDuringACorrection_keepsItsDelay(int hours) {
+        run(List.of(1), Duration.ofHours(hours), () -> {
+            application.run(() -> {
+                TransactionProducer transactions = TransactionProducer.builder("transactions")
+                        .nameServers(cluster.addresses())
+                        .topics(List.of("Orders"))
+                        .check((message, id) ->
+                                sim.millis() > due.get("delayed") - 20_000 ? Resolution.COMMIT : Resolution.UNKNOWN)
+                        .build();
+                due.put("delayed", sim.millis() + 40_000);
+                transactions.send(
+                        message("delayed").withDelay(Duration.ofSeconds(40)), (half, id) -> Resolution.UNKNOWN);
+                if (hours < 0) {
+                    due.put("at a time", sim.millis() + 40_000);
+                    Instant time = Instant.ofEpochMilli(due.get("at a time"));
+                    transactions.send(message("at a time").withDeliverAt(time), (half, id) -> Resolution.UNKNOWN);
+                }
+            });
+            sim.setClockOffset(leader().host, Duration.ZERO);
+            succeed("triad node confirm-clock broker-a");
+            pass(55);
+            assertOnTime();
+        });
+    }
+
+    /** The witnesses' clocks move along, so this is also the case that nothing tells from a downtime. */
     @Test
     void loneNode_afterDowntime_firesItsTimers_andExpiresOnlyOnceConfirmed() {
-        run(List.of(1), EIGHT_HOURS.negated(), () -> {
+        run(List.of(1), Duration.ZERO, () -> {
             send("plain", null);
             send("in two hours", Duration.ofHours(2));
-            restart(Duration.ZERO);
+            nodes.forEach(Node::stop);
+            sim.setClockOffset(cluster.nameServers.get(0).host, EIGHT_HOURS);
+            sim.setClockOffset(Cluster.OPERATOR_HOST, EIGHT_HOURS);
+            reboot(EIGHT_HOURS);
             assertTrue(arrived.containsKey("in two hours"));
             assertTrue(succeed("triad status").contains("triad node confirm-clock broker-a"));
             assertEquals(0, firstOffset());
 
             succeed("triad node confirm-clock broker-a");
-            restart(Duration.ZERO);
+            restart(EIGHT_HOURS);
             assertEquals(1, firstOffset());
         });
     }
@@ -174,20 +279,17 @@ final class WrongClockIT {
             application.call(
                     () -> producer.send(new Message("Orders", new byte[1]).withDeliverAt(Instant.ofEpochMilli(late))));
             if (restarts) {
-                restart(Duration.ZERO);
+                reboot(Duration.ZERO);
             } else {
                 nodes.forEach(node -> sim.setClockOffset(node.host, Duration.ZERO));
-                pass(66);
             }
-            if (size == 1) {
-                succeed("triad node confirm-clock broker-a");
-            }
+            pass(66);
             pass(2);
             long between = sim.millis();
             assertStampIsRight(send("right stamp", null));
             assertEquals(1, application.call(() -> admin.messages().firstOffsetAt(QUEUE, between)));
             assertEquals(0, application.call(() -> admin.messages().firstOffsetAt(QUEUE, between - 100_000)));
-            pass(restarts ? 92 : 32);
+            pass(32);
             assertOnTime();
             assertEquals(due.keySet(), arrived.keySet(), "a delivery time is not moved");
             succeed("triad status");
@@ -198,7 +300,8 @@ final class WrongClockIT {
     void brokerGroupsWithDifferentTimes_areNamed() {
         run(List.of(1, 1), Duration.ZERO, () -> {
             succeed("triad status");
-            restart(Duration.ofMinutes(5));
+            sim.setClockOffset(leader().host, Duration.ofMinutes(5));
+            succeed("triad node confirm-clock broker-a --force");
             assertFails("triad status", "the time of broker-a is 5m ahead of that of broker-b");
             assertFails("triad doctor", "the time of broker-a is 5m ahead of that of broker-b");
         });
@@ -249,9 +352,24 @@ final class WrongClockIT {
         pass(8);
     }
 
+    private void reboot(Duration offset) {
+        nodes.forEach(Node::stop);
+        nodes.forEach(node -> sim.reboot(node.host));
+        restart(offset);
+    }
+
+    private static Message message(String body) {
+        return new Message("Orders", body.getBytes(UTF_8));
+    }
+
+    private void sendAt(String body, Duration fromNow) {
+        due.put(body, sim.millis() + fromNow.toMillis());
+        application.call(() -> producer.send(message(body).withDeliverAt(Instant.ofEpochMilli(due.get(body)))));
+    }
+
     /** Returns the queue offset. */
     private long send(String body, @Nullable Duration delay) {
-        Message message = new Message("Orders", body.getBytes(UTF_8));
+        Message message = message(body);
         due.put(body, sim.millis() + (delay == null ? 0 : delay.toMillis()));
         return application
                 .call(() -> producer.send(delay == null ? message : message.withDelay(delay)))

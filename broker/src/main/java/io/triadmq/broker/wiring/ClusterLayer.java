@@ -102,7 +102,15 @@ final class ClusterLayer implements ServiceLayer.OtherNodes {
         own = LiveIdentity.of(node.replica().log(), node.roster(), state.terms()::founded);
         rejoin = new Rejoin(identity, own, new GroupLookup(rpc, identity.group()), () -> nameServers);
         claims = new ClaimService(
-                node.roster(), eligibility, node.clientAddress(), rpc, leadership, own, state.topics(), timer);
+                node.roster(),
+                eligibility,
+                node.clientAddress(),
+                rpc,
+                leadership,
+                own,
+                state.topics(),
+                node.clock().outside(),
+                timer);
         claims.advertise(config.network().aliases());
         claims.recordTakeovers(node.replica().log().elections());
         registrar = MigrationAssembly.registrar(node, claims::permissionMask);
@@ -111,6 +119,7 @@ final class ClusterLayer implements ServiceLayer.OtherNodes {
                 InetAddress::getAllByName,
                 addresses -> {
                     nameServers = addresses;
+                    node.clock().outside().expect(StoreLayer.nameServerCount(config, addresses));
                     claims.setNameServers(addresses);
                 },
                 node.threads().discovery());

@@ -9,6 +9,7 @@ import io.triadmq.broker.store.entry.EntryAnswer;
 import io.triadmq.broker.store.replica.LogOpener;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.broker.store.replica.ReplicaConfig;
+import io.triadmq.broker.store.sequencer.GroupClock;
 import io.triadmq.protocol.tls.NodeTls;
 import io.triadmq.protocol.tls.ReloadingSslContext;
 import io.triadmq.raftlog.CommitLogConfig;
@@ -17,6 +18,7 @@ import io.triadmq.raftlog.jraft.JRaftCommitLog;
 import io.triadmq.raftlog.jraft.OtherGroupException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Assembles the store layer: the replica and its log. */
@@ -57,12 +59,20 @@ public final class StoreLayer {
     static Replica start(
             BrokerConfig config, boolean mayFound, String clientAddress, LogOpener opener, Consumer<Throwable> onBroken)
             throws IOException {
-        return Replica.start(replicaConfig(config, mayFound, clientAddress), opener, cause -> {
+        ReplicaConfig replica = replicaConfig(config, mayFound, clientAddress);
+        GroupClock clock = new GroupClock(replica.log());
+        clock.outside().expect(nameServerCount(config, config.nameServers()));
+        return Replica.start(replica, opener, clock, cause -> {
             if (cause instanceof OtherGroupException) {
                 StoreOwner.release(config.store().logDirectory());
             }
             onBroken.accept(cause);
         });
+    }
+
+    /** An address server stands for one NameServer until it has answered. */
+    static int nameServerCount(BrokerConfig config, List<String> addresses) {
+        return Math.max(addresses.size(), config.discovery().addressServer() == null ? 0 : 1);
     }
 
     private static ReplicaConfig replicaConfig(BrokerConfig config, boolean mayFound, String clientAddress)

@@ -126,10 +126,10 @@ final class GoldenBytesTest {
                         null,
                         null,
                         new SendRequest.Later(due, Timer.NONE, true)));
-        log.commands("step back", new TimeCommand.StepTime(1, log.now() - 100_000, -100_000, "n0"));
+        log.commands("step back", new TimeCommand.StepTime(1, log.now() - 100_000, -100_000, "n0", 0));
         log.commands("shift timers", new TimeCommand.ShiftTimers(List.of(due, id), List.of(due, id)));
         log.commands("end the shift", new TimeCommand.ShiftTimers(List.of(), List.of()));
-        log.commands("step forward", new TimeCommand.StepTime(2, log.now() + 100_000, 100_000, ""));
+        log.commands("step forward", new TimeCommand.StepTime(2, log.now() + 100_000, 100_000, "", 1));
     }
 
     private static void trash(Transcript log) {

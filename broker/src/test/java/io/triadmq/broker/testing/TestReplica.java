@@ -56,7 +56,7 @@ public final class TestReplica implements AutoCloseable {
                 config,
                 (log, machine) -> new MemoryCommitLog<>(stored, machine, log.directory()),
                 new GroupClock(
-                        "n0", directory, clockMillis, () -> TimeUnit.MILLISECONDS.toNanos(clockMillis.getAsLong())),
+                        "n0", directory, clockMillis, () -> TimeUnit.MILLISECONDS.toNanos(clockMillis.getAsLong()), 0),
                 cause -> {
                     throw new AssertionError("broken", cause);
                 });

@@ -5,7 +5,9 @@ import io.triadmq.nameserver.route.ClaimRefusedException;
 import io.triadmq.nameserver.route.GroupView;
 import io.triadmq.nameserver.route.Registry;
 import io.triadmq.protocol.cluster.ClusterClaim;
+import io.triadmq.protocol.cluster.MachineClock;
 import io.triadmq.protocol.command.AddressAliases;
+import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.HeaderFields;
 import io.triadmq.protocol.command.NameConflict;
@@ -28,6 +30,7 @@ final class ClaimHandlers {
 
     private final Registry registry;
     private final RefusedNodes refused;
+    private final LeaderClocks clocks = new LeaderClocks();
 
     ClaimHandlers(Registry registry, RefusedNodes refused) {
         this.refused = refused;
@@ -36,6 +39,10 @@ final class ClaimHandlers {
 
     void addTo(RequestRouter.Builder router) {
         router.on(TriadCode.CLAIM, this::claim).on(TriadCode.LEAVE, this::leave);
+        router.on(
+                ClusterCode.CLOCKS,
+                (connection, request, responder) -> responder.respond(Command.response(request, ResponseCode.SUCCESS)
+                        .with(MachineClock.FIELD, clocks.witnessesFor(""))));
     }
 
     private void claim(Connection connection, Command request, Responder responder) {
@@ -46,7 +53,7 @@ final class ClaimHandlers {
             held = registry.claim(claim, cluster, roster(request.fields()), connection);
         } catch (ClaimRefusedException e) {
             refused.add(claim, String.valueOf(e.getMessage()), e.isGuest());
-            responder.respond(refusal(request, e));
+            responder.respond(refusal(request, e).with(MachineClock.FIELD, clocks.witnessesFor(claim.group())));
             return;
         } catch (IllegalArgumentException e) {
             refused.add(claim, String.valueOf(e.getMessage()));
@@ -58,7 +65,9 @@ final class ClaimHandlers {
         } else {
             refused.add(claim, problem, true);
         }
+        clocks.heard(claim.group(), MachineClock.parse(request.fields().get(MachineClock.FIELD)));
         Command answer = Command.response(request, ResponseCode.SUCCESS)
+                .with(MachineClock.FIELD, clocks.witnessesFor(claim.group()))
                 .with(ClaimField.TOPICS, held)
                 .with(ClusterClaim.OUTSIDER, cluster == null ? registry.outsider(claim) : null);
         GroupView group = registry.routes().group(claim.group());

@@ -216,6 +216,16 @@ public final class SimProcess implements Environment, Executor {
     }
 
     @Override
+    public long bootId() {
+        return simulation.bootOf(host).id();
+    }
+
+    @Override
+    public long uptimeMillis() {
+        return scheduler.now() / 1_000_000 - simulation.bootOf(host).nanos() / 1_000_000;
+    }
+
+    @Override
     public Random random() {
         return random;
     }

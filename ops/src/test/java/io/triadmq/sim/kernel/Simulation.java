@@ -39,12 +39,15 @@ public final class Simulation {
     private final Network network;
     private final List<SimProcess> processes = new ArrayList<>();
     private final Map<String, Duration> clockOffsets = new HashMap<>();
+    private final Map<String, Boot> boots = new HashMap<>();
     private final SimProcess script;
     private @Nullable Throwable failure;
     private long timerSlackNanos;
 
     long heapBytes = 256 << 20;
     long openFiles = 20_000;
+
+    record Boot(long id, long nanos) {}
 
     /** Drives a run, which ends when it returns. */
     @FunctionalInterface
@@ -137,6 +140,20 @@ public final class Simulation {
 
     long millisOf(String host) {
         return millis() + clockOffsets.getOrDefault(host, Duration.ZERO).toMillis();
+    }
+
+    Boot bootOf(String host) {
+        return boots.computeIfAbsent(host, first -> new Boot(boots.size() + 1, 0));
+    }
+
+    /** Gives a host, whose processes have ended, a new boot id, and restarts its uptime. */
+    public void reboot(String host) {
+        boots.put(host, new Boot(bootOf(host).id() + 1_000_000, nanos()));
+    }
+
+    /** Gives a host the boot id and the uptime of another, like a container on the same machine. */
+    public void shareMachine(String host, String other) {
+        boots.put(host, bootOf(other));
     }
 
     /** Sets the wall clock of all present and later processes of a host. Their monotonic clocks go on as before. */

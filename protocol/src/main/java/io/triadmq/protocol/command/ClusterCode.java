@@ -85,6 +85,9 @@ public final class ClusterCode {
     /** From a broker to a NameServer. Body: {@code RouteRules}. */
     public static final int ROUTE_RULES = 21164;
 
+    /** From a broker that may not claim yet to a NameServer. The answer has the field of {@code MachineClock}. */
+    public static final int CLOCKS = 21215;
+
     /** From a NameServer to a leader: gives the {@code ClusterSetting.Kind} {@code kind} of {@code name} a {@code value}, or none. */
     public static final int CHANGE_ROUTE_RULE = 21165;
 

@@ -46,6 +46,12 @@ public interface Environment {
     /** The wall clock, in UTC. */
     Clock clock();
 
+    /** Identifies this machine until it reboots; 0 if the system does not tell. */
+    long bootId();
+
+    /** The time since the machine booted, which no change of the wall clock moves. Meaningless without a boot id. May block. */
+    long uptimeMillis();
+
     /** Fast and predictable. The caller must not keep it or pass it to another thread. */
     Random random();
 

@@ -12,6 +12,8 @@ import io.triadmq.protocol.transport.RpcServerConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -37,7 +39,34 @@ import org.jspecify.annotations.Nullable;
 final class SystemEnvironment implements Environment {
     static final SystemEnvironment INSTANCE = new SystemEnvironment();
 
+    /** Tests simulate a reboot with another file. */
+    private final long bootId = firstWord(System.getProperty("triad.bootIdFile", "/proc/sys/kernel/random/boot_id"))
+            .chars()
+            .asLongStream()
+            .reduce(0, (hash, character) -> 131 * hash + character);
+
     private SystemEnvironment() {}
+
+    private static String firstWord(String file) {
+        try {
+            return Files.readString(Path.of(file)).strip().split(" ", 2)[0];
+        } catch (IOException | SecurityException notLinux) {
+            return "";
+        }
+    }
+
+    @Override
+    public long bootId() {
+        return bootId;
+    }
+
+    /** On Linux, nanoTime counts from the boot but omits a suspend. /proc/uptime includes that, but lxcfs restarts it. */
+    @Override
+    public long uptimeMillis() {
+        String seconds = firstWord("/proc/uptime");
+        long listed = seconds.matches("[0-9]+[.][0-9]+") ? (long) (Double.parseDouble(seconds) * 1_000) : 0;
+        return Math.max(listed, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    }
 
     @Override
     public long nanoTime() {

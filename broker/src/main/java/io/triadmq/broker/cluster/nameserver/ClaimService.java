@@ -6,9 +6,11 @@ import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.state.LiveIdentity;
 import io.triadmq.broker.state.LiveRoster;
 import io.triadmq.broker.store.model.TopicSettings;
+import io.triadmq.broker.store.sequencer.OutsideClocks;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.body.TopicRouteData;
 import io.triadmq.protocol.cluster.ClusterClaim;
+import io.triadmq.protocol.cluster.MachineClock;
 import io.triadmq.protocol.command.AddressAliases;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NameConflict;
@@ -75,6 +77,7 @@ public final class ClaimService {
     private final Leadership leadership;
     private final LiveIdentity own;
     private final TopicTable topics;
+    private final OutsideClocks clocks;
     private final ScheduledExecutorService timer;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile @Nullable TakeoverSteps takeovers;
@@ -109,6 +112,7 @@ public final class ClaimService {
             Leadership leadership,
             LiveIdentity own,
             TopicTable topics,
+            OutsideClocks clocks,
             ScheduledExecutorService timer) {
         this.identity = roster.identity();
         this.roster = roster;
@@ -118,6 +122,7 @@ public final class ClaimService {
         this.leadership = leadership;
         this.own = own;
         this.topics = topics;
+        this.clocks = clocks;
         this.timer = timer;
     }
 
@@ -277,6 +282,7 @@ public final class ClaimService {
                             added,
                             rpc,
                             topics,
+                            clocks,
                             this::claim,
                             new Tables(),
                             timer,
@@ -384,6 +390,7 @@ public final class ClaimService {
             nameServers.values().forEach(NameServerClaims::claim);
             return;
         }
+        nameServers.values().forEach(NameServerClaims::askForClocks);
         if (claimed) {
             tellAll(fill(Command.oneWay(TriadCode.LEAVE)));
         }
@@ -404,6 +411,9 @@ public final class ClaimService {
 
     private Command claim() {
         Command claim = fill(Command.request(TriadCode.CLAIM)).with(ClaimField.TOPICS, topics.version());
+        if (leadership.current().leading()) {
+            claim.with(MachineClock.FIELD, MachineClock.format(List.of(MachineClock.now())));
+        }
         ClusterClaim belonging = cluster.get();
         return belonging == null ? claim : belonging.addTo(claim);
     }

@@ -1,9 +1,13 @@
 package io.triadmq.broker.cluster.nameserver;
 
+import io.triadmq.broker.store.sequencer.OutsideClocks;
 import io.triadmq.broker.store.state.TopicTable;
+import io.triadmq.protocol.cluster.MachineClock;
+import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode.ClaimField;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.transport.RpcClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,6 +37,7 @@ final class NameServerClaims {
     private final String address;
     private final RpcClient rpc;
     private final TopicTable topics;
+    private final OutsideClocks clocks;
     private final Supplier<Command> claims;
     private final TableCommands tables;
     private final ScheduledExecutorService timer;
@@ -76,6 +82,7 @@ final class NameServerClaims {
             String address,
             RpcClient rpc,
             TopicTable topics,
+            OutsideClocks clocks,
             Supplier<Command> claims,
             TableCommands tables,
             ScheduledExecutorService timer,
@@ -88,6 +95,7 @@ final class NameServerClaims {
         this.address = address;
         this.rpc = rpc;
         this.topics = topics;
+        this.clocks = clocks;
         this.claims = claims;
         this.tables = tables;
         this.timer = timer;
@@ -105,8 +113,25 @@ final class NameServerClaims {
         busy = true;
         again = false;
         Command claim = claims.get();
-        rpc.invoke(address, claim, TIMEOUT)
-                .whenComplete((answer, failure) -> execute(() -> claimed(claim, answer, failure)));
+        var unused =
+                callForClocks(claim).whenComplete((answer, failure) -> execute(() -> claimed(claim, answer, failure)));
+    }
+
+    /** For a node that may not claim yet, such as one with a restored store. */
+    void askForClocks() {
+        if (clocks.awaits(address)) {
+            var unused = callForClocks(Command.request(ClusterCode.CLOCKS));
+        }
+    }
+
+    private CompletableFuture<Command> callForClocks(Command request) {
+        long sent = Environment.current().nanoTime();
+        CompletableFuture<Command> call = rpc.invoke(address, request, TIMEOUT);
+        var unused = call.whenComplete((answer, failure) -> clocks.heard(
+                address,
+                answer == null ? null : MachineClock.parse(answer.fields().get(MachineClock.FIELD)),
+                TimeUnit.NANOSECONDS.toMillis(Environment.current().nanoTime() - sent)));
+        return call;
     }
 
     /** Completes when the NameServer holds this version of the topic table, or turns out not to answer. */

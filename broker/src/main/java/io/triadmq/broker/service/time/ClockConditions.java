@@ -41,14 +41,15 @@ final class ClockConditions {
                 "correct the clocks, or run " + confirm));
     }
 
-    void jumped(long millis, boolean needsOperator) {
+    void jumped(long millis, boolean needsOperator, boolean noNameServer) {
         all.add(new NodeCondition(
                 "clock-jumped",
                 group,
                 needsOperator ? NodeCondition.ERROR : NodeCondition.WARNING,
                 "the clock is " + ClockOffsets.describe(millis) + " the broker group's time, so nothing expires",
                 needsOperator
-                        ? "correct the clock or, if it is right, run " + confirm
+                        ? "correct the clock or, if it is right, "
+                                + (noNameServer ? "let a NameServer confirm it, or " : "") + "run " + confirm
                         : "correct the clocks, or the broker group adopts their time after 1 minute"));
     }
 

@@ -8,6 +8,7 @@ import io.triadmq.broker.store.entry.TimeCommand;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.broker.store.sequencer.ClockComparison;
 import io.triadmq.broker.store.sequencer.GroupClock;
+import io.triadmq.broker.store.sequencer.Witnesses;
 import io.triadmq.broker.store.time.TimeSteps;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.raftlog.SegmentInfo;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +43,7 @@ public final class ClockService {
     /** A brief error of all clocks changes nothing. */
     private static final long JUMP_LASTS_MILLIS = 60_000;
 
-    /** A lone node adopts no larger jump by itself. */
+    /** A lone node without a witness adopts no larger jump by itself. */
     private static final long LARGE_JUMP_MILLIS = 60_000;
 
     private static final long HANDOVER_PAUSE_MILLIS = 15_000;
@@ -76,9 +78,9 @@ public final class ClockService {
     public void check() {
         judge();
         try {
-            clock.storeOffset();
+            clock.store();
         } catch (IOException e) {
-            LOG.warn("the offset of this machine's clock is not stored: {}", e.toString());
+            LOG.warn("the broker group's time is not stored: {}", e.toString());
         }
     }
 
@@ -96,9 +98,19 @@ public final class ClockService {
         boolean split = lasts("split", right == null && clocks.heard().size() > clocks.voters() / 2, STEADY_MILLIS);
         boolean jumped = lasts("jumped", view.leading() && isLarge(jump), STEADY_MILLIS);
         boolean believed = lasts("believed", Math.abs(jump) > GroupClock.FOLLOWED_MILLIS, JUMP_LASTS_MILLIS);
-        boolean guessed = clock.isGuessed();
-        boolean needsOperator = clocks.isAlone() && (guessed ? -jump : Math.abs(jump)) > LARGE_JUMP_MILLIS;
-        if (view.leading()
+        boolean guessed = clock.guessedFrom() != GroupClock.CERTAIN;
+        Witnesses witnesses = clocks.witnesses();
+        boolean opposed = isLarge(jump) && !witnesses.allow(jump);
+        boolean needsOperator = opposed
+                || (clocks.isAlone()
+                        && witnesses.clocks().isEmpty()
+                        && (guessed ? -jump : Math.abs(jump)) > LARGE_JUMP_MILLIS);
+        if (view.leading() && guessed && opposed && !witnesses.silent()) {
+            // As at a start, the earlier of the two times that are possible counts.
+            Stream.concat(Stream.of(jump).filter(it -> it > 0), witnesses.median(0).stream())
+                    .min(Long::compare)
+                    .ifPresent(millis -> move(millis, "", applied -> {}));
+        } else if (view.leading()
                 && right != null
                 && !needsOperator
                 && (believed || guessed || Math.abs(jump) <= GroupClock.FOLLOWED_MILLIS)) {
@@ -116,7 +128,7 @@ public final class ClockService {
         } else if (split) {
             found.split(clocks.heard());
         } else if (jumped) {
-            found.jumped(jump, needsOperator);
+            found.jumped(jump, needsOperator, witnesses.silent());
         } else if (view.leading()) {
             found.doubted(clock.steps().doubtedMillis(clock.millis(), keep.get(), clocks.isAlone()));
         }
@@ -158,7 +170,12 @@ public final class ClockService {
             LOG.warn("the time of the broker group moves by {} ms", millis);
             steppingTerm = replica.state().leadership().current().term();
             replica.stepTime(
-                    new TimeCommand.StepTime(steps.number() + 1, clock.millis() + millis, millis, confirmedNode),
+                    new TimeCommand.StepTime(
+                            steps.number() + 1,
+                            clock.millis() + millis,
+                            millis,
+                            confirmedNode,
+                            millis > 0 ? Math.max(0, clock.guessedFrom()) : 0),
                     applied -> {
                         steppingTerm = 0;
                         done.accept(applied);

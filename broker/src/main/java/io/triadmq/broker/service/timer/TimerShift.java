@@ -6,9 +6,6 @@ import io.triadmq.broker.store.model.Timer;
 import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.broker.store.state.Timers;
 import io.triadmq.broker.store.time.TimeSteps;
-import io.triadmq.protocol.message.MessageProperties;
-import io.triadmq.protocol.message.MessageRecord;
-import io.triadmq.protocol.message.PropertyName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +41,9 @@ public final class TimerShift {
         List<Long> last = List.of();
         for (Timer timer : timers.beyond(shift.lastDue(), shift.lastId(), now.shiftMillis() < 0, EXAMINED_TOGETHER)) {
             last = List.of(timer.due(), timer.id());
-            if (timer.id() >= shift.fromId() && timer.id() < shift.toId() && isRelative(timer)) {
+            if (timer.id() >= shift.fromId()
+                    && Math.max(timer.id(), timer.previous()) < shift.toId()
+                    && isRelative(timer)) {
                 moved.addAll(last);
             }
         }
@@ -57,10 +56,7 @@ public final class TimerShift {
         }
         try {
             byte[] record = timer.retry() == null ? messages.readTimer(timer) : null;
-            return record == null
-                    || !Long.toString(timer.due())
-                            .equals(MessageProperties.get(
-                                    MessageRecord.properties(record, 0), PropertyName.TIMER_DELIVER_MS));
+            return record == null || Timer.isRelative(timer.due(), record, 0);
         } catch (IOException unreadable) {
             return true; // TimerService reports the record when it is due.
         }

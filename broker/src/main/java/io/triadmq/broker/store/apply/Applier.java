@@ -156,7 +156,7 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
                 catalog,
                 owned);
         this.sends = new SendApplier(
-                topics, producers, uniqueKeys, halves, timers, indexWriter, duplicateOffsets, gaplessTime, settings);
+                topics, producers, uniqueKeys, commands.halves(), timers, indexWriter, duplicateOffsets, gaplessTime);
         this.force = force;
         this.onBroken = onBroken;
         this.batch = store.newBatch();

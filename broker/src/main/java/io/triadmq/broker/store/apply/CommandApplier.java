@@ -22,6 +22,7 @@ import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.time.TimeStepTable;
+import io.triadmq.broker.store.time.TimeSteps;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -95,7 +96,7 @@ final class CommandApplier {
         this.metadata = new MetadataApplier(topics, groups, settings, offsets, catalog, owned);
         this.trash =
                 new TrashApplier(topics, groups, settings, offsets, locks, shared, index, catalog, this::featureLevel);
-        this.halves = new HalfApplier(topics, halfTable, timers, index, settings);
+        this.halves = new HalfApplier(topics, halfTable, timers, index, settings, this::featureLevel, timeSteps);
         this.timers = new TimerApplier(topics, timers, uniqueKeys, index);
         this.sendBacks = new SendBackDeduplicator(topics, uniqueKeys);
         this.levels = levels;
@@ -114,6 +115,10 @@ final class CommandApplier {
     /** @param before log time of the entry before the one whose commands follow */
     void startEntry(long before) {
         previousLogTime = before;
+    }
+
+    HalfApplier halves() {
+        return halves;
     }
 
     int featureLevel() {
@@ -270,6 +275,10 @@ final class CommandApplier {
             if (timeSteps.step(c, position, previousLogTime, batch)) {
                 locks.startTerm(previousLogTime, logTime, batch);
                 gaplessTime.startTerm(previousLogTime, logTime, batch);
+                TimeSteps.Shift shift = timeSteps.current().shift();
+                if (shift != null) {
+                    halfTable.shift(shift.fromId(), c.shiftMillis(), batch);
+                }
             }
             return DONE;
         }

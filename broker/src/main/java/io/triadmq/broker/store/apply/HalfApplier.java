@@ -7,6 +7,8 @@ import io.triadmq.broker.store.entry.SendResult;
 import io.triadmq.broker.store.entry.SendResult.Status;
 import io.triadmq.broker.store.index.IndexWriter;
 import io.triadmq.broker.store.kv.StoreBatch;
+import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.Move;
 import io.triadmq.broker.store.model.OrderKey;
@@ -15,6 +17,7 @@ import io.triadmq.broker.store.model.Timer;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.LayoutRows;
 import io.triadmq.broker.store.state.Settings;
+import io.triadmq.broker.store.time.TimeStepTable;
 import io.triadmq.broker.store.trash.TrashTable;
 import io.triadmq.protocol.message.MessageRecord;
 import java.util.ArrayList;
@@ -38,8 +41,19 @@ final class HalfApplier {
     private final TimerTable timers;
     private final IndexWriter index;
     private final Settings settings;
+    private final FeatureLevel level;
+    private final TimeStepTable timeSteps;
 
-    HalfApplier(TopicRegistry topics, HalfTable halves, TimerTable timers, IndexWriter index, Settings settings) {
+    HalfApplier(
+            TopicRegistry topics,
+            HalfTable halves,
+            TimerTable timers,
+            IndexWriter index,
+            Settings settings,
+            FeatureLevel level,
+            TimeStepTable timeSteps) {
+        this.level = level;
+        this.timeSteps = timeSteps;
         this.settings = settings;
         this.topics = topics;
         this.halves = halves;
@@ -68,7 +82,10 @@ final class HalfApplier {
                 HalfMessage.State.OPEN,
                 request.untilResolved(),
                 request.orderKey(),
-                request.later() ? request.dueMillis() : HalfMessage.NOT_DELAYED);
+                request.later() ? request.dueMillis() : HalfMessage.NOT_DELAYED,
+                request.later()
+                        && level.allows(Feature.TIME_STEPS)
+                        && Timer.isRelative(request.dueMillis(), request.payload(), request.recordAt()));
         halves.addNew(half);
         return new SendResult(Status.STORED, position, new long[] {position}, logTime, 0);
     }
@@ -149,7 +166,7 @@ final class HalfApplier {
         }
         long offset = -1;
         if (command.commit() && half.isDelayed()) {
-            setTimer(half, batch);
+            setTimer(half, position, batch);
         } else if (command.commit()) {
             offset = show(half, queueOf(half), position, logTime, batch);
         }
@@ -158,11 +175,12 @@ final class HalfApplier {
     }
 
     /** Also if the due time has passed: the leader then fires the timer, and appends an old record again first. */
-    private void setTimer(HalfMessage half, StoreBatch batch) {
+    private void setTimer(HalfMessage half, long position, StoreBatch batch) {
         if (topics.stored(half.queue().topicId()) != null) {
             long at = half.position();
-            timers.add(
-                    new Timer(half.due(), at, half.queue(), at, half.size(), half.tagHash(), null, Timer.NONE), batch);
+            // A step has moved the half message already, so a shift of timers that is in progress must skip this one.
+            long previous = timeSteps.current().shift() == null ? Timer.NONE : position;
+            timers.add(new Timer(half.due(), at, half.queue(), at, half.size(), half.tagHash(), null, previous), batch);
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *                         producer group (the rest; empty for a waiting send)
  *           0xff, position 8 -> the same, of a parked message
  *           flags: bit 0 begun, bit 1 checked until resolved (the order key follows), bits 2 and 3 the state,
- *                  bit 4 delayed (the due time follows)
+ *                  bit 4 delayed (the due time follows), bit 5 the delay is relative
  * RESOLVED  position 8 -> 1 committed, queue offset + 1 varint, resolved at varint, previous + 1 varint
  * </pre>
  *
@@ -53,6 +54,7 @@ final class HalfTable implements HalfMessages {
     private static final int STATE_SHIFT = 2;
     private static final int STATE_MASK = 3;
     private static final int DELAYED = 16;
+    private static final int RELATIVE = 32;
     private static final List<HalfMessage.State> STATES = List.of(HalfMessage.State.values());
 
     private final CommitOrder order;
@@ -155,6 +157,24 @@ final class HalfTable implements HalfMessages {
         write(half, batch);
     }
 
+    /** Moves the due times of the relative delays from a position on. */
+    void shift(long fromPosition, long millis, StoreBatch batch) {
+        Set<Long> positions = new TreeSet<>(cached.keySet());
+        Consumer<StoreCursor> relative = rows -> {
+            if (read(rows).relative()) {
+                positions.add(positionOf(rows));
+            }
+        };
+        scan(false, fromPosition, Integer.MAX_VALUE, relative);
+        scan(true, fromPosition, Integer.MAX_VALUE, relative);
+        for (long position : positions) {
+            HalfMessage half = position < fromPosition ? null : find(position);
+            if (half != null && half.relative()) {
+                update(half.withDue(Math.max(1, half.due() + millis)), batch);
+            }
+        }
+    }
+
     private void remember(HalfMessage half) {
         cached.put(half.position(), half);
         if (half.untilResolved()) {
@@ -175,6 +195,7 @@ final class HalfTable implements HalfMessages {
                 .putByte((half.begun() ? BEGUN : 0)
                         | (half.untilResolved() ? UNTIL_RESOLVED : 0)
                         | (half.isDelayed() ? DELAYED : 0)
+                        | (half.relative() ? RELATIVE : 0)
                         | STATES.indexOf(half.state()) << STATE_SHIFT);
         if (half.untilResolved()) {
             value.putLong(half.orderKey());
@@ -407,7 +428,8 @@ final class HalfTable implements HalfMessages {
                 STATES.get((flags >> STATE_SHIFT) & STATE_MASK),
                 untilResolved,
                 orderKey,
-                due);
+                due,
+                (flags & RELATIVE) != 0);
     }
 
     @Override

@@ -38,16 +38,15 @@ final class SendApplier {
             TopicRegistry topics,
             ProducerTable producers,
             UniqueKeyTable uniqueKeys,
-            HalfTable halves,
+            HalfApplier halves,
             TimerTable timers,
             IndexWriter writer,
             DuplicateOffsetLookup duplicateOffsets,
-            GaplessLogTime gaplessTime,
-            SettingRegistry settings) {
+            GaplessLogTime gaplessTime) {
         this.topics = topics;
         this.producers = producers;
         this.writer = writer;
-        this.halves = new HalfApplier(topics, halves, timers, writer, settings);
+        this.halves = halves;
         this.timers = new TimerApplier(topics, timers, uniqueKeys, writer);
         this.byUniqueKey = new UniqueKeySends(uniqueKeys, writer, this.halves, this.timers);
         this.duplicateOffsets = duplicateOffsets;

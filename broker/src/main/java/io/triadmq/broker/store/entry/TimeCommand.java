@@ -10,8 +10,10 @@ public sealed interface TimeCommand extends GroupCommand {
      * @param number 1 more than that of the previous step; a duplicate changes nothing
      * @param shiftMillis how far the broker group's clock moves, and with it the timers of relative delays
      * @param confirmedNode the node whose clock an operator has confirmed; empty if the clocks agree by themselves
+     * @param downtimeAt 0, or the log position of a downtime that this step counts late; the timers from before it stay
      */
-    record StepTime(long number, long toMillis, long shiftMillis, String confirmedNode) implements TimeCommand {
+    record StepTime(long number, long toMillis, long shiftMillis, String confirmedNode, long downtimeAt)
+            implements TimeCommand {
         @Override
         public CommandType type() {
             return CommandType.STEP_TIME;

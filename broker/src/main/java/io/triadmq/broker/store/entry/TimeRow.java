@@ -26,12 +26,16 @@ public final class TimeRow {
     @Tag(6)
     public List<Long> last = new ArrayList<>();
 
+    @Tag(7)
+    public long downtimeAt;
+
     static byte[] encode(TimeCommand.StepTime command) {
         TimeRow row = new TimeRow();
         row.number = command.number();
         row.toMillis = command.toMillis();
         row.shiftMillis = command.shiftMillis();
         row.confirmedNode = command.confirmedNode();
+        row.downtimeAt = command.downtimeAt();
         return ROWS.encode(row);
     }
 
@@ -44,7 +48,7 @@ public final class TimeRow {
 
     static TimeCommand.StepTime step(byte[] fields) {
         TimeRow row = ROWS.decode(fields);
-        return new TimeCommand.StepTime(row.number, row.toMillis, row.shiftMillis, row.confirmedNode);
+        return new TimeCommand.StepTime(row.number, row.toMillis, row.shiftMillis, row.confirmedNode, row.downtimeAt);
     }
 
     static TimeCommand.ShiftTimers shift(byte[] fields) {

@@ -19,6 +19,7 @@ package io.triadmq.broker.store.model;
  * @param untilResolved the broker never parks or rolls back this message by itself
  * @param orderKey hash of the sharding key if the message keeps commit order; else {@link #UNORDERED}
  * @param due milliseconds since 1970 before which the message is not delivered; else {@link #NOT_DELAYED}
+ * @param relative whether the due time comes from a delay, and so follows a step of the broker group's time
  */
 public record HalfMessage(
         long position,
@@ -34,7 +35,8 @@ public record HalfMessage(
         State state,
         boolean untilResolved,
         long orderKey,
-        long due) {
+        long due,
+        boolean relative) {
     /** {@link #previous} of a message without predecessor. */
     public static final long NONE = -1;
 
@@ -75,7 +77,8 @@ public record HalfMessage(
                 State.WAITING,
                 true,
                 orderKey,
-                NOT_DELAYED);
+                NOT_DELAYED,
+                false);
     }
 
     /** Whether it is a {@link #waitingSend}. Every transactional message has a producer group. */
@@ -124,7 +127,15 @@ public record HalfMessage(
         return with(checks + 1, next, begun, state);
     }
 
+    public HalfMessage withDue(long millis) {
+        return with(checks, nextCheck, begun, state, millis);
+    }
+
     private HalfMessage with(int asked, long next, boolean runs, State changed) {
+        return with(asked, next, runs, changed, due);
+    }
+
+    private HalfMessage with(int asked, long next, boolean runs, State changed, long dueMillis) {
         return new HalfMessage(
                 position,
                 queue,
@@ -139,6 +150,7 @@ public record HalfMessage(
                 changed,
                 untilResolved,
                 orderKey,
-                due);
+                dueMillis,
+                relative);
     }
 }

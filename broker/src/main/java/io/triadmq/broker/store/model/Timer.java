@@ -1,5 +1,8 @@
 package io.triadmq.broker.store.model;
 
+import io.triadmq.protocol.message.MessageProperties;
+import io.triadmq.protocol.message.MessageRecord;
+import io.triadmq.protocol.message.PropertyName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param tagHash {@code String.hashCode()} of the tag, 0 without tag
  * @param retry of a message that was sent back; else null
  * @param previous id of the timer that the same idempotent producer set before it for the same queue; -1 when there is
- *     none
+ *     none. For a half message that was committed during a shift of timers, the position of the commit
  */
 public record Timer(
         long due,
@@ -27,6 +30,12 @@ public record Timer(
         long previous) {
     /** {@link #previous} of a timer without predecessor, and {@link #id} of one that is not set yet. */
     public static final long NONE = -1;
+
+    /** Whether a record's due time comes from a delay, and not from a delivery time. */
+    public static boolean isRelative(long due, byte[] data, int recordAt) {
+        return !Long.toString(due)
+                .equals(MessageProperties.get(MessageRecord.properties(data, recordAt), PropertyName.TIMER_DELIVER_MS));
+    }
 
     public boolean isRecalled() {
         return size == 0;

@@ -105,15 +105,7 @@ public final class Replica implements AutoCloseable {
     /** {@link #start(ReplicaConfig, Consumer)} on a log of the caller's choice. */
     public static Replica start(ReplicaConfig config, LogOpener opener, Consumer<Throwable> onBroken)
             throws IOException {
-        return start(
-                config,
-                opener,
-                new GroupClock(
-                        config.log().selfId(),
-                        config.log().directory(),
-                        Environment.current()::currentTimeMillis,
-                        Environment.current()::nanoTime),
-                onBroken);
+        return start(config, opener, new GroupClock(config.log()), onBroken);
     }
 
     /** {@link #start(ReplicaConfig, LogOpener, Consumer)} by a clock of the caller's. */

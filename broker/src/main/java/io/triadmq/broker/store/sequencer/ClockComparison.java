@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param heard by node id, the clocks of the voters that have answered lately, with this node's if it votes
  * @param voters how many clocks vote; nodes of older releases tell none
  */
-public record ClockComparison(long own, SortedMap<String, Long> heard, int voters) {
+public record ClockComparison(long own, SortedMap<String, Long> heard, int voters, Witnesses witnesses) {
     /** Two clocks agree if they differ by no more than this. */
     public static final long TOLERANCE_MILLIS = 5_000;
+
+    static boolean agree(long clock, long other) {
+        return Math.abs(clock - other) <= TOLERANCE_MILLIS;
+    }
 
     public boolean isAlone() {
         return voters <= 1;

@@ -1,14 +1,13 @@
 package io.triadmq.broker.store.sequencer;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.time.TimeSteps;
+import io.triadmq.protocol.cluster.MachineClock;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.ClockExchange;
 import io.triadmq.raftlog.CommitLog;
+import io.triadmq.raftlog.CommitLogConfig;
 import io.triadmq.raftlog.Roster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +17,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,8 +33,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The broker group's time on this node. Everything that stamps, fires or expires reads it, and not the machine's clock.
@@ -43,21 +42,19 @@ import org.slf4j.LoggerFactory;
  * {@code docs/design/replication.md#time} has the rules. Thread-safe.
  */
 public final class GroupClock extends Clock implements ClockExchange {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupClock.class);
-
     /** A synchronized clock is corrected by less at a time. */
     public static final long FOLLOWED_MILLIS = 500;
 
     private static final long MAX_ROUND_TRIP_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long READING_VALID_MILLIS = 10_000;
 
-    /** How long a leader that has just started waits for a majority of clocks, and how often it asks for them. */
+    /** How long a leader that has just started waits for the nodes' clocks, and how often it asks. It waits twice as long for NameServers. */
     private static final long WAIT_MILLIS = 1_500;
 
     private static final long ASK_MILLIS = 200;
 
-    /** The offset is stored from this size on, and again when it has changed by as much. */
-    private static final long STORED_MILLIS = 2_000;
+    /** The value of {@link #guessedFrom} for a time that is no guess. */
+    public static final long CERTAIN = -1;
 
     /**
      * Another node's clocks, each minus this node's monotonic time.
@@ -66,7 +63,7 @@ public final class GroupClock extends Clock implements ClockExchange {
      * @param step the number of the last step that this time includes
      */
     private record Reading(
-            long heardAt, long wall, @Nullable Long time, long step) {}
+            long heardAt, long wall, @Nullable Long time, long step, long guessedFrom, long bootId) {}
 
     private final LongSupplier wallMillis;
     private final LongSupplier monotonicNanos;
@@ -74,13 +71,16 @@ public final class GroupClock extends Clock implements ClockExchange {
     private final Map<String, Reading> readings = new ConcurrentHashMap<>();
     private final Set<String> olderReleases = ConcurrentHashMap.newKeySet();
     private final String self;
-    private final Path offsetFile;
+    private final Path file;
+    private final long bootId;
+    private final LongSupplier uptimeMillis;
+    private final OutsideClocks outside = new OutsideClocks(this::monotonicMillis);
     private volatile Supplier<TimeSteps> steps = () -> TimeSteps.NONE;
     private volatile FeatureLevel level = () -> FeatureLevel.FIRST;
     private volatile @Nullable CommitLog<?> log;
 
-    /** The broker group's time minus the machine's, as in the file. It keeps a restart from adopting a jump that was rejected. */
-    private volatile long storedOffset;
+    private volatile StoredTime stored;
+    private final boolean ranBefore;
 
     // Guarded by this.
     /** The broker group's time minus the monotonic time. */
@@ -88,25 +88,47 @@ public final class GroupClock extends Clock implements ClockExchange {
 
     private long step;
     private boolean known;
-    private boolean guessed;
+
+    /** The time comes from the machine's uptime, and no other node has confirmed it. */
+    private boolean resumed;
+
+    private long guessedFrom;
     private long waitingSince = -1;
     private long askedAt = -ASK_MILLIS;
 
-    /** @param directory of the node's log */
-    public GroupClock(String self, Path directory, LongSupplier wallMillis, LongSupplier monotonicNanos) {
+    /** Uses the clocks of this process's environment. */
+    public GroupClock(CommitLogConfig log) {
+        this(
+                log.selfId(),
+                log.directory(),
+                Environment.current()::currentTimeMillis,
+                Environment.current()::nanoTime,
+                Environment.current().bootId());
+    }
+
+    /**
+     * @param directory of the node's log
+     * @param bootId 0 keeps the machine's uptime out of use
+     */
+    public GroupClock(String self, Path directory, LongSupplier wallMillis, LongSupplier monotonicNanos, long bootId) {
         this.self = self;
-        this.offsetFile = directory.resolve("clock-offset");
+        this.file = directory.resolve("clock");
         this.wallMillis = wallMillis;
         this.monotonicNanos = monotonicNanos;
+        this.bootId = bootId;
+        this.uptimeMillis = Environment.current()::uptimeMillis;
+        this.stored = StoredTime.read(file);
+        this.ranBefore = Files.exists(file);
+        this.guessedFrom = stored.guessedFrom();
+        this.step = stored.step();
+        this.resumed = bootId != 0 && bootId == stored.bootId();
+        this.known = resumed;
+        this.base = resumed ? stored.timeAtBoot() + uptimeMillis.getAsLong() : wallMillis.getAsLong();
         this.startNanos = monotonicNanos.getAsLong();
-        this.base = wallMillis.getAsLong();
-        try {
-            storedOffset = Files.exists(offsetFile)
-                    ? Long.parseLong(Files.readString(offsetFile).strip())
-                    : 0;
-        } catch (IOException | NumberFormatException e) {
-            LOG.warn("{} is ignored: {}", offsetFile, e.toString());
-        }
+    }
+
+    public OutsideClocks outside() {
+        return outside;
     }
 
     /** The log and the state exist only after the sequencer. Call this before the sequencer starts. */
@@ -135,9 +157,10 @@ public final class GroupClock extends Clock implements ClockExchange {
     public synchronized long millis() {
         TimeSteps applied = steps.get();
         if (applied.number() > step) {
-            known &= applied.number() == step + 1;
+            // The others may have begun again from another time while this node was down.
+            known &= !resumed && applied.number() == step + 1;
             base += known ? applied.shiftMillis() : 0;
-            guessed = false;
+            guessedFrom = CERTAIN;
             step = applied.number();
         }
         long passed = monotonicMillis();
@@ -152,15 +175,18 @@ public final class GroupClock extends Clock implements ClockExchange {
         return TimeUnit.NANOSECONDS.toMillis(monotonicNanos.getAsLong() - startNanos);
     }
 
-    /** Whether the time was chosen at a start without a majority of clocks, and none has agreed with it since. */
-    public synchronized boolean isGuessed() {
-        return guessed;
+    /**
+     * {@link #CERTAIN}, unless the time was chosen at a start without enough clocks, and they have not agreed with it since. Then it
+     * is the log position from which timers were set by the guessed time.
+     */
+    public synchronized long guessedFrom() {
+        return guessedFrom;
     }
 
     /** Moves the time without a replicated step. */
     public synchronized void adjust(long millis) {
         base += millis;
-        guessed = false;
+        guessedFrom = CERTAIN;
     }
 
     /** Copies the leader's time. */
@@ -168,11 +194,16 @@ public final class GroupClock extends Clock implements ClockExchange {
         millis();
         Reading reading = readings.get(leader);
         if (reading != null && reading.time != null && isCurrent(reading)) {
-            base = reading.time;
-            step = reading.step;
-            known = true;
-            guessed = false;
+            copy(reading);
         }
+    }
+
+    private void copy(Reading reading) {
+        base = Objects.requireNonNull(reading.time);
+        step = reading.step;
+        guessedFrom = reading.guessedFrom;
+        known = true;
+        resumed = false;
     }
 
     private boolean isCurrent(Reading reading) {
@@ -185,11 +216,20 @@ public final class GroupClock extends Clock implements ClockExchange {
 
     /** Returns false while a new leader has to wait for other clocks. */
     private boolean prepareToLead(long logMillis) {
+        synchronized (this) {
+            if (step > steps.get().number()) { // The log has lost its end.
+                step = steps.get().number();
+                known = false;
+            }
+        }
+        long logEnd = Objects.requireNonNull(log).status().endPosition();
         ClockComparison clocks = compare();
         boolean ask;
         synchronized (this) {
-            if (chooseTime(logMillis, clocks)) {
+            if (chooseTime(logMillis, logEnd, clocks)) {
                 waitingSince = -1;
+                known = true;
+                resumed = false;
                 return true;
             }
             ask = monotonicMillis() - askedAt >= ASK_MILLIS;
@@ -202,31 +242,52 @@ public final class GroupClock extends Clock implements ClockExchange {
     }
 
     /** A time before the end of the log is wrong. Of the others the earliest is the safest, because it makes nothing early. */
-    private boolean chooseTime(long logMillis, ClockComparison clocks) {
+    private boolean chooseTime(long logMillis, long logEnd, ClockComparison clocks) {
         long logOffset = logMillis - millis();
         Predicate<Long> possible = offset -> offset >= logOffset - ClockComparison.TOLERANCE_MILLIS;
-        if (known && possible.test(0L)) {
+        boolean usable = known && possible.test(0L);
+        Optional<Reading> told = readings.values().stream()
+                .filter(it -> isCurrent(it) && it.time != null && possible.test(it.time - base))
+                .filter(it -> !usable || (resumed && Objects.requireNonNull(it.time) < base - FOLLOWED_MILLIS))
+                .min(Comparator.comparingLong(it -> Objects.requireNonNull(it.time)));
+        told.ifPresent(this::copy);
+        if (usable || told.isPresent()) {
             return true;
         }
-        Optional<Long> told = readings.values().stream()
-                .filter(this::isCurrent)
-                .flatMap(reading -> Stream.ofNullable(reading.time))
-                .map(time -> time - base)
-                .filter(possible)
-                .min(Long::compare);
         Long majority = clocks.majority();
-        waitingSince = waitingSince < 0 ? monotonicMillis() : waitingSince;
-        if (told.isEmpty() && majority == null && monotonicMillis() - waitingSince < WAIT_MILLIS) {
-            return false;
-        }
         Stream<Long> candidates = majority != null && !clocks.isAlone()
                 ? Stream.of(majority)
-                : Stream.concat(clocks.heard().values().stream(), Stream.of(clocks.own() + storedOffset));
-        Optional<Long> chosen = told.or(() -> candidates.filter(possible).min(Long::compare));
+                : Stream.concat(clocks.heard().values().stream(), Stream.of(clocks.own() + stored.ownOffset()));
+        List<Long> own = candidates.filter(possible).sorted().toList();
+        Optional<Long> chosen = own.stream().findFirst();
+        // Only witnesses tell a downtime from clocks that were set ahead.
+        boolean downtime = logMillis > 0
+                && chosen.map(it -> !ClockComparison.agree(it, logOffset)).orElse(mayStep());
+        Witnesses witnesses = clocks.witnesses();
+        boolean incomplete = majority == null
+                || (downtime && (witnesses.pending() || clocks.heard().size() < clocks.voters()));
+        waitingSince = waitingSince < 0 ? monotonicMillis() : waitingSince;
+        if (incomplete && monotonicMillis() - waitingSince < (downtime && witnesses.pending() ? 2 : 1) * WAIT_MILLIS) {
+            return false;
+        }
+        // A restored store does not go on from its log's end: the number of a loss comes from the time, and must not
+        // repeat.
+        if (mayStep() && (guessedFrom != CERTAIN || (downtime && witnesses.silent() && ranBefore))) {
+            chosen = Optional.empty();
+        } else if (downtime) {
+            Optional<Long> witness =
+                    witnesses.median(logOffset - stored.witnessOffset()).map(it -> it + stored.witnessOffset());
+            chosen = witness.flatMap(seen -> own.stream()
+                            .filter(it -> ClockComparison.agree(it, seen))
+                            .findFirst())
+                    .or(() -> Stream.concat(own.stream(), witness.stream()).min(Long::compare));
+        }
         // A log that older releases write may be ahead for good, while its timers go by the clocks.
         base += chosen.orElse(majority != null && !mayStep() ? majority : logOffset);
-        known = true;
-        guessed = chosen.isEmpty() || (told.isEmpty() && majority == null);
+        if (guessedFrom == CERTAIN && (chosen.isEmpty() || majority == null)) {
+            // If the time was wrong before the start, the older timers must follow a correction too.
+            guessedFrom = stored.witnessOffset() == 0 ? logEnd : 0;
+        }
         return true;
     }
 
@@ -236,15 +297,17 @@ public final class GroupClock extends Clock implements ClockExchange {
             long now = millis();
             long own = wallMillis.getAsLong() - now;
             SortedMap<String, Long> heard = new TreeMap<>();
+            List<MachineClock> machines = new ArrayList<>(List.of(new MachineClock(bootId, own)));
             for (String id : voters) {
                 Reading reading = readings.get(id);
                 if (id.equals(self)) {
                     heard.put(id, own);
                 } else if (reading != null && isFresh(reading)) {
                     heard.put(id, reading.wall - base);
+                    machines.add(new MachineClock(reading.bootId, reading.wall - base));
                 }
             }
-            return new ClockComparison(own, heard, voters.size());
+            return new ClockComparison(own, heard, voters.size(), outside.compare(base, machines));
         }
     }
 
@@ -259,34 +322,55 @@ public final class GroupClock extends Clock implements ClockExchange {
         }
     }
 
-    /** Stores how far the machine's clock is off. May block; for one thread. */
-    public void storeOffset() throws IOException {
-        long offset;
+    /** Stores what a restart needs, if that has changed. May block; for one thread. */
+    public void store() throws IOException {
+        long monotonicAtBoot = monotonicMillis() - uptimeMillis.getAsLong();
+        Witnesses witnesses = compare().witnesses();
+        StoredTime next;
         synchronized (this) {
-            offset = millis() - wallMillis.getAsLong();
-            if (!known || guessed || Math.abs(offset - storedOffset) < STORED_MILLIS) {
+            long now = millis();
+            boolean guessed = guessedFrom != CERTAIN;
+            long own = now - wallMillis.getAsLong();
+            next = new StoredTime(
+                    bootId,
+                    base + monotonicAtBoot,
+                    step,
+                    guessedFrom,
+                    guessed ? stored.ownOffset() : Math.abs(own) < 4 * FOLLOWED_MILLIS ? 0 : own,
+                    guessed || witnesses.silent()
+                            ? stored.witnessOffset()
+                            : witnesses.allow(0) ? 0 : -witnesses.median(-now).orElse(0L));
+            if (!known || next.isNear(stored)) {
                 return;
             }
         }
-        storedOffset = Math.abs(offset) < STORED_MILLIS ? 0 : offset;
-        Files.writeString(offsetFile, Long.toString(storedOffset), CREATE, TRUNCATE_EXISTING, SYNC);
+        stored = next;
+        next.write(file);
     }
 
     @Override
     public synchronized List<Long> read() {
         long now = millis();
-        return List.of(wallMillis.getAsLong(), known ? now : 0, step);
+        return List.of(wallMillis.getAsLong(), known ? now : 0, step, guessedFrom, bootId);
     }
 
     @Override
     public void heard(String nodeId, @Nullable List<Long> reading, long roundTripNanos) {
         if (reading == null) {
             olderReleases.add(nodeId);
-        } else if (reading.size() >= 3 && roundTripNanos <= MAX_ROUND_TRIP_NANOS) {
+        } else if (reading.size() >= 5 && roundTripNanos <= MAX_ROUND_TRIP_NANOS) {
             olderReleases.remove(nodeId);
             long at = monotonicMillis() - TimeUnit.NANOSECONDS.toMillis(roundTripNanos / 2);
             long time = reading.get(1);
-            readings.put(nodeId, new Reading(at, reading.get(0) - at, time == 0 ? null : time - at, reading.get(2)));
+            readings.put(
+                    nodeId,
+                    new Reading(
+                            at,
+                            reading.get(0) - at,
+                            time == 0 ? null : time - at,
+                            reading.get(2),
+                            reading.get(3),
+                            reading.get(4)));
         }
     }
 

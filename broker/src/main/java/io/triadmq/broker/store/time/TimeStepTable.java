@@ -49,13 +49,13 @@ public final class TimeStepTable {
             return false;
         }
         long millis = command.shiftMillis();
-        Step step = new Step(position, beforeMillis, command.toMillis(), true);
+        Step step = new Step(position, beforeMillis, command.toMillis(), command.downtimeAt() == 0);
         // Timers from before the forward step that a backward step undoes were set by the right time.
         long fromId = old.steps().stream()
                 .filter(earlier ->
                         millis < 0 && earlier.gap() + millis >= -TimeSteps.MIN_GAP_MILLIS && earlier.gap() > 0)
                 .mapToLong(Step::position)
-                .reduce(0, Math::max);
+                .reduce(command.downtimeAt(), Math::max);
         put(
                 new TimeSteps(
                         command.number(),

@@ -6,6 +6,7 @@ import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.state.LiveIdentity;
 import io.triadmq.broker.state.LiveRoster;
 import io.triadmq.broker.store.model.TopicSettings;
+import io.triadmq.broker.store.sequencer.OutsideClocks;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.broker.testing.FakeLeadership;
 import io.triadmq.broker.testing.FakeRpcClient;
@@ -45,6 +46,7 @@ abstract class ClaimServiceFixture {
             leadership,
             new LiveIdentity(this::stored, fencedBy::set),
             topics,
+            new OutsideClocks(() -> 0),
             timer);
 
     static NodeIdentity identity(String node, String host) {

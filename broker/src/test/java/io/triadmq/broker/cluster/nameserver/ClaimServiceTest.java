@@ -213,7 +213,7 @@ final class ClaimServiceTest extends ClaimServiceFixture {
         CommandCodec.encode(network.calls.get(0).request(), frame);
         int bytes = frame.length();
 
-        assertTrue(bytes < 320, "a claim of " + bytes + " bytes");
+        assertTrue(bytes < 360, "a claim of " + bytes + " bytes");
     }
 
     @Test

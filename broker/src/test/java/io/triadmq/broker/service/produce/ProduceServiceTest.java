@@ -436,6 +436,7 @@ final class ProduceServiceTest {
                 HalfMessage.State.OPEN,
                 true,
                 orderKey,
-                HalfMessage.NOT_DELAYED);
+                HalfMessage.NOT_DELAYED,
+                false);
     }
 }

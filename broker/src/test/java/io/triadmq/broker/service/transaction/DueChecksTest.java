@@ -27,7 +27,8 @@ final class DueChecksTest {
                 HalfMessage.State.OPEN,
                 false,
                 HalfMessage.UNORDERED,
-                HalfMessage.NOT_DELAYED);
+                HalfMessage.NOT_DELAYED,
+                false);
     }
 
     @Test

@@ -144,7 +144,7 @@ class EntryPayloadProperties {
                         Map.of("k", "v"),
                         new GroupCommand.Together(List.of(new MetadataCommand.DeleteTopic("t")), List.of(9))),
                 new MetadataCommand.PurgeTrash(7, true),
-                new TimeCommand.StepTime(1, 5, -7, "n0"),
+                new TimeCommand.StepTime(1, 5, -7, "n0", 9),
                 new TimeCommand.ShiftTimers(List.of(1L, 2L), List.of()),
                 new AuditCommand(3, 7, "{}"),
                 new ConsumerCommand.SaveOffsets(

@@ -84,7 +84,8 @@ final class ReplicaGroup implements AutoCloseable {
                         "n" + node,
                         log.directory(),
                         () -> System.currentTimeMillis() + clockOffsets.getOrDefault(node, 0L),
-                        System::nanoTime),
+                        System::nanoTime,
+                        0),
                 cause -> onBroken.accept(cause));
     }
 
