@@ -121,6 +121,11 @@ public record AuditRecord(
                 id, time, kind, node, actor, action, objects, request, minus(old, now), minus(now, old), outcome, why);
     }
 
+    /** The same in the storage budget of refusals, where it pushes out no change. */
+    AuditRecord asRefusal() {
+        return new AuditRecord(id, time, REFUSAL, node, actor, action, objects, request, before, after, result, detail);
+    }
+
     /** A record that fits the smallest log segment. */
     public AuditRecord withoutValues() {
         List<String> first = objects.stream().limit(10).toList();

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * old values, runs the handler, reads the new values, stores the result, and then answers. So a node that dies in between leaves a
  * record too. A broker group that cannot store records must stay repairable, so the change then runs without that guarantee.
  *
+ * <p>Failed changes have the limits of a {@link RefusalAuditor}. Beyond them, the node stores no started record for that sender, and
+ * counts the failures instead of recording each. It still records every other result before it answers.
+ *
  * <p>Handlers start on the trail's timer thread, in the order in which their requests arrived. Thread-safe; never blocks.
  */
 public final class Auditor {
@@ -44,6 +47,9 @@ public final class Auditor {
             ResponseCode.POLICY_NOT_EXIST,
             ResponseCode.QUERY_NOT_FOUND);
 
+    /** Apart from the refused logins, so that a sender without a login cannot switch the started records off. */
+    final RefusalAuditor failures;
+
     private final AuditTrail trail;
     private final boolean authenticates;
     private final String ownObject;
@@ -60,6 +66,7 @@ public final class Auditor {
      */
     public Auditor(AuditTrail trail, boolean authenticates, String ownObject, RequestHandler reads) {
         this.trail = trail;
+        this.failures = new RefusalAuditor(trail);
         this.authenticates = authenticates;
         this.ownObject = ownObject;
         this.reads = reads;
@@ -98,6 +105,7 @@ public final class Auditor {
         private final Command request;
         private final Responder responder;
         private final AuditRecord started;
+        private final boolean storesStart;
 
         Change(Audit audit, Connection connection, Command request, Responder responder) {
             this.audit = audit;
@@ -111,11 +119,14 @@ public final class Auditor {
                     audit.action(),
                     objects.isEmpty() ? List.of(ownObject) : objects,
                     orElse(() -> audit.parameters().apply(request), Map.of()));
+            this.storesStart = !failures.isLimited(started.actor(), audit.action());
         }
 
         void start(RequestHandler next) {
             CompletableFuture<Optional<Map<String, String>>> old = read();
-            CompletableFuture<Optional<Map<String, String>>> ready = trail.append(started)
+            CompletableFuture<Optional<Map<String, String>>> ready = (storesStart
+                            ? trail.append(started)
+                            : CompletableFuture.completedFuture(true))
                     .thenCompose(stored -> within(stored ? READ_TIMEOUT_MILLIS : LOCAL_READ_TIMEOUT_MILLIS, old));
             waitingBytes.addAndGet((long) request.weight() + BYTES_PER_CHANGE);
             synchronized (Auditor.this) {
@@ -146,10 +157,26 @@ public final class Auditor {
             long timeout = result.equals(AuditRecord.DONE) ? READ_TIMEOUT_MILLIS : LOCAL_READ_TIMEOUT_MILLIS;
             var unused = within(timeout, read())
                     .thenComposeAsync(
-                            after -> trail.append(
+                            after -> store(
                                     started.ended(result, detailOf(answer), before.orElse(null), after.orElse(null))),
                             trail.timer())
                     .whenComplete((stored, failure) -> responder.respond(answer));
+        }
+
+        private CompletableFuture<Boolean> store(AuditRecord ended) {
+            // A change of several objects may fail after it has changed some.
+            boolean changed = ended.before() != null
+                    && ended.after() != null
+                    && !ended.before().equals(ended.after());
+            if (changed
+                    || ended.result().equals(AuditRecord.DONE)
+                    || ended.result().equals(AuditRecord.UNKNOWN)) {
+                return trail.append(ended);
+            }
+            if (!failures.permits(ended.actor(), ended.action(), storesStart)) {
+                return CompletableFuture.completedFuture(false);
+            }
+            return trail.append(storesStart ? ended : ended.asRefusal());
         }
 
         /** An error may quote its input, so a request with a secret keeps only the code. */

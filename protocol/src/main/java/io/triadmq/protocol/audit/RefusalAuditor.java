@@ -3,23 +3,26 @@ package io.triadmq.protocol.audit;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.transport.Connection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records refused logins and denied requests. In one minute, a node records at most 5 for one address, user and action, 50 for one
+ * Records refused logins, denied requests and failed changes. In one minute, a node records at most 5 for one address, user and action, 50 for one
  * address, and 200 in all. One more record then counts the rest. Thread-safe; never blocks.
  */
 public final class RefusalAuditor {
     static final int PER_CAUSE = 5;
     static final int PER_ADDRESS = 50;
     static final int PER_NODE = 200;
+    private static final List<Integer> LIMITS = List.of(PER_CAUSE, PER_ADDRESS, PER_NODE);
+
     private static final long WINDOW_MILLIS = 60_000;
 
     /** The end of the access check's message names the resource. */
@@ -31,6 +34,12 @@ public final class RefusalAuditor {
     private final Map<List<String>, Integer> recorded = new HashMap<>();
     private final Map<String, Long> omittedByHost = new TreeMap<>();
     private long omitted;
+
+    /** The keys of {@link #recorded} whose limit has left out a record, in this minute and in the last one. */
+    private Set<List<String>> limited = new HashSet<>();
+
+    private Set<List<String>> limitedBefore = Set.of();
+    private boolean windowOpen;
 
     public RefusalAuditor(AuditTrail trail) {
         this.trail = trail;
@@ -63,28 +72,59 @@ public final class RefusalAuditor {
     }
 
     public void refused(AuditRecord.Actor actor, String action, Supplier<List<String>> objects, String why) {
-        String host = actor.address().substring(0, Math.max(0, actor.address().lastIndexOf(':')));
-        if (permits(host, List.of(host, actor.user(), action))) {
+        if (permits(actor, action, false)) {
             append(actor, action, objects.get().stream().limit(10).toList(), Map.of(), why);
         }
     }
 
-    private synchronized boolean permits(String host, List<String> cause) {
-        if (recorded.isEmpty()) {
-            trail.schedule(WINDOW_MILLIS, this::endWindow);
+    /** The keys of the {@link #LIMITS}. */
+    private static List<List<String>> keysOf(AuditRecord.Actor actor, String action) {
+        String host = actor.address().substring(0, Math.max(0, actor.address().lastIndexOf(':')));
+        return List.of(List.of(host, actor.user(), action), List.of(host), List.of());
+    }
+
+    /** Whether such refusals have exceeded a limit in this minute or in the last one. */
+    synchronized boolean isLimited(AuditRecord.Actor actor, String action) {
+        return keysOf(actor, action).stream().anyMatch(key -> limited.contains(key) || limitedBefore.contains(key));
+    }
+
+    /**
+     * Counts a refusal, and tells whether it gets a record.
+     *
+     * @param needed it gets one beyond the limits too
+     */
+    synchronized boolean permits(AuditRecord.Actor actor, String action, boolean needed) {
+        openWindow();
+        List<List<String>> keys = keysOf(actor, action);
+        for (int i = 0; i < keys.size(); i++) {
+            if (recorded.getOrDefault(keys.get(i), 0) >= LIMITS.get(i)) {
+                limited.add(keys.get(i));
+                if (!needed) {
+                    omitted++;
+                    omittedByHost.merge(
+                            recorded.containsKey(keys.get(1)) ? keys.get(1).get(0) : "others", 1L, Long::sum);
+                }
+                return needed;
+            }
         }
-        if (recorded.getOrDefault(cause, 0) >= PER_CAUSE
-                || recorded.getOrDefault(List.of(host), 0) >= PER_ADDRESS
-                || recorded.getOrDefault(List.<String>of(), 0) >= PER_NODE) {
-            omitted++;
-            omittedByHost.merge(recorded.containsKey(List.of(host)) ? host : "others", 1L, Long::sum);
-            return false;
-        }
-        Stream.of(cause, List.of(host), List.<String>of()).forEach(key -> recorded.merge(key, 1, Integer::sum));
+        keys.forEach(key -> recorded.merge(key, 1, Integer::sum));
         return true;
     }
 
+    private void openWindow() {
+        if (!windowOpen) {
+            windowOpen = true;
+            trail.schedule(WINDOW_MILLIS, this::endWindow);
+        }
+    }
+
     synchronized void endWindow() {
+        windowOpen = false;
+        limitedBefore = limited;
+        limited = new HashSet<>();
+        if (!limitedBefore.isEmpty()) {
+            openWindow();
+        }
         if (omitted > 0) {
             Map<String, String> counts = new LinkedHashMap<>();
             omittedByHost.forEach((host, count) -> counts.put(host, count.toString()));

@@ -25,6 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -132,6 +133,42 @@ final class AuditorTest {
         assertEquals("99800 more refusals in the last minute", summary.detail());
         assertEquals(Map.of("first", "95", "second", "50", "others", "99655"), summary.request());
         assertEquals("same", next().actor().user());
+    }
+
+    @Test
+    void floodOfRefusedChanges_leavesFewRecords_andASuccessAmongThemIsRecorded() throws Exception {
+        RequestHandler handler = auditor.around(
+                AUDIT,
+                (connection, request, responder) -> responder.respond(Command.response(
+                        request,
+                        request.fields().get("topic").equals("good")
+                                ? ResponseCode.SUCCESS
+                                : ResponseCode.SYSTEM_BUSY)));
+        for (int i = 0; i <= 1_000; i++) {
+            if (i == 500) {
+                auditor.failures.endWindow();
+            }
+            CompletableFuture<Command> answer = new CompletableFuture<>();
+            handler.handle(
+                    CONNECTION, Command.request(17).with("topic", i < 1_000 ? "bad" + i : "good"), answer::complete);
+            answer.get(60, TimeUnit.SECONDS);
+        }
+
+        assertEquals(
+                Map.of(
+                        "change started",
+                        6L,
+                        "change failed",
+                        6L,
+                        "refusal denied",
+                        1L,
+                        "refusal failed",
+                        5L,
+                        "change done",
+                        1L),
+                stored.stream()
+                        .collect(Collectors.groupingBy(it -> it.kind() + " " + it.result(), Collectors.counting())));
+        assertTrue(stored.stream().anyMatch(it -> it.detail().equals("494 more refusals in the last minute")));
     }
 
     private static AuditRecord.Actor actor(String user, String host) {
