@@ -143,7 +143,7 @@
             <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
 
             <dependency>
-                <groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exporter-httpserver</artifactId><version>${prometheus.version}</version>
+                <groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exporter-common</artifactId><version>${prometheus.version}</version>
                 <exclusions>
                     <!-- Two megabytes for a binary format; without them the text formats are spoken. -->
                     <exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-formats</artifactId></exclusion>

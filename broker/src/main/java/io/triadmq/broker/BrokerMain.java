@@ -11,7 +11,6 @@ import io.triadmq.broker.lifecycle.StartCheck;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.state.LiveRoster;
 import io.triadmq.broker.wiring.StoppedNode;
-import io.triadmq.metrics.MetricsServer;
 import io.triadmq.raftlog.jraft.OtherGroupException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -101,7 +100,6 @@ public final class BrokerMain implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
-        MetricsServer.limitThisProcess();
         int code = new CommandLine(new BrokerMain(System.out, System.err)).execute(args);
         endLogging();
         System.exit(code);

@@ -1,7 +1,6 @@
 package io.triadmq.nameserver;
 
 import ch.qos.logback.classic.LoggerContext;
-import io.triadmq.metrics.MetricsServer;
 import io.triadmq.protocol.tls.NodeTls;
 import io.triadmq.protocol.tls.TlsSettings;
 import java.io.IOException;
@@ -83,7 +82,6 @@ public final class NameServerMain implements Callable<Integer> {
         if (System.getProperty("logback.configurationFile") == null) {
             System.setProperty("logback.configurationFile", "logback-namesrv.xml");
         }
-        MetricsServer.limitThisProcess();
         int code = new CommandLine(new NameServerMain(System.out, System.err)).execute(args);
         endLogging();
         System.exit(code);

@@ -1,11 +1,17 @@
 package io.triadmq.metrics;
 
-import io.prometheus.metrics.exporter.httpserver.HTTPServer;
+import io.prometheus.metrics.exporter.common.PrometheusScrapeHandler;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
-import java.util.Map;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +25,23 @@ import org.slf4j.LoggerFactory;
 public final class MetricsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
 
-    private final HTTPServer server;
+    private static final String PATHS = "the paths are /metrics, /healthz and /readyz";
 
-    private MetricsServer(HTTPServer server) {
-        this.server = server;
+    /** Twice the port's connections, so only requests whose connection has ended are dropped. */
+    private static final int MAX_WAITING = 128;
+
+    private final PrometheusRegistry registry = new PrometheusRegistry();
+    private final PrometheusScrapeHandler scraper = new PrometheusScrapeHandler(registry);
+    private final ExecutorService scrapes = pool("metrics-scrape", 1);
+    private final ExecutorService probes = pool("metrics-probe", 4);
+    private final Supplier<Readiness> readiness;
+    private final HttpPort port;
+
+    private MetricsServer(MetricsConfig config, Consumer<Readings> source, Supplier<Readiness> readiness)
+            throws IOException {
+        this.readiness = readiness;
+        registry.register(new Source(source));
+        this.port = new HttpPort(new InetSocketAddress(config.host(), config.port()), this::handle);
     }
 
     /**
@@ -38,17 +57,10 @@ public final class MetricsServer implements AutoCloseable {
         if (!config.enabled()) {
             return null;
         }
-        PrometheusRegistry registry = new PrometheusRegistry();
-        registry.register(new Source(source));
         try {
-            HTTPServer server = HTTPServer.builder()
-                    .hostname(config.host())
-                    .port(config.port())
-                    .registry(registry)
-                    .defaultHandler(new HealthHandler(readiness))
-                    .buildAndStart();
-            LOG.info("event=metrics url=http://{}:{}/metrics", config.host(), server.getPort());
-            return new MetricsServer(server);
+            MetricsServer server = new MetricsServer(config, source, readiness);
+            LOG.info("event=metrics url=http://{}:{}/metrics", config.host(), server.port());
+            return server;
         } catch (IOException | RuntimeException e) {
             LOG.error(
                     "no metrics: cannot listen on {}:{} ({}); set another {}",
@@ -65,36 +77,84 @@ public final class MetricsServer implements AutoCloseable {
         return start(config, source, () -> Readiness.yes("running"));
     }
 
-    /**
-     * Bounds the connections of the JDK's HTTP servers, and the seconds that a request and a response may take. The JDK reads these
-     * properties once for the whole process, so only a server's main method calls this. An operator's values stay.
-     */
-    public static void limitThisProcess() {
-        Map.of(
-                        "jdk.httpserver.maxConnections",
-                        "16",
-                        "sun.net.httpserver.maxReqTime",
-                        "5",
-                        "sun.net.httpserver.maxRspTime",
-                        "60",
-                        "sun.net.httpserver.clockTick",
-                        "1000")
-                .forEach(System.getProperties()::putIfAbsent);
+    private static ExecutorService pool(String name, int threads) {
+        ThreadFactory daemons = task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
+        return new ThreadPoolExecutor(
+                threads,
+                threads,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_WAITING),
+                daemons,
+                new ThreadPoolExecutor.DiscardOldestPolicy());
+    }
+
+    private void handle(Exchange exchange) {
+        if (!exchange.isWellFormed()) {
+            exchange.reply(HttpURLConnection.HTTP_BAD_REQUEST, "expected a request such as GET /metrics HTTP/1.1");
+            return;
+        }
+        String path = exchange.getRequestPath();
+        switch (path.startsWith("/metrics") ? "/metrics" : path) {
+            case "/metrics" -> scrapes.execute(() -> scrape(exchange));
+            // Liveness ignores the other nodes: restarting this process would not bring a majority back.
+            case "/healthz", "/healthz/", "/-/healthy" -> exchange.reply(HttpURLConnection.HTTP_OK, "alive");
+            case "/readyz", "/readyz/" -> probes.execute(() -> probe(exchange));
+            case "/" -> exchange.reply(HttpURLConnection.HTTP_OK, "TriadMQ: " + PATHS);
+            // A misspelt probe must fail, and not report a healthy node for ever.
+            default -> exchange.reply(HttpURLConnection.HTTP_NOT_FOUND, "not found: " + PATHS);
+        }
+    }
+
+    private void scrape(Exchange exchange) {
+        try {
+            if (exchange.isWanted()) {
+                scraper.handleRequest(exchange);
+                exchange.send();
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("a scrape failed", e);
+            exchange.reply(HttpURLConnection.HTTP_INTERNAL_ERROR, "the scrape failed; see the log");
+        }
+    }
+
+    private void probe(Exchange exchange) {
+        if (!exchange.isWanted()) {
+            return;
+        }
+        Readiness now;
+        try {
+            now = readiness.get();
+        } catch (RuntimeException e) {
+            LOG.warn("the readiness check failed", e);
+            now = Readiness.no("the check failed; see the log");
+        }
+        if (now.ready()) {
+            exchange.reply(HttpURLConnection.HTTP_OK, "ready: " + now.detail());
+        } else {
+            exchange.reply(HttpURLConnection.HTTP_UNAVAILABLE, "not ready: " + now.detail());
+        }
     }
 
     /** The port it listens on. */
     public int port() {
-        return server.getPort();
+        return port.port();
     }
 
     @Override
     public void close() {
-        server.close();
+        port.close();
+        scrapes.shutdownNow();
+        probes.shutdownNow();
     }
 
     private record Source(Consumer<Readings> source) implements MultiCollector {
         @Override
-        public synchronized MetricSnapshots collect() {
+        public MetricSnapshots collect() {
             Readings readings = new Readings();
             ProcessReadings.read(readings);
             source.accept(readings);

@@ -5,12 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 
 final class MetricsServerTest {
@@ -70,6 +77,7 @@ final class MetricsServerTest {
     private static String ask(MetricsServer server, String method, String path) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(Duration.ofSeconds(30))
                 .build();
         HttpResponse<String> answer = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
         return answer.statusCode() + " " + answer.body();
@@ -89,5 +97,54 @@ final class MetricsServerTest {
         label.of("b");
         assertEquals(BoundedLabel.OTHERS, label.of("c"));
         assertEquals("a", label.of("a"));
+    }
+
+    /** Some connections say nothing, some never finish their request, and some never read a large response. */
+    @Test
+    void floodOfConnections_losesItsOldest_andProbesAreAnswered() throws Exception {
+        List<Socket> flood = new ArrayList<>();
+        try (MetricsServer server = Objects.requireNonNull(
+                MetricsServer.start(ANY_PORT, readings -> readings.gauge("large", "x".repeat(4 << 20), 1)))) {
+            for (int i = 0; i < 640; i++) {
+                Socket socket = new Socket("127.0.0.1", server.port());
+                flood.add(socket);
+                String sent = i % 32 == 31 ? "GET /metrics HTTP/1.1\r\n\r\n" : i % 2 == 0 ? "" : "GET /hea";
+                socket.getOutputStream().write(sent.getBytes(StandardCharsets.US_ASCII));
+            }
+            assertEquals("200 alive\n", ask(server, "GET", "/healthz"));
+            assertEquals("200 ready: running\n", ask(server, "GET", "/readyz"));
+            flood.get(0).setSoTimeout(10_000);
+            assertEquals(-1, flood.get(0).getInputStream().read());
+        } finally {
+            for (Socket socket : flood) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void scrape_negotiatesItsFormat_andBadRequestsGetAnError() throws Exception {
+        try (MetricsServer server = Objects.requireNonNull(MetricsServer.start(ANY_PORT, readings -> {
+            readings.gauge("wanted", "Wanted.", 1);
+            readings.gauge("other", "Other.", 2);
+        }))) {
+            HttpRequest request = HttpRequest.newBuilder(
+                            URI.create("http://127.0.0.1:" + server.port() + "/metrics?name%5B%5D=wanted"))
+                    .header("Accept", "application/openmetrics-text")
+                    .header("Accept-Encoding", "gzip")
+                    .build();
+            InputStream body = HttpClient.newHttpClient()
+                    .send(request, HttpResponse.BodyHandlers.ofInputStream())
+                    .body();
+            assertEquals(
+                    "# TYPE wanted gauge\n# HELP wanted Wanted.\nwanted 1.0\n# EOF\n",
+                    new String(new GZIPInputStream(body).readAllBytes(), StandardCharsets.UTF_8));
+            assertEquals("200 ", ask(server, "HEAD", "/metrics"));
+            try (Socket socket = new Socket("127.0.0.1", server.port())) {
+                socket.getOutputStream().write("nonsense\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertEquals(
+                        "HTTP/1.1 400", new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
+            }
+        }
     }
 }
