@@ -10,6 +10,7 @@ import io.triadmq.nameserver.access.SignatureGate;
 import io.triadmq.nameserver.audit.NameServerAudit;
 import io.triadmq.nameserver.handler.NameServerRequests;
 import io.triadmq.nameserver.route.Registry;
+import io.triadmq.protocol.budget.MemoryPlan;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.RequestSignature;
@@ -22,6 +23,7 @@ import io.triadmq.protocol.transport.ConnectionBudget;
 import io.triadmq.protocol.transport.ConnectionGate;
 import io.triadmq.protocol.transport.ConnectionListener;
 import io.triadmq.protocol.transport.NettyRpcClient;
+import io.triadmq.protocol.transport.NettyRpcServer;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.RequestRouter;
 import io.triadmq.protocol.transport.RpcClient;
@@ -48,8 +50,13 @@ public final class NameServer implements AutoCloseable {
     /** Of a server that may be back in a cluster that is in use. Brokers claim every second, on busy machines later. */
     static final Duration GRACE = Duration.ofSeconds(3);
 
-    /** A connection with an open watch takes 2,300 (seen with 8,000 of them); as much again is left for the routes. */
-    private static final int CONNECTION_BYTES = 4_600;
+    /** A connection with an open watch takes this much (seen with 8,000 of them). */
+    private static final int CONNECTION_BYTES = 2_300;
+
+    private static final int CONNECTION_PERCENT = 40;
+
+    /** The server at rest, and its key-value entries. */
+    private static final long FIXED_BYTES = 12 << 20;
 
     /** The JVM's files, the metrics port and the connections to brokers. */
     private static final int OTHER_FILES = 300;
@@ -116,7 +123,13 @@ public final class NameServer implements AutoCloseable {
                 config.asMap(),
                 config.disclosure(),
                 config.externalListenPort());
-        long maxConnections = Math.min(config.maxConnections(), affordableConnections());
+        long heap = Environment.current().maxHeapBytes();
+        MemoryPlan memory = new MemoryPlan(
+                MemoryPlan.clientBytes(heap, Math.min(FIXED_BYTES, heap / 4)),
+                CONNECTION_PERCENT,
+                NettyRpcServer.maxDirectBytes());
+        memory.add(registry.budget());
+        long maxConnections = Math.min(config.maxConnections(), affordableConnections(memory));
         BrokerVerdicts verdicts = config.access().enabled() ? verdicts(config.access(), registry, tls) : null;
         ScheduledExecutorService timer = Environment.current().newScheduler("nameserver-expiry");
         AccessSettings access = config.access();
@@ -159,6 +172,7 @@ public final class NameServer implements AutoCloseable {
             }
             throw e;
         }
+        server.budgets().forEach(memory::add);
         var unused = timer.scheduleWithFixedDelay(
                 () -> expire(registry, requests), EXPIRY_PERIOD_MILLIS, EXPIRY_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
         long reloadMillis = NodeTls.RELOAD_PERIOD.toMillis();
@@ -169,7 +183,9 @@ public final class NameServer implements AutoCloseable {
                 readings -> {
                     RouteReadings.read(registry.routes(), server.connectionCount(), readings);
                     BudgetReadings budgets = new BudgetReadings(readings);
-                    Stream.concat(Stream.of(limiter.connections().budget()), server.budgets().stream())
+                    Stream.concat(
+                                    Stream.of(limiter.connections().budget(), registry.budget()),
+                                    server.budgets().stream())
                             .forEach(each -> budgets.add(each.name(), each.used(), each.limit(), each.refusals()));
                     TlsReadings ofTls =
                             new TlsReadings(readings, server.tlsConnectionCount(), server.plainConnectionCount());
@@ -184,11 +200,9 @@ public final class NameServer implements AutoCloseable {
     }
 
     /** As many connections as this process has heap and descriptors for. */
-    private static long affordableConnections() {
+    private static long affordableConnections(MemoryPlan memory) {
         long files = Environment.current().maxOpenFiles();
-        return Math.max(
-                10,
-                Math.min(Environment.current().maxHeapBytes() / CONNECTION_BYTES, files - files / 64 - OTHER_FILES));
+        return Math.max(10, Math.min(memory.connectionBytes() / CONNECTION_BYTES, files - files / 64 - OTHER_FILES));
     }
 
     private static ConnectionBudget.Role roleOf(Command request) {

@@ -1,9 +1,12 @@
 package io.triadmq.broker.config;
 
+import io.triadmq.protocol.budget.MemoryPlan;
+import io.triadmq.protocol.env.Environment;
+import io.triadmq.protocol.transport.NettyRpcServer;
 import java.util.function.Predicate;
 
 /**
- * Estimates the heap that a broker needs for its largest messages, and refuses settings that do not fit.
+ * Estimates the heap that a broker needs for its largest messages, refuses settings that do not fit, and plans the rest for the clients.
  *
  * <p>The estimate is the sum of three parts: 22 MiB for a broker at rest; the entries that are not applied yet; and the
  * copies of one message of {@code maxMessageSize} on its way through the broker and to each follower.
@@ -28,6 +31,24 @@ public record HeapBudget(long heapBytes, int members) {
 
     /** The default of maxMessageSize is not lowered further: such a heap is too small for a broker. */
     private static final int LEAST_DEFAULT_MESSAGE_BYTES = 128 << 10;
+
+    private static final int CONNECTION_PERCENT = 25;
+
+    /** A new plan for a broker in this process. A simulated process has no heap of its own, so its figure is the clients' part. */
+    public static MemoryPlan plan(BrokerConfig config) {
+        Environment process = Environment.current();
+        return process.isSimulated()
+                ? new MemoryPlan(process.maxHeapBytes(), CONNECTION_PERCENT, process.maxHeapBytes())
+                : ofThisJvm(config.identity().peers().size())
+                        .plan(config.store().maxInFlightBytes(), NettyRpcServer.maxDirectBytes());
+    }
+
+    MemoryPlan plan(long inFlight, long directBytes) {
+        return new MemoryPlan(
+                MemoryPlan.clientBytes(heapBytes, AT_REST_BYTES + unappliedBytes(inFlight)),
+                CONNECTION_PERCENT,
+                directBytes);
+    }
 
     /** The budget of a broker in this JVM. */
     public static HeapBudget ofThisJvm(int members) {

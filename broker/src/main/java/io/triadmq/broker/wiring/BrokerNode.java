@@ -127,7 +127,7 @@ public final class BrokerNode implements AutoCloseable {
         }
         Gate gate = new Gate();
         ConnectionEvents events = new ConnectionEvents();
-        ConnectionLimits limits = new ConnectionLimits(config.network());
+        ConnectionLimits limits = new ConnectionLimits(config);
         ConnectionGate port = limits.remotingGate(gate, events);
         RpcServer server = Environment.current().startRpcServer(serverConfig(config), tls.server(), port, port);
         try {
@@ -212,6 +212,7 @@ public final class BrokerNode implements AutoCloseable {
         limits.setSegments(
                 (log.endPosition() - log.minPosition()) / node.config().store().segmentBytes());
         replica.stateBudget().measure();
+        services.producing.halves.measure();
     }
 
     /** The only voter leads at once. It hears a NameServer first, in case its store was superseded while it was down. */

@@ -1,5 +1,7 @@
 package io.triadmq.broker.wiring;
 
+import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.config.HeapBudget;
 import io.triadmq.broker.config.NetworkConfig;
 import io.triadmq.broker.remoting.RequestTable;
 import io.triadmq.protocol.env.Environment;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * use what the other one leaves, and always an eighth. Thread-safe.
  */
 final class ConnectionLimits {
-    /** RocksDB takes up to 256, the Raft port 128 and the metrics port 16. The rest is for the JVM, outgoing connections and backups. */
+    /** RocksDB takes up to 256, the Raft port 128 and the metrics port 64. The rest is for the JVM, outgoing connections and backups. */
     private static final int RESERVED_FILES = 640;
 
     /** Generous, for TLS and gRPC. */
@@ -23,7 +25,7 @@ final class ConnectionLimits {
     private static final int MIN_CONNECTIONS = 64;
 
     private final long files = Environment.current().maxOpenFiles();
-    private final long byHeap = Environment.current().maxHeapBytes() / CONNECTION_BYTES;
+    private final long byHeap;
     private final NetworkConfig config;
 
     /** The log keeps each segment open. */
@@ -32,8 +34,9 @@ final class ConnectionLimits {
     private volatile @Nullable ConnectionBudget<?> remoting;
     private volatile @Nullable ConnectionBudget<?> grpc;
 
-    ConnectionLimits(NetworkConfig config) {
-        this.config = config;
+    ConnectionLimits(BrokerConfig broker) {
+        this.config = broker.network();
+        this.byHeap = HeapBudget.plan(broker).connectionBytes() / CONNECTION_BYTES;
     }
 
     ConnectionGate remotingGate(RequestHandler requests, ConnectionListener listener) {

@@ -19,7 +19,6 @@ import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.pop.AssignmentService;
 import io.triadmq.broker.service.pop.DeadLetterService;
 import io.triadmq.broker.service.pop.DeadLetters;
-import io.triadmq.broker.service.pop.LeaseLimit;
 import io.triadmq.broker.service.pop.PopProcessor;
 import io.triadmq.broker.service.pop.PopService;
 import io.triadmq.broker.service.pop.UnreadRetries;
@@ -64,7 +63,7 @@ final class ConsumerServices {
     final DeadLetters deadLetters;
     final PopProcessor popProcessor;
     final PopService pops;
-    final LeaseLimit leaseLimit;
+
     final DeadLetterService deadLetterService;
     final AssignmentService assignments;
     final ClientService clients;
@@ -145,8 +144,6 @@ final class ConsumerServices {
                 Environment.current()::nanoTime);
         conditions.watch(problems::current);
         conditions.watch(duplicates::look);
-        leaseLimit = new LeaseLimit(state);
-        conditions.watch(() -> leaseLimit.conditions(replica.logClock().millis()));
         GroupMaker groups = new GroupMaker(
                 state.groups(), node.leadership(), replica.proposals(), shared.topicMaker(), node.live()::topics);
         ConsumeChecks checks = new ConsumeChecks(state, node.live(), groups::createIfAbsent, problems::groupIsMissing);
@@ -176,6 +173,8 @@ final class ConsumerServices {
                 shared.traffic(),
                 replica.logClock()::millis,
                 Environment.current()::nanoTime);
+        conditions.watch(
+                () -> popProcessor.leaseLimit().conditions(replica.logClock().millis()));
         barriers = new BarrierGate(
                 state, shared.layouts().store(), directory, reads.pulled(), Environment.current()::nanoTime);
         reads.obey(barriers);
@@ -189,7 +188,12 @@ final class ConsumerServices {
                 state, deadLetters, shared.topicMaker(), proposer, shared.barrier(), pools.sendBacks());
         assignments = new AssignmentService(
                 new RequestModes(state.settings()), membership, others::route, shared.throughOwner());
-        clients = new ClientService(consumers.clients(), membership, groups::createWithRetryTopic, popProcessor::leave);
+        clients = new ClientService(
+                consumers.clients(),
+                membership,
+                replica.stateBudget()::subscriptionRefusal,
+                groups::createWithRetryTopic,
+                popProcessor::leave);
     }
 
     void refreshLogEnd() {

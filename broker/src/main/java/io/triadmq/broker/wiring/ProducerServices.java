@@ -40,6 +40,7 @@ final class ProducerServices {
     final ClientSends sends;
 
     final SendDeadlines deadlines;
+    final HalfSends halves;
     final SendRestrictions restrictions;
     final ProduceService produce;
     final RetryService retries;
@@ -74,12 +75,12 @@ final class ProducerServices {
         DelayedSends delays = new DelayedSends(node.clock(), node::delayLevels, brokerName);
         MessageIds ids = new MessageIds(node.storeHost(), replica.reader(), pool);
         ReusedHalfPositions halfPositions = new ReusedHalfPositions(state, replica.reader(), pool::tryExecute);
+        halves = new HalfSends(config.transactions(), state, clock::millis);
         produce = new ProduceService(
                 topics,
                 clients,
                 new RetriedSends(state.groups(), state.locks(), clock::millis),
-                new SendRecords(
-                        config, node.storeHost(), delays, new HalfSends(config.transactions(), state, clock::millis)),
+                new SendRecords(config, node.storeHost(), delays, halves),
                 new SendProposer(sends, proposer.outcomes(), deadlines, ids, shared.traffic()),
                 proposer,
                 shared.limiter(),

@@ -4,6 +4,7 @@ import io.triadmq.broker.compat.catalog.CatalogService;
 import io.triadmq.broker.compat.catalog.CatalogUpkeep;
 import io.triadmq.broker.config.AccessConfig;
 import io.triadmq.broker.config.ClusterKeyFile;
+import io.triadmq.broker.config.HeapBudget;
 import io.triadmq.broker.config.LiveConfig;
 import io.triadmq.broker.service.access.Accounts;
 import io.triadmq.broker.service.access.AclService;
@@ -35,6 +36,7 @@ import io.triadmq.broker.service.topic.TopicService;
 import io.triadmq.broker.state.SurvivorMode;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.replica.Replica;
+import io.triadmq.broker.store.replica.StateBudget;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.body.TopicRouteData;
 import io.triadmq.protocol.command.NodeCondition;
@@ -211,18 +213,20 @@ final class ServiceLayer {
                         "add voters, or lower that setting"))
                 .toList());
         replica.addAppliedListener(consuming.waiters);
-        budgets = new Budgets(node.identity().nodeId(), Environment.current()::nanoTime);
+        budgets =
+                new Budgets(node.identity().nodeId(), HeapBudget.plan(node.config()), Environment.current()::nanoTime);
         conditions.watch(budgets::conditions);
-        budgets.watch(consuming.waiters.budget(), "use fewer consumers or queues, or add a broker group");
+        Stream.of(consuming.waiters.budget(), consuming.popProcessor.waitingPops())
+                .forEach(budget -> budgets.watch(budget, "use fewer consumers or queues, or add a broker group"));
+        budgets.watch(producing.halves.budget(), "resolve the open transactions, or give all nodes more heap");
         budgets.watch(consuming.popProcessor.unanswered(), Budgets.MORE_MEMORY);
         budgets.watch(
-                consuming.leaseLimit.budget(),
+                consuming.popProcessor.leaseLimit().budget(),
                 "repair the consumers that do not acknowledge, or give all nodes more heap");
         budgets.watch(consumers.clients().budget(), "stop unused consumers, or give the node more heap");
         replica.stateBudget()
                 .all()
-                .forEach(budget -> budgets.watch(
-                        budget, "delete and purge unused topics and consumer groups, or give all nodes more heap"));
+                .forEach(budget -> budgets.watch(budget, StateBudget.advice(budget) + ", or give all nodes more heap"));
     }
 
     private CommandProposer throughOwner(NodeBase node, boolean requested) {

@@ -35,6 +35,11 @@ final class GroupMembers {
     /** Nodes claim every second. One whose connection closes lives if it has claimed on another one within this time. */
     private static final long CLAIM_NANOS = Duration.ofMillis(1_500).toNanos();
 
+    // Estimates of the heap, with the views in the routes and the leader's report.
+    static final int GROUP_BYTES = 4_000;
+    static final int NODE_BYTES = 2_000;
+    static final int MEMBER_ID_BYTES = 100;
+
     /**
      * What a node said last.
      *
@@ -100,6 +105,17 @@ final class GroupMembers {
         if (former != null) {
             former.live.values().forEach(node -> displaced.add(node.connection));
         }
+    }
+
+    /** The heap of the nodes and of the member list. */
+    long memberBytes() {
+        return (long) NODE_BYTES * live.size() + (long) MEMBER_ID_BYTES * roster.size();
+    }
+
+    /** What a claim adds to {@link #memberBytes}. */
+    long growth(Claim claim, Set<String> nodeIds) {
+        return (live.containsKey(claim.nodeId()) ? 0 : NODE_BYTES)
+                + (long) MEMBER_ID_BYTES * Math.max(0, nodeIds.size() - roster.size());
     }
 
     TopicTables tables() {

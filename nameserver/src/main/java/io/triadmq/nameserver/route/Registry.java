@@ -1,5 +1,6 @@
 package io.triadmq.nameserver.route;
 
+import io.triadmq.protocol.budget.Budget;
 import io.triadmq.protocol.cluster.ClusterClaim;
 import io.triadmq.protocol.cluster.RouteRules;
 import io.triadmq.protocol.command.NameConflict;
@@ -58,6 +59,7 @@ public final class Registry {
     /** Topics that an operator keeps producers away from, whichever groups have them. Replaced, never changed. */
     private Set<String> closedTopics = Set.of();
 
+    private final RegistrationBudget room = new RegistrationBudget(groups);
     private final NameGuard names = new NameGuard();
     private final KnownClusters clusters = new KnownClusters(groups);
     private volatile List<RouteRules> rules = List.of();
@@ -109,6 +111,11 @@ public final class Registry {
         this.routes = new Routes(firstRevision, new TreeMap<>());
     }
 
+    /** It has no limit until the caller sets one. */
+    public Budget budget() {
+        return room.budget;
+    }
+
     public Routes routes() {
         return routes;
     }
@@ -152,6 +159,7 @@ public final class Registry {
      */
     public synchronized long claim(Claim claim, @Nullable ClusterClaim cluster, Set<String> roster, Object connection) {
         GroupMembers members = groups.get(claim.group());
+        room.admitClaim(members, claim, roster);
         if (!joins(claim, cluster, members) || members == null) {
             if (members == null && groups.size() >= MAX_GROUPS) {
                 throw new IllegalArgumentException("this NameServer already knows " + MAX_GROUPS + " broker groups");
@@ -200,6 +208,7 @@ public final class Registry {
     public synchronized void topicTable(
             String group, Object connection, long version, int chunk, int chunks, List<TopicQueues> part) {
         GroupMembers members = claimed(group);
+        room.admitChunk(members.tables(), connection, version, part);
         if (!members.isDisplaced(connection) && members.tables().accept(connection, version, chunk, chunks, part)) {
             publish();
         }
@@ -213,6 +222,7 @@ public final class Registry {
     public synchronized long topicChanges(
             String group, long since, long version, List<TopicQueues> changed, List<String> deleted) {
         TopicTables tables = claimed(group).tables();
+        room.admitChanges(tables, changed, deleted);
         if (tables.change(since, version, changed, deleted)) {
             publish();
         }
@@ -251,6 +261,7 @@ public final class Registry {
         if (clusters.expire()) {
             publish();
         }
+        room.measure();
         long withTopics = groups.values().stream()
                 .filter(members -> members.tables().version() >= 0)
                 .count();
@@ -277,6 +288,7 @@ public final class Registry {
 
     /** Keeps the rules, unless it has newer ones of their cluster. */
     public synchronized void setRules(RouteRules offered) {
+        room.admitRules(offered);
         if (clusters.accept(offered)) {
             publish();
         }
@@ -345,6 +357,7 @@ public final class Registry {
     private void publish() {
         TreeMap<String, GroupView> views = new TreeMap<>();
         rules = clusters.rules();
+        room.setRules(rules);
         Set<String> closedEverywhere = union(
                 closedTopics,
                 rules.stream().flatMap(each -> each.closedTopics().stream()).toList());

@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * The topic table of one group, assembled from chunks. A table, or a list of changes, comes into force only as a whole
@@ -22,7 +24,12 @@ final class TopicTables {
 
     private static final int MAX_CHUNKS = 10_000;
 
-    private record Assembly(long version, int chunks, Map<Integer, List<TopicQueues>> parts) {}
+    // Estimates of the heap.
+    private static final int TOPIC_BYTES = 120;
+    private static final int CHUNK_BYTES = 100;
+
+    /** @param bytes of all chunks that have arrived, also those that came twice */
+    private record Assembly(long version, int chunks, Map<Integer, List<TopicQueues>> parts, AtomicLong bytes) {}
 
     /** By connection: each sends one table at a time. In order of beginning. */
     private final Map<Object, Assembly> assemblies = new LinkedHashMap<>();
@@ -34,6 +41,7 @@ final class TopicTables {
     private static final long STALE_NANOS = Duration.ofSeconds(3).toNanos();
 
     private Map<String, TopicQueues> topics = Map.of();
+    private long topicsBytes;
     private long version = -1;
     private boolean newerThanLeader;
     private long newerSinceNanos;
@@ -44,6 +52,35 @@ final class TopicTables {
 
     Map<String, TopicQueues> topics() {
         return topics;
+    }
+
+    private static long bytesOf(Stream<String> names) {
+        return names.mapToLong(name -> TOPIC_BYTES + name.length()).sum();
+    }
+
+    static long bytesOfChunk(List<TopicQueues> part) {
+        return CHUNK_BYTES + bytesOf(part.stream().map(TopicQueues::topic));
+    }
+
+    /** The heap of the table in force, and of those that are arriving. */
+    long bytes() {
+        return topicsBytes
+                + assemblies.values().stream()
+                        .mapToLong(each -> each.bytes.get())
+                        .sum();
+    }
+
+    /** By how much a sender's table exceeds the one in force, if this chunk is added. It is 0 while it only replaces that one. */
+    long excess(Object sender, long newVersion, List<TopicQueues> part) {
+        Assembly begun = assemblies.get(sender);
+        long before = begun == null || begun.version != newVersion ? 0 : begun.bytes.get();
+        return Math.max(0, before + bytesOfChunk(part) - topicsBytes - topicsBytes / 100);
+    }
+
+    /** By how much these changes enlarge the table. */
+    long growth(List<TopicQueues> changed, List<String> deleted) {
+        return bytesOf(changed.stream().map(TopicQueues::topic).filter(name -> !topics.containsKey(name)))
+                - bytesOf(deleted.stream().distinct().filter(topics::containsKey));
     }
 
     /**
@@ -65,6 +102,7 @@ final class TopicTables {
         }
         newerThanLeader = false;
         topics = Map.of();
+        topicsBytes = 0;
         version = -1;
         assemblies.clear();
         return true;
@@ -87,11 +125,12 @@ final class TopicTables {
         }
         Assembly assembly = assemblies.get(sender);
         if (assembly == null || assembly.version != newVersion || assembly.chunks != chunks) {
-            assembly = new Assembly(newVersion, chunks, new HashMap<>());
+            assembly = new Assembly(newVersion, chunks, new HashMap<>(), new AtomicLong());
             assemblies.remove(sender);
             assemblies.put(sender, assembly);
         }
         assembly.parts.put(chunk, part);
+        assembly.bytes.addAndGet(bytesOfChunk(part));
         if (assembly.parts.size() < chunks) {
             while (assemblies.size() > MAX_SENDERS) {
                 assemblies.remove(assemblies.keySet().iterator().next());
@@ -124,6 +163,7 @@ final class TopicTables {
 
     private void inForce(Map<String, TopicQueues> table, long newVersion) {
         topics = Collections.unmodifiableMap(table);
+        topicsBytes = bytesOf(table.keySet().stream());
         version = newVersion;
         assemblies.values().removeIf(other -> other.version <= newVersion);
     }

@@ -2,6 +2,7 @@ package io.triadmq.protocol.budget;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
@@ -9,6 +10,8 @@ import java.util.function.IntSupplier;
 /**
  * One resource that all clients of a server share, in bytes or as a count. Once it is used up, the users with more than an equal share
  * are refused or held back. A small user goes on, until twice the limit is in use. Thread-safe. Not for applications.
+ *
+ * <p>In a {@link MemoryPlan}, the limit is at most half of what the other budgets leave. So it changes, and no caller may keep it.
  */
 public final class Budget {
     /** A response of this size needs no admission: the kernel's buffers take it, unless the peer is stuck already. */
@@ -24,7 +27,8 @@ public final class Budget {
     private final IntSupplier users;
     private final AtomicLong used = new AtomicLong();
     private final LongAdder refusals = new LongAdder();
-    private volatile long limit;
+    private volatile long ceiling;
+    private volatile MemoryPool.Part[] parts = {};
 
     /**
      * @param name singular, in lower case with hyphens; conditions and metrics show it
@@ -32,7 +36,7 @@ public final class Budget {
      */
     public Budget(String name, long limit, IntSupplier users) {
         this.name = name;
-        this.limit = limit;
+        this.ceiling = limit;
         this.users = users;
     }
 
@@ -58,11 +62,27 @@ public final class Budget {
     }
 
     public long limit() {
+        long limit = ceiling;
+        for (MemoryPool.Part part : parts) {
+            limit = Math.min(limit, part.room() / 2);
+        }
         return limit;
     }
 
+    synchronized void join(MemoryPool.Part part) {
+        MemoryPool.Part[] more = Arrays.copyOf(parts, parts.length + 1);
+        more[more.length - 1] = part;
+        parts = more;
+    }
+
+    private void settle() {
+        for (MemoryPool.Part part : parts) {
+            part.settle();
+        }
+    }
+
     public void setLimit(long value) {
-        limit = value;
+        ceiling = value;
     }
 
     public long used() {
@@ -72,11 +92,13 @@ public final class Budget {
     /** @param amount negative: given back */
     public void add(long amount) {
         used.addAndGet(amount);
+        settle();
     }
 
     /** Replaces the count by a measurement. */
     public void set(long amount) {
         used.set(amount);
+        settle();
     }
 
     /** Takes the amount if it fits the limit, and counts a refusal otherwise. */
@@ -87,10 +109,12 @@ public final class Budget {
     /** The same, but a user whose use would be {@code own} may go beyond the limit if that is within its share. */
     public boolean tryAdd(long amount, long own) {
         long after = used.addAndGet(amount);
+        settle();
+        long limit = limit();
         if (amount <= 0 || after <= limit || (own <= assured() && after / 2 <= limit)) {
             return true;
         }
-        used.addAndGet(-amount);
+        add(-amount);
         refuse();
         return false;
     }
@@ -102,6 +126,7 @@ public final class Budget {
      * @return the bytes that the response may have; 0 after a refusal
      */
     public int admitResponse(boolean reader, IntSupplier least, int wanted) {
+        long limit = limit();
         if (used.get() - (reader ? limit / 2 : 0) <= limit) {
             return wanted;
         }
@@ -122,7 +147,7 @@ public final class Budget {
 
     /** What each user may have, however much the others do. */
     public long assured() {
-        return limit / Math.max(SMALL_PARTS, users.getAsInt());
+        return limit() / Math.max(SMALL_PARTS, users.getAsInt());
     }
 
     /** Whether too much is used, and a user with this much must not take more. */
@@ -132,16 +157,16 @@ public final class Budget {
 
     /** Whether twice the limit is used, and a user with this much has to go at once. */
     public boolean isOverrunBy(long own) {
-        return used.get() / 2 > limit && own > assured();
+        return used.get() / 2 > limit() && own > assured();
     }
 
     public boolean isExceeded() {
-        return used.get() > limit;
+        return used.get() > limit();
     }
 
     /** Whether it is about to be used up, so that idle users should give their part back. */
     public boolean isScarce() {
-        return used.get() > limit / 2;
+        return used.get() > limit() / 2;
     }
 
     /** Whether a user with this much has more than its share of a scarce budget. */
@@ -152,6 +177,6 @@ public final class Budget {
     /** For the text of a refusal. */
     @Override
     public String toString() {
-        return used.get() + " of " + limit + " in the " + name + " budget";
+        return used.get() + " of " + limit() + " in the " + name + " budget";
     }
 }

@@ -71,6 +71,11 @@ public interface Environment {
         return Runtime.getRuntime().maxMemory();
     }
 
+    /** The entries of a table whose keys clients choose: at most {@code most}, and about 1/64 of the heap or 1 MiB. */
+    default int tableSize(int most, int entryBytes) {
+        return (int) Math.min(most, Math.max(1 << 20, maxHeapBytes() / 64) / entryBytes);
+    }
+
     default long maxOpenFiles() {
         return Budget.openFilesOfThisProcess();
     }

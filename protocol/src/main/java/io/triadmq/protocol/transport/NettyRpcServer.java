@@ -82,7 +82,12 @@ public final class NettyRpcServer implements RpcServer {
      */
     public static NettyRpcServer start(RpcServerConfig config, RequestHandler handler, ConnectionListener listener)
             throws IOException {
-        return start(config, PlatformDependent.maxDirectMemory(), handler, listener);
+        return start(config, maxDirectBytes(), handler, listener);
+    }
+
+    /** The direct memory of this JVM. */
+    public static long maxDirectBytes() {
+        return PlatformDependent.maxDirectMemory();
     }
 
     /** As {@link #start(RpcServerConfig, RequestHandler, ConnectionListener)}, with these TLS settings. */
@@ -90,7 +95,7 @@ public final class NettyRpcServer implements RpcServer {
             RpcServerConfig config, ServerEngines tls, RequestHandler handler, ConnectionListener listener)
             throws IOException {
         TlsAcceptor acceptor = new TlsAcceptor(tls, TlsAcceptor.HANDSHAKE_TIMEOUT);
-        return start(config, acceptor, PlatformDependent.maxDirectMemory(), handler, listener);
+        return start(config, acceptor, maxDirectBytes(), handler, listener);
     }
 
     /** @param directBytes direct memory that there is for everything */

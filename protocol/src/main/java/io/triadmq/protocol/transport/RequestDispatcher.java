@@ -21,7 +21,13 @@ final class RequestDispatcher {
     }
 
     void dispatch(Command request) {
-        Responder responder = request.isOneWay() ? NoReply.INSTANCE : expectReply(request);
+        int weight = request.isOneWay() ? 0 : request.weight();
+        String refusal = request.isOneWay() ? null : unanswered.refusal(weight);
+        if (refusal != null) {
+            expectReply(request, 0).respond(Command.response(request, ResponseCode.SYSTEM_BUSY, refusal));
+            return;
+        }
+        Responder responder = request.isOneWay() ? NoReply.INSTANCE : expectReply(request, weight);
         try {
             side.handler().handle(connection, request, responder);
         } catch (RuntimeException e) {
@@ -32,8 +38,8 @@ final class RequestDispatcher {
         }
     }
 
-    private Reply expectReply(Command request) {
-        Reply reply = new Reply(connection, request, request.weight());
+    private Reply expectReply(Command request, int weight) {
+        Reply reply = new Reply(connection, request, weight);
         unanswered.asked(reply, connection.channel());
         return reply;
     }

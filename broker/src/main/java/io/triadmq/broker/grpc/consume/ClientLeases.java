@@ -9,6 +9,7 @@ import io.triadmq.broker.grpc.base.CallRefusal;
 import io.triadmq.broker.grpc.base.SdkProfile;
 import io.triadmq.broker.grpc.base.SdkTrait;
 import io.triadmq.broker.grpc.session.GrpcSession;
+import io.triadmq.protocol.env.Environment;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,8 +28,8 @@ final class ClientLeases {
     /** The SDKs' PushConsumers hold at most 4,096 messages by default. */
     static final int MAX_PER_CLIENT = 16_384;
 
-    /** About 100 MB. */
-    private static final int MAX_PER_NODE = 500_000;
+    /** Of about 200 bytes each, so up to 1/16 of the heap. */
+    private final int maxPerNode = 4 * Environment.current().tableSize(125_000, 200);
 
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -85,12 +86,12 @@ final class ClientLeases {
         Client client = clients.get(session);
         int held = client == null ? 0 : client.leases.size();
         // On a full node, a client that holds nothing still gets one batch at a time.
-        if (client != null && (held >= MAX_PER_CLIENT || (held > 0 && total >= MAX_PER_NODE))) {
+        if (client != null && (held >= MAX_PER_CLIENT || (held > 0 && total >= maxPerNode))) {
             client.refused = true;
             throw new CallRefusal(
                     Code.TOO_MANY_REQUESTS,
                     "the client holds " + held + " unacknowledged messages; the limits are " + MAX_PER_CLIENT
-                            + " per client and " + MAX_PER_NODE + " per node");
+                            + " per client and " + maxPerNode + " per node");
         }
     }
 

@@ -40,7 +40,7 @@ final class CallBudget extends ServerStreamTracer.Factory {
     private static final Context.Key<Share> SHARE = Context.key("triad-call-share");
 
     private final CallLimits limits;
-    private final AtomicInteger calls = new AtomicInteger();
+    private final Budget calls;
     private final Set<ConnectionUse> connections = ConcurrentHashMap.newKeySet();
     private final Budget requests;
     private final Budget responses;
@@ -64,12 +64,13 @@ final class CallBudget extends ServerStreamTracer.Factory {
 
     CallBudget(CallLimits limits) {
         this.limits = limits;
+        this.calls = new Budget("grpc-call", limits.calls());
         this.requests = new Budget("grpc-request-memory", limits.bufferedBytes());
         this.responses = new Budget("grpc-response-memory", limits.bufferedBytes(), connections::size);
     }
 
     List<Budget> budgets() {
-        return List.of(requests, responses);
+        return List.of(requests, responses, calls);
     }
 
     /** The connections that hold more than their share of the used-up budget, and take nothing. To be called every second. */
@@ -119,7 +120,7 @@ final class CallBudget extends ServerStreamTracer.Factory {
         Share share = Objects.requireNonNull(SHARE.get());
         ConnectionUse connection = Objects.requireNonNull(call.getAttributes().get(CONNECTION));
         share.connection = connection;
-        calls.incrementAndGet();
+        calls.add(1);
         connection.calls.incrementAndGet();
         return share;
     }
@@ -129,8 +130,13 @@ final class CallBudget extends ServerStreamTracer.Factory {
         return unsent > limits.unsentBytesPerConnection() || responses.isOverrunBy(unsent);
     }
 
+    /** The largest request must fit, however little the other budgets leave. */
+    private long maxRequestsBytes() {
+        return Math.max(requests.limit(), Math.min(limits.requestBytes(), limits.bufferedBytes()));
+    }
+
     int calls() {
-        return calls.get();
+        return (int) calls.used();
     }
 
     /** One call's part of the budget. gRPC reports a request's bytes as they arrive, before the request is complete. */
@@ -175,7 +181,7 @@ final class CallBudget extends ServerStreamTracer.Factory {
             onBytes.accept(total);
             // A refusal ends the reading once it is written. A client that takes no response could prevent that.
             if (total > limits.requestBytes() + OVERRUN_BYTES
-                    || (total > SMALL_REQUEST_BYTES && requests.used() > 2 * limits.bufferedBytes() + OVERRUN_BYTES)) {
+                    || (total > SMALL_REQUEST_BYTES && requests.used() > 2 * maxRequestsBytes() + OVERRUN_BYTES)) {
                 throw io.grpc.Status.RESOURCE_EXHAUSTED
                         .withDescription("the request continues after its refusal")
                         .asRuntimeException();
@@ -233,21 +239,24 @@ final class CallBudget extends ServerStreamTracer.Factory {
         @Nullable
         String callProblem(boolean forwarded) {
             ConnectionUse use = Objects.requireNonNull(connection);
-            if (calls.get() > limits.calls()) {
-                return "this node has " + limits.calls() + " open gRPC calls, the limit";
+            long maxCalls = calls.limit();
+            if (calls.used() > maxCalls) {
+                calls.refuse();
+                return "this node has " + maxCalls + " open gRPC calls, the limit";
             }
             if (forwarded) {
                 return null;
             }
-            if (use.calls.get() > limits.callsPerConnection()) {
-                return "this connection has " + limits.callsPerConnection() + " open calls, the limit";
+            long maxOwn = limits.callsPerConnection() * maxCalls / limits.calls();
+            if (use.calls.get() > maxOwn) {
+                return "this connection has " + maxOwn + " open calls, the limit";
             }
             return isFull(use) ? "this connection has " + use.unsentBytes.get() + " bytes of unread responses" : null;
         }
 
         /** Whether even the refused calls, which wait for their requests, have become too many. */
         boolean isFlooded() {
-            return calls.get() > 2 * limits.calls();
+            return calls.used() > 2 * calls.limit();
         }
 
         /** Why no more of a request of this size must be read; null when there is room. */
@@ -258,13 +267,13 @@ final class CallBudget extends ServerStreamTracer.Factory {
                         Code.PAYLOAD_TOO_LARGE,
                         "a request may have " + limits.requestBytes() + " bytes, which is maxMessageSize and 1 MiB");
             }
-            if (requestBytes <= SMALL_REQUEST_BYTES || !requests.isExceeded()) {
+            if (requestBytes <= SMALL_REQUEST_BYTES || requests.used() <= maxRequestsBytes()) {
                 return null;
             }
             requests.refuse();
             return new CallRefusal(
                     Code.TOO_MANY_REQUESTS,
-                    "this node holds " + limits.bufferedBytes() + " bytes of gRPC requests, the limit");
+                    "this node holds " + maxRequestsBytes() + " bytes of gRPC requests, the limit");
         }
 
         /** A stream calls this after each message. */
@@ -285,7 +294,7 @@ final class CallBudget extends ServerStreamTracer.Factory {
                 }
                 released = true;
                 releaseBytes();
-                calls.decrementAndGet();
+                calls.add(-1);
                 use.calls.decrementAndGet();
             }
             wakeUnlessBehind();

@@ -9,6 +9,7 @@ import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,12 @@ import org.slf4j.LoggerFactory;
 public final class PooledHandler implements RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PooledHandler.class);
 
+    /** The pool's queue bounds the smaller ones, and the transport counts the requests that get a response. */
+    private static final int LARGE_ONE_WAY_BYTES = 2 << 10;
+
+    private static final int MAX_ONE_WAY_BYTES = 1 << 20;
+
+    private final AtomicLong oneWayBytes = new AtomicLong();
     private final PullPool pool;
     private final RequestHandler handler;
     private final Duration longestWait;
@@ -37,14 +44,19 @@ public final class PooledHandler implements RequestHandler {
     @Override
     public void handle(Connection connection, Command request, Responder responder) {
         long since = nanoClock.getAsLong();
-        boolean accepted = pool.tryExecute(() -> {
-            if (nanoClock.getAsLong() - since > longestWait.toNanos()) {
-                busy(request, responder, "; this one has waited for " + longestWait.toSeconds() + " s");
-            } else {
-                run(connection, request, responder);
-            }
-        });
+        int counted = request.isOneWay() && request.weight() > LARGE_ONE_WAY_BYTES ? request.weight() : 0;
+        boolean fits = counted == 0 || oneWayBytes.addAndGet(counted) <= MAX_ONE_WAY_BYTES;
+        boolean accepted = fits
+                && pool.tryExecute(() -> {
+                    oneWayBytes.addAndGet(-counted);
+                    if (nanoClock.getAsLong() - since > longestWait.toNanos()) {
+                        busy(request, responder, "; this one has waited for " + longestWait.toSeconds() + " s");
+                    } else {
+                        run(connection, request, responder);
+                    }
+                });
         if (!accepted) {
+            oneWayBytes.addAndGet(-counted);
             busy(request, responder, "");
         }
     }

@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.condition;
 
 import io.triadmq.protocol.budget.Budget;
+import io.triadmq.protocol.budget.MemoryPlan;
 import io.triadmq.protocol.command.NodeCondition;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Collects a node's resource budgets, and reports them as conditions: a warning from 80 % on, and an error while one refuses.
+ * Collects a node's resource budgets in its {@link MemoryPlan}, and reports them as conditions: a warning from 80 % on, and an error while one refuses.
  * Thread-safe; {@link #conditions} belongs to the timer thread.
  */
 public final class Budgets {
@@ -24,6 +25,7 @@ public final class Budgets {
     private static final double WARNING_RATIO = 0.8;
 
     private final String nodeId;
+    private final MemoryPlan memory;
     private final LongSupplier nanoClock;
     private final List<Watched> watched = new CopyOnWriteArrayList<>();
 
@@ -39,13 +41,15 @@ public final class Budgets {
         }
     }
 
-    public Budgets(String nodeId, LongSupplier nanoClock) {
+    public Budgets(String nodeId, MemoryPlan memory, LongSupplier nanoClock) {
+        this.memory = memory;
         this.nodeId = nodeId;
         this.nanoClock = nanoClock;
     }
 
     /** @param advice what an operator does when the budget is used up */
     public void watch(Budget budget, String advice) {
+        memory.add(budget);
         watched.add(new Watched(budget, advice));
     }
 
@@ -62,8 +66,8 @@ public final class Budgets {
                 each.refusals = budget.refusals();
                 each.refusedNanos = now;
             }
-            // Both ports have one kind of condition for one kind of resource.
-            String kind = budget.name().replace("grpc-", "") + "-limit";
+            // One kind of resource has one kind of condition, for both ports and for pulls and pops.
+            String kind = budget.name().replace("grpc-", "").replace("waiting-pop", "long-poll") + "-limit";
             if (each.refusals > 0 && now - each.refusedNanos < ERROR_NANOS) {
                 found.add(NodeCondition.error(
                         kind, nodeId, "node " + nodeId + " refuses clients, because they use " + budget, each.advice));

@@ -4,11 +4,13 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.protocol.body.ConsumerData;
 import io.triadmq.protocol.body.HeartbeatData;
+import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.body.ProducerData;
 import io.triadmq.protocol.message.NameRules;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -20,20 +22,24 @@ import org.jspecify.annotations.Nullable;
 public final class ClientService {
     private final ClientRegistry clients;
     private final GroupMembership membership;
+    private final BiFunction<String, Set<String>, @Nullable String> subscriptionRefusal;
     private final Consumer<String> groupAnnounced;
     private final BiConsumer<ClientSession, String> consumerLeft;
 
     /**
+     * @param subscriptionRefusal gets a consumer group and its topics, and says why the catalog has no room for them
      * @param groupAnnounced gets each consumer group of a heartbeat, to create the group and its retry topic
      * @param consumerLeft gets the session and consumer group of a consumer that unregisters, to end its long polls
      */
     public ClientService(
             ClientRegistry clients,
             GroupMembership membership,
+            BiFunction<String, Set<String>, @Nullable String> subscriptionRefusal,
             Consumer<String> groupAnnounced,
             BiConsumer<ClientSession, String> consumerLeft) {
         this.clients = clients;
         this.membership = membership;
+        this.subscriptionRefusal = subscriptionRefusal;
         this.groupAnnounced = groupAnnounced;
         this.consumerLeft = consumerLeft;
     }
@@ -53,6 +59,15 @@ public final class ClientService {
         List<ConsumerMember> consumers = data.consumerDataSet().stream()
                 .map(consumer -> ConsumerMember.of(consumer, data.clientID(), address, language, version))
                 .toList();
+        for (ConsumerMember consumer : consumers) {
+            String refusal = consumer.messageModel() == MessageModel.CLUSTERING
+                    ? subscriptionRefusal.apply(
+                            consumer.group(), consumer.subscriptions().keySet())
+                    : null;
+            if (refusal != null) {
+                return Outcome.refused(Cause.OVERLOADED, refusal);
+            }
+        }
         List<String> producers =
                 data.producerDataSet().stream().map(ProducerData::groupName).toList();
         Set<String> withoutChecks = data.producerDataSet().stream()

@@ -4,6 +4,7 @@ import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.sequencer.Proposals;
 import io.triadmq.broker.store.state.QueueLocks;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.AppendOutcome;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +48,7 @@ public final class LockReleaser {
     private static final long RETRY_MILLIS = 100;
 
     /** Departures remembered; whoever leaves beyond that keeps its locks until the lease ends. */
-    private static final int MAX_DEPARTED = 100_000;
+    private final int maxDeparted = Environment.current().tableSize(100_000, 160);
 
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoClock;
@@ -89,7 +90,7 @@ public final class LockReleaser {
 
     /** No node knows this client as a member of the group any more, as far as this node can tell. */
     public void memberGone(String group, String clientId) {
-        if (departed.size() < MAX_DEPARTED) {
+        if (departed.size() < maxDeparted) {
             departed.put(new Member(group, clientId), nanoClock.getAsLong());
             schedule(GRACE.toMillis());
         }

@@ -13,6 +13,7 @@ import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.body.ConsumeFromWhere;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BarrierGate implements ReadLimits {
     /** Clients choose the names. A reader that finds no room is still held, and is released by its saved offsets. */
-    private static final int MAX_READERS_PER_TOPIC = 100_000;
+    private final int maxReadersPerTopic = Environment.current().tableSize(100_000, 160);
 
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -144,7 +145,7 @@ public final class BarrierGate implements ReadLimits {
     private void remember(String consumerGroup, QueueId queue, Reader reader) {
         Map<Place, Reader> readers = readersByTopicId.computeIfAbsent(queue.topicId(), id -> new ConcurrentHashMap<>());
         Place place = new Place(consumerGroup, queue.number());
-        if (readers.size() < MAX_READERS_PER_TOPIC || readers.containsKey(place)) {
+        if (readers.size() < maxReadersPerTopic || readers.containsKey(place)) {
             readers.merge(place, reader, (before, now) -> now.after(before));
         }
     }

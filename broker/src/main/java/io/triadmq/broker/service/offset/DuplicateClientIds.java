@@ -6,6 +6,7 @@ import io.triadmq.broker.service.group.ClientSession;
 import io.triadmq.broker.service.group.ConsumerMember;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.command.NodeCondition;
+import io.triadmq.protocol.env.Environment;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ public final class DuplicateClientIds {
             "give each consumer its own instance name (setInstanceName, or -Drocketmq.client.name)";
 
     /** Clients choose the names. Beyond this, a new consumer is told from its duplicate by heartbeats only. */
-    private static final int MAX_HOLDERS = 100_000;
+    private final int maxHolders = Environment.current().tableSize(100_000, 160);
 
     private record Member(String group, String clientId) {}
 
@@ -72,7 +73,7 @@ public final class DuplicateClientIds {
     /** Returns the other connection that has the right to this member's locks; null when this one has it. */
     private synchronized @Nullable ClientSession admit(Member member, ClientSession connection, boolean locks) {
         ClientSession rival = rival(member, connection);
-        if (rival == null && locks && (holders.size() < MAX_HOLDERS || holders.containsKey(member))) {
+        if (rival == null && locks && (holders.size() < maxHolders || holders.containsKey(member))) {
             holders.put(member, new Holder(connection, nanoClock.getAsLong()));
         }
         return rival;

@@ -5,6 +5,7 @@ import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.sequencer.Proposals;
 import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.AppendOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +41,7 @@ public final class OffsetBuffer {
     private static final int OFFSETS_PER_ENTRY = 1000;
 
     /** Queues with an offset waiting; at the limit they are flushed at once, and new ones refused while that lasts. */
-    private static final int MAX_WAITING = 200_000;
+    private final int maxWaiting = Environment.current().tableSize(200_000, 100);
 
     private final Proposals proposals;
     private final ConsumerOffsets saved;
@@ -108,7 +109,7 @@ public final class OffsetBuffer {
             return true;
         }
         synchronized (this) {
-            if (waiting.size() < MAX_WAITING) {
+            if (waiting.size() < maxWaiting) {
                 gather(offset);
                 return true;
             }

@@ -37,7 +37,6 @@ public final class LeaseLimit {
     private static final long COUNT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ReplicaState state;
-    private final long limit;
     private final Budget budget;
 
     /** The limit divided by the queues with leases; 0 until it is first needed. */
@@ -45,14 +44,13 @@ public final class LeaseLimit {
 
     private volatile long countedNanos;
 
-    /** Gives the leases an eighth of this JVM's heap. */
+    /** Gives the leases at most an eighth of this JVM's heap. */
     public LeaseLimit(ReplicaState state) {
         this(state, Math.min(MAX_IN_ALL, Environment.current().maxHeapBytes() / 8 / LEASE_BYTES));
     }
 
     LeaseLimit(ReplicaState state, long limit) {
         this.state = state;
-        this.limit = limit;
         this.budget = new Budget("lease", limit);
     }
 
@@ -64,13 +62,14 @@ public final class LeaseLimit {
     /** Whether the consumer group gets only redeliveries from the queue. */
     boolean isReached(String group, QueueId queue) {
         return state.shared().leased(group, queue) >= guaranteed(GUARANTEED_PER_QUEUE)
-                && state.shared().leasedInAll() >= limit;
+                && state.shared().leasedInAll() >= budget.limit();
     }
 
     /** The guarantees of all queues together stay within the limit, so the leases take at most twice that. */
     private long guaranteed(int most) {
         long now = Environment.current().nanoTime();
         if (share == 0 || now - countedNanos > COUNT_NANOS) {
+            long limit = budget.limit();
             long[] queues = {0};
             state.shared().forEach((group, queue, leases) -> queues[0]++);
             // Far from the limit, a small share would only make every pop count all leases.
@@ -84,7 +83,8 @@ public final class LeaseLimit {
     boolean stopsLookahead(String group, QueueId queue) {
         int leased = state.shared().leased(group, queue);
         return leased >= guaranteed(GUARANTEED_LOOKAHEAD)
-                && leased >= LOOKAHEAD_PER_FREE * (limit - state.shared().leasedInAll());
+                && leased
+                        >= LOOKAHEAD_PER_FREE * (budget.limit() - state.shared().leasedInAll());
     }
 
     /** With order per key, a backlog that drains may reach the limit too. Only a failing message at its front is an error. */
@@ -123,7 +123,7 @@ public final class LeaseLimit {
                 group,
                 "consumer group " + group + " gets no new messages of queue " + queue.number() + " of topic "
                         + topic.name() + ", because " + state.shared().leased(group, queue)
-                        + " are unacknowledged there and the broker group has reached its limit of " + limit,
+                        + " are unacknowledged there and the broker group has reached its limit of " + budget.limit(),
                 "start the consumers that are stopped, repair those that fail, or lower the consumer group's retries");
     }
 }

@@ -60,7 +60,7 @@ final class MessageTaker {
     private final ConsumerOffsets saved;
     private final SharedQueues shared;
     private final FeatureLevel level;
-    private final LeaseLimit limit;
+    final LeaseLimit limit;
     private final RetryQueues retries;
     private final YoungQueues young;
     private final ConsumerStarts remote;

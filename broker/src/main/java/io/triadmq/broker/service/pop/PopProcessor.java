@@ -72,8 +72,6 @@ public final class PopProcessor {
     /** Counts the calls of {@link #wakeIfDue} that found a message, so that a pop notices one between its look and its wait. */
     private final AtomicLong wakeUps = new AtomicLong();
 
-    private final Budget longPolls;
-
     /** Messages that were read, and whose leases are on their way into the log. */
     private final Budget unanswered =
             new Budget("pop-memory", Environment.current().maxHeapBytes() / 16);
@@ -110,7 +108,6 @@ public final class PopProcessor {
         this.waiters =
                 new PopWaiters(state.index(), arrivals, nanoClock, pop -> pool.execute(() -> serve(pop)), MAX_WAITING);
         this.pool = pool;
-        this.longPolls = arrivals.budget();
         this.slowReaders = new SlowReaders(pool, nanoClock);
         this.traffic = traffic;
         this.logTime = logTime;
@@ -399,9 +396,16 @@ public final class PopProcessor {
             millis = Math.max(1, Math.min(millis, due));
         }
         if (!waiters.add(pop, ends, now + TimeUnit.MILLISECONDS.toNanos(millis), yields)) {
-            longPolls.refuse();
             pop.full();
         }
+    }
+
+    public Budget waitingPops() {
+        return waiters.budget;
+    }
+
+    public LeaseLimit leaseLimit() {
+        return taker.limit;
     }
 
     public Budget unanswered() {

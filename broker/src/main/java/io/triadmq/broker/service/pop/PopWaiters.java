@@ -5,6 +5,7 @@ import io.triadmq.broker.service.pull.PullWaiters;
 import io.triadmq.broker.service.pull.WaitingPull;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
+import io.triadmq.protocol.budget.Budget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,12 +42,10 @@ final class PopWaiters {
     private final PullWaiters arrivals;
     private final LongSupplier nanoClock;
     private final Consumer<Pop> look;
-    private final int limit;
+    final Budget budget;
 
     /** Guarded by this, like what is in them. */
     private final Map<Key, Line> lines = new HashMap<>();
-
-    private int count;
 
     /** Consumers for which the same messages may be had. */
     private record Key(String group, int topicId, int queueNumber, boolean inOrder, boolean onlyLooks) {
@@ -87,7 +86,7 @@ final class PopWaiters {
         this.arrivals = arrivals;
         this.nanoClock = nanoClock;
         this.look = look;
-        this.limit = limit;
+        this.budget = new Budget("waiting-pop", limit);
     }
 
     /**
@@ -103,10 +102,9 @@ final class PopWaiters {
         boolean missed = false;
         Line line;
         synchronized (this) {
-            if (count >= limit) {
+            if (!budget.tryAdd(1)) {
                 return false;
             }
-            count++;
             line = lines.computeIfAbsent(Key.of(pop, yields), Line::new);
             boolean sooner = line.consumers.isEmpty() || lookAtNanos - line.lookAtNanos < 0;
             line.lookAtNanos = sooner ? lookAtNanos : line.lookAtNanos;
@@ -175,7 +173,7 @@ final class PopWaiters {
                     line.consumers.removeIf(leaves);
                 }
             }
-            count -= gone.size();
+            budget.add(-gone.size());
         }
         gone.forEach(Pop::nothing);
     }
@@ -227,7 +225,7 @@ final class PopWaiters {
 
     private void takeFirst(Line line, List<Pop> woken) {
         Pop first = line.consumers.remove();
-        count--;
+        budget.add(-1);
         if (first.isWanted()) {
             woken.add(first);
         }

@@ -11,6 +11,7 @@ import io.triadmq.broker.store.model.OrderKey;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.CommitOrder;
 import io.triadmq.broker.store.state.ReplicaState;
+import io.triadmq.protocol.budget.Budget;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.NameRules;
@@ -31,13 +32,9 @@ public final class HalfSends {
     /** A new broker group raises its feature level within this time. */
     private static final long FOUNDING_MILLIS = 60_000;
 
-    /** Each ordered half message takes about 200 bytes of heap until it is in its queue. They get a quarter of the heap. */
-    private final int maxOrdered = (int) Math.min(400_000, Environment.current().maxHeapBytes() / 4 / 200);
-
-    private final int maxPerKey = maxOrdered / 4;
-
-    /** Waiting sends leave room for the transactions of other keys. */
-    private final int maxForSends = maxOrdered - maxPerKey;
+    /** Each ordered half message takes about 200 bytes of heap until it is in its queue. They get at most a quarter of the heap. */
+    private final Budget budget =
+            new Budget("half-message", Math.min(400_000, Environment.current().maxHeapBytes() / 4 / 200));
 
     private final TransactionConfig config;
 
@@ -48,6 +45,19 @@ public final class HalfSends {
         this.state = state;
         this.logTime = logTime;
         this.config = config;
+    }
+
+    /** As of the last call of {@link #measure}. */
+    public Budget budget() {
+        return budget;
+    }
+
+    public void measure() {
+        budget.set(state.halves().order().size());
+    }
+
+    private long maxPerKey() {
+        return budget.limit() / 4;
     }
 
     boolean allowsManaged() {
@@ -105,7 +115,7 @@ public final class HalfSends {
     private long orderKey(QueueId queue, SendProperties message) {
         long key = OrderKey.of(message.text);
         if (key != HalfMessage.UNORDERED) {
-            requireRoom(state.halves().order().sizeOf(queue, key), maxOrdered);
+            requireRoom(state.halves().order().sizeOf(queue, key), budget.limit());
         }
         return key;
     }
@@ -120,19 +130,22 @@ public final class HalfSends {
             return false;
         }
         CommitOrder order = state.halves().order();
-        if (order.size() >= maxPerKey) {
+        if (order.size() >= maxPerKey()) {
             for (SendProperties message : messages) {
                 int ofKey = order.sizeOf(queue, OrderKey.of(message.text));
                 if (ofKey > 0) {
-                    requireRoom(ofKey, maxForSends);
+                    // Waiting sends leave room for the transactions of other keys.
+                    requireRoom(ofKey, budget.limit() - maxPerKey());
                 }
             }
         }
         return true;
     }
 
-    private void requireRoom(int ofKey, int maxInAll) {
+    private void requireRoom(int ofKey, long maxInAll) {
+        long maxPerKey = maxPerKey();
         if (state.halves().order().size() >= maxInAll || ofKey >= maxPerKey) {
+            budget.refuse();
             // Final, because a producer's retries would also delay the other keys of this queue.
             throw new RefusedException(
                     Cause.ILLEGAL_OPERATION,

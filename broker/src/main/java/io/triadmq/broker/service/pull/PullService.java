@@ -19,6 +19,7 @@ import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -46,7 +47,7 @@ public final class PullService {
     private static final long MAX_WAIT_MILLIS = 20_000;
 
     /** At the limit the map is emptied. */
-    private static final int MAX_BROADCAST_READERS = 100_000;
+    private final int maxBroadcastReaders = Environment.current().tableSize(100_000, 160);
 
     private record BroadcastReader(String clientId, String group, String topic, int queue) {}
 
@@ -201,7 +202,7 @@ public final class PullService {
         if (member.messageModel() != MessageModel.BROADCASTING) {
             return false;
         }
-        if (broadcastTopics.size() >= MAX_BROADCAST_READERS) {
+        if (broadcastTopics.size() >= maxBroadcastReaders) {
             broadcastTopics.clear();
         }
         boolean atStart = request.queueOffset() <= state.index().range(queue).min();

@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.pull;
 
 import io.triadmq.broker.store.model.QueueId;
+import io.triadmq.protocol.env.Environment;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -8,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class PulledOffsets {
     /** Of each some 100 bytes. When there are more, all are forgotten, and the next pulls bring back those in use. */
-    private static final int MAX_PLACES = 100_000;
+    private final int maxPlaces = Environment.current().tableSize(100_000, 100);
 
     private final ConcurrentHashMap<Place, Long> offsets = new ConcurrentHashMap<>();
 
@@ -17,7 +18,7 @@ public final class PulledOffsets {
     /** @param next offset behind the last message that a pull was answered with */
     public void put(String group, QueueId queue, long next) {
         Long before = offsets.put(new Place(group, queue), next);
-        if (before == null && offsets.size() > MAX_PLACES) {
+        if (before == null && offsets.size() > maxPlaces) {
             offsets.clear();
         }
     }

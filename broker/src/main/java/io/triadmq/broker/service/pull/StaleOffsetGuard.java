@@ -18,6 +18,7 @@ import io.triadmq.broker.store.state.Losses.Resumption;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.SystemTopic;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class StaleOffsetGuard {
     private static final long PREFETCH_SPAN = 2_000;
 
     /** At the limit a map is emptied, and the log's rows decide again. */
-    private static final int MAX_REMEMBERED = 100_000;
+    private final int maxRemembered = Environment.current().tableSize(100_000, 160);
 
     /** @param forwardedFor the client id if the session belongs to another node */
     private record Reader(
@@ -279,8 +280,8 @@ public final class StaleOffsetGuard {
         return losses.endAfter(Math.max(row == null ? 0 : row.loss(), losses.lastOlderThan(Losses.TRACKED)), queue);
     }
 
-    private static <K> void remember(Map<K, Long> map, K key, long value) {
-        if (map.size() >= MAX_REMEMBERED) {
+    private <K> void remember(Map<K, Long> map, K key, long value) {
+        if (map.size() >= maxRemembered) {
             map.clear();
         }
         map.merge(key, value, Math::max);

@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.stats;
 
 import io.triadmq.metrics.BoundedLabel;
+import io.triadmq.protocol.env.Environment;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -16,12 +17,12 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
  * Counts messages by topic and by consumer group, over the last minute, hour and day. Counting is for any thread;
  * {@link #tick} is called once a second by the timer thread.
  *
- * <p>A name that was not counted for a day is forgotten, and above {@link #MAX_NAMES} new names are not counted: what
+ * <p>A name that was not counted for a day is forgotten, and above {@link #maxNames} new names are not counted: what
  * clients invent must not fill the memory.
  */
 public final class NamedTraffic {
     /** Of each some 400 bytes. */
-    static final int MAX_NAMES = 50_000;
+    private final int maxNames = Environment.current().tableSize(50_000, 400);
 
     private static final int MINUTE_SECONDS = 60;
     private static final int DAY_SECONDS = 24 * 3600;
@@ -98,7 +99,7 @@ public final class NamedTraffic {
         Map<String, Counter> ofKind = of(kind);
         Counter counter = ofKind.get(key);
         if (counter == null) {
-            if (names.get() >= MAX_NAMES) {
+            if (names.get() >= maxNames) {
                 return;
             }
             counter = ofKind.computeIfAbsent(key, added -> {

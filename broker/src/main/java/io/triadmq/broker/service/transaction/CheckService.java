@@ -121,7 +121,17 @@ public final class CheckService {
             Proposals proposals,
             ProducerAsking producers,
             ScheduledExecutorService thread) {
-        this(clock, config, keep, leadership, topics, halves, proposals, producers, MAX_KNOWN, thread);
+        this(
+                clock,
+                config,
+                keep,
+                leadership,
+                topics,
+                halves,
+                proposals,
+                producers,
+                Environment.current().tableSize(MAX_KNOWN, 100),
+                thread);
     }
 
     CheckService(

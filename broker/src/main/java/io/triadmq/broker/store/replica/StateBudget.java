@@ -1,5 +1,7 @@
 package io.triadmq.broker.store.replica;
 
+import io.triadmq.broker.store.catalog.CatalogRecord;
+import io.triadmq.broker.store.catalog.CatalogRecord.Subscription;
 import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.ConsumerCommand;
@@ -20,12 +22,13 @@ import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.raftlog.AppendOutcome;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses the commands that would add rows to the heap of every replica beyond a budget: topics, consumer groups, and their offsets,
- * locks and POP queues. Existing rows can always change. The leader decides, because apply must not depend on a node's heap.
+ * Refuses the commands that would add rows to the heap of every replica beyond a budget: topics, consumer groups, their offsets,
+ * subscriptions, locks and POP queues, and users, ACLs and quotas. Existing rows can always change. The leader decides, because apply must not depend on a node's heap.
  *
  * <p>An admitted command counts at once, and {@link #measure} replaces these guesses by the applied state. Thread-safe; never blocks.
  */
@@ -40,6 +43,9 @@ public final class StateBudget implements Proposals {
     /** With its first leases. */
     private static final int POP_QUEUE_BYTES = 2_048;
 
+    /** The stored text, and the parsed form that the access check keeps. */
+    private static final int RULE_BYTES_PER_CHAR = 4;
+
     private static final String REQUEST_MODE = "request-mode:";
 
     private final ReplicaState state;
@@ -47,6 +53,7 @@ public final class StateBudget implements Proposals {
     private final Budget topics;
     private final Budget groups;
     private final Budget progress;
+    private final Budget rules;
 
     StateBudget(ReplicaState state, long heapBytes, Proposals next) {
         this.state = state;
@@ -55,11 +62,20 @@ public final class StateBudget implements Proposals {
         this.groups = new Budget("consumer-group", heapBytes / 16);
         this.progress = new Budget(
                 "offset", heapBytes / 8, () -> state.offsets().byGroup().size());
+        // A copy of the whole catalog must fit one frame.
+        this.rules = new Budget("access-rule", Math.min(heapBytes / 32, 16 << 20));
         measure();
     }
 
     public List<Budget> all() {
-        return List.of(topics, groups, progress);
+        return List.of(topics, groups, progress, rules);
+    }
+
+    /** What frees room in one of {@link #all}. */
+    public static String advice(Budget full) {
+        return full.name().equals("access-rule")
+                ? "delete unused users, ACLs and quotas"
+                : "delete and purge unused topics and consumer groups";
     }
 
     /** To be called every second. The trash counts, because its rows stay in the heap. */
@@ -83,7 +99,13 @@ public final class StateBudget implements Proposals {
         }
         topics.set(ofTopics);
         groups.set(ofGroups);
+        rules.set(CatalogRecord.Rule.PREFIXES.stream()
+                .filter(prefix -> !prefix.equals(REQUEST_MODE))
+                .flatMap(prefix -> state.settings().startingWith(prefix).entrySet().stream())
+                .mapToLong(rule -> ruleBytes(rule.getKey(), rule.getValue()))
+                .sum());
         progress.set(bytes(state.offsets(), OFFSET_BYTES)
+                + NAME_BYTES * state.catalog().startingWith(Subscription.PREFIX).count()
                 + bytes(state.locks(), LOCK_BYTES)
                 + bytes(state.shared(), POP_QUEUE_BYTES)
                 + state.settings().startingWith(REQUEST_MODE).keySet().stream()
@@ -93,6 +115,10 @@ public final class StateBudget implements Proposals {
 
     private static long bytes(String name) {
         return NAME_BYTES + 2L * name.length();
+    }
+
+    private static long ruleBytes(String name, @Nullable String text) {
+        return text == null || text.isEmpty() ? 0 : bytes(name) + (long) RULE_BYTES_PER_CHAR * text.length();
     }
 
     private static long bytes(Map<String, String> attributes) {
@@ -174,8 +200,31 @@ public final class StateBudget implements Proposals {
     }
 
     private static String refusal(Budget full) {
-        return "the broker group has no memory for this: " + full
-                + "; delete and purge unused topics and consumer groups";
+        return "the broker group has no memory for this: " + full + "; " + advice(full);
+    }
+
+    /**
+     * Admits the topics of a consumer's heartbeat, because the catalog records each of them for its consumer group. Heartbeats repeat,
+     * so only the records count.
+     *
+     * @return the reason of a refusal, or null
+     */
+    public @Nullable String subscriptionRefusal(String group, Set<String> subscribed) {
+        if (!progress.isExceeded()) {
+            return null;
+        }
+        long more = NAME_BYTES
+                * subscribed.stream()
+                        .filter(topic -> state.catalog().topic(topic) != null
+                                && state.catalog().get(Subscription.keyOf(topic, group)) == null)
+                        .count();
+        if (more == 0
+                || SystemTopic.TOOL_GROUPS.contains(group)
+                || (more <= progress.assured() && !progress.isOverrunBy(Long.MAX_VALUE))) {
+            return null;
+        }
+        progress.refuse();
+        return refusal(progress);
     }
 
     /**
@@ -222,6 +271,14 @@ public final class StateBudget implements Proposals {
                 && put.name().startsWith(REQUEST_MODE)
                 && state.settings().get(put.name()) == null) {
             return progress.tryAdd(bytes(put.name())) ? null : progress;
+        }
+        if (command instanceof MetadataCommand.PutSetting put
+                && CatalogRecord.Rule.isKey(put.name())
+                && !put.name().startsWith(REQUEST_MODE)) {
+            // An operator must still be able to disable a user, or to add a denial.
+            long known = ruleBytes(put.name(), state.settings().get(put.name()));
+            long more = ruleBytes(put.name(), put.text()) - known;
+            return rules.tryAdd(more, known == 0 ? Long.MAX_VALUE : more) ? null : rules;
         }
         return null;
     }

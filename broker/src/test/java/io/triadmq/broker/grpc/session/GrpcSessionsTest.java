@@ -45,7 +45,7 @@ final class GrpcSessionsTest {
     private final AtomicLong now = new AtomicLong();
     private final ClientRegistry registry = new ClientRegistry(Clock.systemUTC(), now::get);
     private final GrpcSessions sessions = new GrpcSessions(
-            new ClientService(registry, null, group -> {}, (session, group) -> {}),
+            new ClientService(registry, null, (group, topics) -> null, group -> {}, (session, group) -> {}),
             registry,
             new SessionUsers(AccessConfig.OPEN, null),
             4,

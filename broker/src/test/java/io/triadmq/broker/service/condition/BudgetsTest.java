@@ -5,13 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.protocol.budget.Budget;
+import io.triadmq.protocol.budget.MemoryPlan;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class BudgetsTest {
     private long nanos;
-    private final Budgets budgets = new Budgets("n0", () -> nanos);
+    private final Budgets budgets = new Budgets("n0", new MemoryPlan(0, 0, 0), () -> nanos);
 
     private List<String> conditions() {
         return budgets.conditions().stream()

@@ -104,4 +104,18 @@ final class StateBudgetTest {
     void requestModes_areBounded() throws Exception {
         exhaust("offset", n -> new PutSetting("request-mode:group" + n, "POP"));
     }
+
+    @Test
+    void fullUsersAclsAndQuotas_letExistingOnesChangeAndGo() throws Exception {
+        List<String> kinds = List.of("user/", "acl/", "quota/topic/");
+        exhaust("access-rule", n -> new PutSetting(kinds.get(n % 3) + n, "{\"userStatus\":\"enable\"}"));
+        for (String kind : kinds) {
+            assertFalse(admits(new PutSetting(kind + "another", "x".repeat(100))));
+        }
+        assertFalse(admits(new PutSetting("acl/1", "x".repeat(1_000))));
+        assertTrue(admits(new PutSetting("user/0", "{\"userStatus\":\"disable\"}")));
+        assertTrue(admits(new PutSetting("user/0", "")));
+        assertTrue(admits(new PutSetting("acl/1", "")));
+        assertTrue(admits(new PutSetting("user/another", "{}")));
+    }
 }

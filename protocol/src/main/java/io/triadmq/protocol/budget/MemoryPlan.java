@@ -1,0 +1,63 @@
+package io.triadmq.protocol.budget;
+
+/**
+ * Divides the memory that a server leaves to its clients, so that all budgets fit at once. Thread-safe. Not for applications.
+ *
+ * <p>Connections have a fixed part of the heap, because a tool must get one whatever else is full. The other budgets are in three
+ * {@link MemoryPool}s: rows, requests, and direct buffers. Rows have their own, because a follower stores them without asking.
+ */
+public final class MemoryPlan {
+    private static final int ROWS_PERCENT = 30;
+
+    private final long connectionBytes;
+    private final MemoryPool rows;
+    private final MemoryPool requests;
+    private final MemoryPool buffers;
+
+    /**
+     * @param clientBytes see {@link #clientBytes}
+     * @param connectionPercent the part of them for connections
+     * @param directBytes all direct memory; half is reserved for Raft, the log and the allocator's waste
+     */
+    public MemoryPlan(long clientBytes, int connectionPercent, long directBytes) {
+        long rowBytes = clientBytes / 100 * ROWS_PERCENT;
+        this.connectionBytes = clientBytes / 100 * connectionPercent;
+        this.rows = new MemoryPool(rowBytes);
+        this.requests = new MemoryPool(clientBytes - connectionBytes - rowBytes);
+        this.buffers = new MemoryPool(directBytes / 2);
+    }
+
+    /**
+     * The heap that clients may fill. A quarter of the heap is reserved for the collector, caches and copies of messages, but at most
+     * half of what the fixed part leaves.
+     *
+     * @param fixedBytes what the server needs without clients, and for replication
+     */
+    public static long clientBytes(long heapBytes, long fixedBytes) {
+        long free = Math.max(0, heapBytes - fixedBytes);
+        return free - Math.min(heapBytes / 4, free / 2);
+    }
+
+    public long connectionBytes() {
+        return connectionBytes;
+    }
+
+    /** Puts a budget into its pools, with the estimated bytes of one unit. A name that is not listed counts bytes of the heap. */
+    public void add(Budget budget) {
+        switch (budget.name()) {
+            case "connection", "grpc-connection" -> {}
+            case "topic", "consumer-group", "offset", "access-rule", "registration" -> rows.add(budget, 1);
+            case "lease", "half-message" -> rows.add(budget, 200);
+            case "long-poll" -> requests.add(budget, 512);
+            case "waiting-pop" -> requests.add(budget, 1_024);
+            case "grpc-call" -> requests.add(budget, 4_096);
+            case "read-buffer", "write-buffer" -> buffers.add(budget, 1);
+            case "grpc-request-memory", "grpc-response-memory" -> {
+                // gRPC keeps a message as objects and in its transport's buffers.
+                requests.add(budget, 1);
+                buffers.add(budget, 1);
+            }
+            default -> requests.add(budget, 1);
+        }
+    }
+}
