@@ -20,6 +20,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -81,6 +82,23 @@ public final class GreedyClients implements AutoCloseable {
 
     /** Opens connections to {@code host:port}, and writes each one's requests. The server may close any of them. */
     public void connect(String address, int count, IntFunction<List<Command>> requests) throws IOException {
+        write(address, count, client -> framesOf(requests.apply(client)));
+    }
+
+    /** Each connection sends all of a request but its last byte. */
+    public void connectAndStall(String address, int count, Command request) throws IOException {
+        byte[] frame = framesOf(List.of(request));
+        byte[] begun = Arrays.copyOf(frame, frame.length - 1);
+        write(address, count, client -> begun);
+    }
+
+    private static byte[] framesOf(List<Command> requests) {
+        FrameBuffer frames = new FrameBuffer();
+        requests.forEach(request -> CommandCodec.encode(request, frames));
+        return frames.toByteArray();
+    }
+
+    private void write(String address, int count, IntFunction<byte[]> bytes) throws IOException {
         int colon = address.lastIndexOf(':');
         InetSocketAddress server =
                 new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
@@ -88,11 +106,10 @@ public final class GreedyClients implements AutoCloseable {
             Socket socket = new Socket();
             sockets.add(socket);
             socket.setReceiveBufferSize(4 << 10);
-            FrameBuffer frames = new FrameBuffer();
-            requests.apply(i).forEach(request -> CommandCodec.encode(request, frames));
+            byte[] frames = bytes.apply(i);
             socket.connect(server, CONNECT_MILLIS);
             try {
-                socket.getOutputStream().write(frames.toByteArray());
+                socket.getOutputStream().write(frames);
             } catch (SocketException refused) {
                 socket.close();
             }

@@ -31,14 +31,28 @@ import io.triadmq.protocol.body.HeartbeatData;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.body.MessageQueue;
 import io.triadmq.protocol.body.ProducerData;
+import io.triadmq.protocol.body.Quota;
+import io.triadmq.protocol.body.UserInfo;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.command.TriadCode.ClaimField;
+import io.triadmq.protocol.message.BatchBody;
+import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.OffsetMessageId;
+import io.triadmq.protocol.message.PropertyName;
+import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.transport.NettyRpcClient;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +76,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Greedy clients ask three brokers for ten times each budget, with a heap of 256 MiB and 1,024 files. No node may end, the leader must
- * stay, a well-behaved client must go on, and a new tool must get answers. The budgets of replicated rows stay full until the end.
+ * stay, a well-behaved client must go on, and a new tool must get answers. The budgets of replicated rows stay full until the end,
+ * when the other budgets are exhausted at once.
  * {@code -Dbudgets.only=REGEX} selects budgets.
  */
 @Tag("long")
@@ -70,6 +85,9 @@ final class BudgetsIT {
     private static final String GROUP = "broker-a";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int TIMES = 10;
+    private static final int LARGE_BYTES = 4_000_000;
+    private static final String IDLE = "Idle";
+    private static final String NO_MEMORY = "has no memory for this";
 
     /** Large rows fill a budget with fewer requests. */
     private static final String LONG_NAME = "g".repeat(110);
@@ -132,6 +150,7 @@ final class BudgetsIT {
             GreedyClients.prepare(nameServers, 4_000_000);
             try (Admin admin = new Admin(nameServers, TIMEOUT)) {
                 admin.putTopic(TopicSpec.of("Orders", 2));
+                admin.putTopic(TopicSpec.of(IDLE, 1));
                 leader = cluster.awaitLeader(GROUP, TIMEOUT);
                 term = admin.nodeStatus(leader.address()).term();
             }
@@ -151,7 +170,9 @@ final class BudgetsIT {
                 sendAndConsume();
                 floodConnections();
                 floodMemory();
+                floodRequests();
                 floodRows();
+                floodAllAtOnce();
             }
         }
     }
@@ -176,11 +197,25 @@ final class BudgetsIT {
         check(
                 "metrics connections",
                 "",
-                () -> toAll(node -> "127.0.0.1:" + metricsPorts.get(node.name()), TIMES * 16, client -> List.of()));
+                () -> toAll(node -> "127.0.0.1:" + metricsPorts.get(node.name()), TIMES * 64, client -> List.of()));
         check(
                 "NameServer connections",
                 "",
                 () -> greedy.connect(cluster.nameServerAddresses(), TIMES * 710, client -> List.of(route)));
+        check("registrations", "", () -> {
+            // The invented nodes name a port of this test that accepts nothing.
+            try (Socket nowhere = new Socket()) {
+                nowhere.bind(new InetSocketAddress("127.0.0.1", 0));
+                ask(cluster.nameServerAddresses(), TIMES * 1_000, NO_MEMORY, n -> Command.request(TriadCode.CLAIM)
+                        .with(ClaimField.CLUSTER, "invented")
+                        .with(ClaimField.GROUP, "invented" + n)
+                        .with(ClaimField.NODE, "n0")
+                        .with(ClaimField.NUMBER, 1)
+                        .with(ClaimField.ADDRESS, "127.0.0.1:" + nowhere.getLocalPort())
+                        .with(ClaimField.ROLE, "F")
+                        .with(ClaimField.TERM, 1));
+            }
+        });
     }
 
     private void floodMemory() throws Exception {
@@ -189,7 +224,7 @@ final class BudgetsIT {
                 "unread pops",
                 "",
                 () -> greedy.connect(
-                        leader.address(), 200, client -> List.of(pop("popper" + client, GreedyClients.TOPIC))));
+                        leader.address(), 200, client -> List.of(pop("popper" + client, GreedyClients.TOPIC, 1, 0))));
         check("unread lookups", "response-memory", () -> {
             long position;
             try (Producer large = Producer.builder("large")
@@ -216,40 +251,172 @@ final class BudgetsIT {
         check("subscriptions", "subscription", () -> toAll(NodePlan::address, TIMES * 8, GreedyClients::subscription));
     }
 
-    private void floodRows() throws Exception {
+    private void floodRequests() throws Exception {
         check(
-                "topics",
-                "topic",
-                () -> ask(TIMES * 1_000, n -> Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
-                        .with("topic", "topic" + n)
-                        .with("readQueueNums", 256)
-                        .with("writeQueueNums", 256)
-                        .with("perm", 6)
-                        .with("topicFilterType", "SINGLE_TAG")
-                        .with("order", "false")));
+                "large requests",
+                "request-memory",
+                () -> toAll(NodePlan::address, tenTimes("request-memory", LARGE_BYTES), this::largePoll));
         check(
-                "consumer groups",
-                "consumer-group",
-                () -> ask(TIMES * 1_000, n -> Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
-                        .withBody(new Group("group" + n, Map.of("note", "n".repeat(8_000))).toJson())));
-        Set<MessageQueue> queues = Set.of(new MessageQueue("Orders", GROUP, 0), new MessageQueue("Orders", GROUP, 1));
-        check(
-                "offsets and locks",
-                "offset",
-                () -> ask(
-                        TIMES * 15_000,
-                        n -> n % 2 == 0
-                                ? Command.request(RequestCode.LOCK_BATCH_MQ)
-                                        .withBody(new LockBatchRequest(LONG_NAME.repeat(4) + n, "client", queues)
-                                                .toJson())
-                                : Command.request(RequestCode.UPDATE_CONSUMER_OFFSET)
-                                        .with("consumerGroup", LONG_NAME + n + "s")
-                                        .with("topic", "Orders")
-                                        .with("queueId", 0)
-                                        .with("commitOffset", 1)));
+                "incomplete requests",
+                "read-buffer",
+                () -> greedy.connectAndStall(
+                        leader.address(),
+                        tenTimes("read-buffer", LARGE_BYTES),
+                        largePoll(0).get(0)));
+        check("unread small pulls", "write-buffer|response-memory", () -> {
+            fill("Small", 1, 60_000);
+            int each = tenTimes("write-buffer", 60_000) / 60;
+            greedy.connect(leader.address(), 60, client -> Collections.nCopies(each, pull("Small")));
+        });
+        check("waiting pulls", "long-poll|request-memory", () -> {
+            int each = tenTimes("long-poll", 1) / 280;
+            greedy.connect(leader.address(), 280, client -> Collections.nCopies(each, pull(IDLE)));
+        });
+        check("waiting pops", "long-poll|request-memory", () -> {
+            int each = tenTimes("waiting-pop", 1) / 280;
+            greedy.connect(leader.address(), 280, client -> Collections.nCopies(each, pop("waiting", IDLE, 1, 20_000)));
+        });
     }
 
-    /** @param budget the name in the condition that the flood must raise; empty for none */
+    /** Each flood leaves the next one a lower limit. */
+    private void floodRows() throws Exception {
+        check("leases", "lease", () -> {
+            fill("Leased", 8_000, 1);
+            int pops = tenTimes("lease", 32);
+            ask(leader.address(), pops, "", n -> pop("leaser" + n % (pops / 250), "Leased", 32, 0)
+                    .with("invisibleTime", 3_600_000));
+        });
+        check("half messages", "half-message", () -> {
+            fill("Halves", 1, 1);
+            ask(leader.address(), tenTimes("half-message", 20), "too many messages wait", BudgetsIT::halves);
+        });
+        checkRows("topics", "topic", 33_000, n -> Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
+                .with("topic", "topic" + n)
+                .with("readQueueNums", 256)
+                .with("writeQueueNums", 256)
+                .with("perm", 6)
+                .with("topicFilterType", "SINGLE_TAG")
+                .with("order", "false"));
+        checkRows("consumer groups", "consumer-group", 16_000, n -> Command.request(
+                        RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+                .withBody(new Group("group" + n, Map.of("note", "n".repeat(8_000))).toJson()));
+        checkRows(
+                "users and quotas",
+                "access-rule",
+                2_000,
+                n -> n % 2 == 0
+                        ? Command.request(RequestCode.AUTH_CREATE_USER)
+                                .with("username", LONG_NAME + n)
+                                .withBody(new UserInfo(LONG_NAME + n, "p".repeat(400), null, null).toJson())
+                        : Command.request(TriadCode.PUT_QUOTA)
+                                .withBody(new Quota(Quota.USER, LONG_NAME + n, 1L, null, null, null).toJson()));
+        Set<MessageQueue> queues = Set.of(new MessageQueue("Orders", GROUP, 0), new MessageQueue("Orders", GROUP, 1));
+        checkRows(
+                "offsets and locks",
+                "offset",
+                1_300,
+                n -> n % 2 == 0
+                        ? Command.request(RequestCode.LOCK_BATCH_MQ)
+                                .withBody(new LockBatchRequest(LONG_NAME.repeat(4) + n, "client", queues).toJson())
+                        : Command.request(RequestCode.UPDATE_CONSUMER_OFFSET)
+                                .with("consumerGroup", LONG_NAME + n + "s")
+                                .with("topic", "Orders")
+                                .with("queueId", 0)
+                                .with("commitOffset", 1));
+    }
+
+    /** On top of the rows. The leader has connections for only about 50 clients of each kind. */
+    private void floodAllAtOnce() throws Exception {
+        check("all at once", "subscription", () -> {
+            greedy.connect(leader.address(), 40, GreedyClients::subscription);
+            greedy.connect(leader.address(), 40, client -> Collections.nCopies(1_500, pull(IDLE)));
+            greedy.connect(leader.address(), 60, this::largePoll);
+            for (int client = 0; client < 30; client++) {
+                receiveWithoutReading("receiver" + client);
+            }
+            greedy.connect(leader.address(), 50, GreedyClients::pulls);
+            greedy.connectAndStall(leader.address(), 60, largePoll(0).get(0));
+            greedy.connect(leader.address(), 1_000, client -> List.of());
+        });
+    }
+
+    private void checkRows(String name, String budget, int rowBytes, IntFunction<Command> request) throws Exception {
+        check(name, budget, () -> ask(leader.address(), tenTimes(budget, rowBytes), NO_MEMORY, request));
+    }
+
+    /** How many things of this size are ten times the leader's present limit. */
+    private int tenTimes(String budget, int size) throws IOException {
+        String series = "triad_budget_limit{budget=\"" + budget + "\"} ";
+        String line = get(leader, "/metrics")
+                .lines()
+                .filter(each -> each.startsWith(series))
+                .findFirst()
+                .orElseThrow();
+        System.out.println(line);
+        return (int) Math.ceil(TIMES * Double.parseDouble(line.substring(series.length())) / size);
+    }
+
+    private String get(NodePlan node, String path) throws IOException {
+        URLConnection http = URI.create("http://127.0.0.1:" + metricsPorts.get(node.name()) + path)
+                .toURL()
+                .openConnection();
+        http.setReadTimeout((int) TIMEOUT.toMillis());
+        try (InputStream body = http.getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Creates a topic with one queue, and sends messages that do not compress. */
+    private void fill(String topic, int messages, int bodyBytes) {
+        try (Admin admin = new Admin(cluster.nameServerAddresses(), TIMEOUT)) {
+            admin.putTopic(TopicSpec.of(topic, 1));
+        }
+        byte[] body = new byte[bodyBytes];
+        new Random(3).nextBytes(body);
+        IntStream.range(0, messages)
+                .mapToObj(n -> producer.sendAsync(new Message(topic, body)))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    /** It waits for 20 s if the topic is empty. */
+    private static Command pull(String topic) {
+        return GreedyClients.pulls(0)
+                .get(0)
+                .copy()
+                .with("topic", topic)
+                .with("sysFlag", 6)
+                .with("suspendTimeoutMillis", 20_000);
+    }
+
+    private List<Command> largePoll(int client) {
+        return List.of(pull(IDLE).withBody(new byte[LARGE_BYTES]));
+    }
+
+    /** Twenty half messages that keep the order of their keys until they are resolved. */
+    private static Command halves(int batch) {
+        List<BatchBody.Inner> messages = IntStream.range(20 * batch, 20 * batch + 20)
+                .mapToObj(n -> MessageProperties.format(Map.of(
+                        PropertyName.TRANSACTION_PREPARED, "true",
+                        PropertyName.CHECK_UNTIL_RESOLVED, "true",
+                        PropertyName.COMMIT_ORDER, "true",
+                        PropertyName.SHARDING_KEY, "key" + n)))
+                .map(properties -> BatchBody.Inner.of(0, new byte[1], properties.getBytes(StandardCharsets.UTF_8)))
+                .toList();
+        return Command.request(TriadCode.SEND_HALF_MESSAGES)
+                .with("a", "halves")
+                .with("b", "Halves")
+                .with("c", "TBW102")
+                .with("d", 1)
+                .with("e", 0)
+                .with("f", SysFlag.TRANSACTION_PREPARED)
+                .with("g", 0)
+                .with("h", 0)
+                .with("m", "true")
+                .withBody(BatchBody.encode(messages));
+    }
+
+    /** @param budget matches the name in the condition that the flood must raise; empty for none */
     private void check(String name, String budget, Flood flood) throws Exception {
         if (!name.matches(System.getProperty("budgets.only", ".*"))) {
             return;
@@ -264,10 +431,11 @@ final class BudgetsIT {
                         () -> budget.isEmpty()
                                 || tool.nodeStatus(leader.address()).conditions().stream()
                                         .anyMatch(condition -> condition.fails()
-                                                && condition.kind().equals(budget + "-limit")));
+                                                && condition.kind().matches("(" + budget + ")-limit")));
                 sendAndConsume();
                 for (NodePlan node : cluster.brokersOf(GROUP)) {
                     assertEquals(term, tool.nodeStatus(node.address()).term(), name);
+                    assertEquals("alive\n", get(node, "/healthz"), name);
                 }
             }
             StringWriter out = new StringWriter();
@@ -314,18 +482,20 @@ final class BudgetsIT {
         }
     }
 
-    /** Sends the requests to the leader, 500 at a time. */
-    private void ask(int count, IntFunction<Command> request) throws Exception {
-        try (RpcClient rpc = new NettyRpcClient(1, TIMEOUT, (connection, push, responder) -> {}, address -> {})) {
+    /** Sends the requests 500 at a time. More than half of the answers must contain the text of a refusal, unless that is empty. */
+    private void ask(String address, int count, String refusal, IntFunction<Command> request) throws Exception {
+        try (RpcClient rpc = new NettyRpcClient(1, TIMEOUT, (connection, push, responder) -> {}, closed -> {})) {
             int refused = 0;
+            String last = "";
             for (int from = 0; from < count; from += 500) {
-                for (CompletableFuture<Command> answer : IntStream.range(from, from + 500)
-                        .mapToObj(n -> rpc.invoke(leader.address(), request.apply(n), TIMEOUT))
+                for (CompletableFuture<Command> answer : IntStream.range(from, Math.min(count, from + 500))
+                        .mapToObj(n -> rpc.invoke(address, request.apply(n), TIMEOUT))
                         .toList()) {
-                    refused += String.valueOf(answer.get().remark()).contains("has no memory for this") ? 1 : 0;
+                    last = String.valueOf(answer.get().remark());
+                    refused += last.contains(refusal) ? 1 : 0;
                 }
             }
-            assertTrue(refused > count / 2, refused + " of " + count + " were refused");
+            assertTrue(refused > count / 2, refused + " of " + count + " were refused; the last answer: " + last);
         }
     }
 
@@ -335,14 +505,14 @@ final class BudgetsIT {
                         .toJson());
     }
 
-    private static Command pop(String group, String topic) {
+    private static Command pop(String group, String topic, int messages, int pollMillis) {
         return Command.request(RequestCode.POP_MESSAGE)
                 .with("consumerGroup", group)
                 .with("topic", topic)
                 .with("queueId", 0)
-                .with("maxMsgNums", 1)
+                .with("maxMsgNums", messages)
                 .with("invisibleTime", 60_000)
-                .with("pollTime", 0)
+                .with("pollTime", pollMillis)
                 .with("bornTime", System.currentTimeMillis())
                 .with("initMode", 0)
                 .with("order", "false");
