@@ -9,6 +9,9 @@ final class Changes {
     /** A cluster that has been whole for so long has ended every change. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
+    /** A start, and two rounds with the other members. */
+    private static final Duration RETURN = Duration.ofSeconds(4);
+
     enum Kind {
         CREATION,
         /** Can move keys. */
@@ -26,9 +29,15 @@ final class Changes {
     /** After a restore, a consumer group that starts at the end starts at the restore point, which may precede a barrier. */
     boolean mayHaveRestored;
 
+    /** The same holds for a barrier that was made before a returning broker group had heard from all members. */
+    boolean changedQueuesAtAReturn;
+
     private final Cluster cluster;
     private final Set<Kind> unsettled = EnumSet.noneOf(Kind.class);
     private long wholeSince = Oracle.NEVER;
+
+    /** Until when a broker group may count as returning. */
+    private long returningUntil;
 
     Changes(Cluster cluster) {
         this.cluster = cluster;
@@ -38,6 +47,7 @@ final class Changes {
         return text -> {
             boolean wasWhole = cluster.isWhole();
             int failed = cluster.failedCommands;
+            changedQueuesAtAReturn |= kind == Kind.QUEUES && cluster.sim.nanos() < returningUntil;
             change.run(text);
             last = cluster.sim.nanos();
             mayHaveMovedKeys |= kind != Kind.CREATION;
@@ -51,6 +61,7 @@ final class Changes {
     /** Call it between steps. */
     void look() {
         long now = cluster.sim.nanos();
+        returningUntil = cluster.isWhole() ? returningUntil : now + RETURN.toNanos();
         wholeSince = cluster.isWhole() ? Math.min(wholeSince, now) : Oracle.NEVER;
         if (now - wholeSince >= SETTLING.toNanos()) {
             unsettled.clear();

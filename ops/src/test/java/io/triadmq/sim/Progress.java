@@ -126,7 +126,8 @@ final class Progress implements StepMenu.Source {
             readers.removeIf(it -> !it.topic.equals(topic) || !consumers.hasMember(it) || mayWaitForOrder(it));
             Style unordered = sim.random("check " + checks).nextBoolean() ? Style.CONCURRENT : Style.SHARED;
             Reader orderly = consumers.add(new Reader("new-orderly-" + checks, topic, Style.ORDERLY, true));
-            if (!(operator.changes.mayHaveRestored && mayWaitForOrder(orderly))) {
+            boolean mayStartEarlier = operator.changes.mayHaveRestored || operator.changes.changedQueuesAtAReturn;
+            if (!(mayStartEarlier && mayWaitForOrder(orderly))) {
                 readers.add(orderly);
             }
             readers.add(consumers.add(new Reader("new-unordered-" + checks, topic, unordered, true)));
