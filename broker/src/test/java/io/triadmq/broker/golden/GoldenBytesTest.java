@@ -36,6 +36,7 @@ import io.triadmq.broker.testing.ApplyDriver;
 import io.triadmq.broker.testing.Records;
 import io.triadmq.protocol.body.Quota;
 import io.triadmq.protocol.layout.QueueLayout;
+import io.triadmq.protocol.message.MessageRecordBuilder;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
@@ -108,10 +109,17 @@ final class GoldenBytesTest {
         delayedHalfMessage(log);
         trash(log);
         timeSteps(log);
+        log.commands("mark a broadcaster", new ConsumerCommand.MarkBroadcaster(-7, 1, 5, 9));
         log.commands(
                 "copy a record",
                 new GroupCommand.CopyRecord(
-                        70, 90, new QueueId(1, 1), ByteBuffer.wrap(Records.record("Orders", 1, new byte[] {1})), 0));
+                        70,
+                        90,
+                        new QueueId(1, 1),
+                        ByteBuffer.wrap(MessageRecordBuilder.of(Records.record("Orders", 1, new byte[] {1}), 0)
+                                .properties("KEYS\u0001k\u0002".getBytes(StandardCharsets.UTF_8))
+                                .build()),
+                        0));
         log.commands("audit", new AuditCommand(0, 7, "{}"), new AuditCommand(0, 8, "{}"), new AuditCommand(3, 7, "{}"));
     }
 

@@ -69,10 +69,7 @@ public final class RecallService {
                                 : outcome.map(recalled -> handle.uniqueKey())));
     }
 
-    /**
-     * The handle of a retried send has the due time of the last attempt, and a re-appended record has a new position. The lookup
-     * tolerates either. Both happen only to a retried send whose delay is longer than the log's retention time.
-     */
+    /** The due time in the handle is outdated after a retried send and after a step of the time. */
     private @Nullable Timer find(RecallHandle handle) {
         Timer timer = timers.get(handle.deliverMillis(), handle.position());
         return timer == null ? timers.ofRecordAt(handle.position()) : timer;

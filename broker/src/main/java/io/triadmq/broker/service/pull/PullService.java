@@ -19,11 +19,8 @@ import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
-import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.SystemTopic;
-import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,14 +42,6 @@ public final class PullService {
 
     /** Clients time out after 30 seconds. */
     private static final long MAX_WAIT_MILLIS = 20_000;
-
-    /** At the limit the map is emptied. */
-    private final int maxBroadcastReaders = Environment.current().tableSize(100_000, 160);
-
-    private record BroadcastReader(String clientId, String group, String topic, int queue) {}
-
-    /** The topic id in which each of RocketMQ's broadcasting consumers has its offset. */
-    private final Map<BroadcastReader, Integer> broadcastTopics = new ConcurrentHashMap<>();
 
     private final ReplicaState state;
     private final GroupMembership membership;
@@ -173,42 +162,19 @@ public final class PullService {
             done.accept(ifLeading(Outcome.done(resetResult(request.group(), queue, lastReset))));
         } else if (request.follows() == PullRequest.ASKS) {
             done.accept(inPlace(PullResult.Status.NUMBER_ONLY, request, queue, lastReset));
-        } else if (follows < 0 && member != null && broadcastsFromFormerTopic(request, member, queue)) {
-            // After "offset moved", RocketMQ's push consumer would read its offset file again.
-            boolean pushes = member.consumeType() != ConsumeType.CONSUME_ACTIVELY && request.subVersion() > 0;
-            QueueRange range = state.index().range(queue);
-            done.accept(Outcome.done(new PullResult(
-                    pushes ? PullResult.Status.NO_MATCH : PullResult.Status.OFFSET_MOVED,
-                    0,
-                    range.min(),
-                    range,
-                    null,
-                    0)));
-        } else if (follows < 0 && guard.appliesTo(request.group())) {
-            guard.admitPull(
-                    session,
-                    request,
-                    member,
-                    queue,
-                    answer,
-                    guarded -> start(session, request, member, queue, wanted, pendingReset, guarded));
-        } else {
+        } else if (follows >= 0) {
             start(session, request, member, queue, wanted, pendingReset, answer);
+        } else {
+            Consumer<Consumer<Outcome<PullResult>>> serve =
+                    to -> start(session, request, member, queue, wanted, pendingReset, to);
+            guard.broadcasts.admitPull(session, request, member, queue, done, () -> {
+                if (guard.appliesTo(request.group())) {
+                    guard.admitPull(session, request, member, queue, answer, serve);
+                } else {
+                    serve.accept(answer);
+                }
+            });
         }
-    }
-
-    /** True from a change of the topic's id until the consumer pulls at the start of the new queue. */
-    private boolean broadcastsFromFormerTopic(PullRequest request, ConsumerMember member, QueueId queue) {
-        if (member.messageModel() != MessageModel.BROADCASTING) {
-            return false;
-        }
-        if (broadcastTopics.size() >= maxBroadcastReaders) {
-            broadcastTopics.clear();
-        }
-        boolean atStart = request.queueOffset() <= state.index().range(queue).min();
-        BroadcastReader reader =
-                new BroadcastReader(member.clientId(), request.group(), request.topic(), queue.number());
-        return broadcastTopics.merge(reader, queue.topicId(), (known, now) -> atStart ? now : known) != queue.topicId();
     }
 
     /** A long poll may outlast the election that records a loss. Its offset was not checked against that loss. */

@@ -54,11 +54,14 @@ public final class StaleOffsetGuard {
     private record Place(long loss, String group, QueueId queue) {}
 
     /** Identifies a session without keeping a closed one in memory. */
-    private record SessionId(InetSocketAddress client, int hash) {
+    record SessionId(InetSocketAddress client, int hash) {
         static SessionId of(ClientSession session) {
             return new SessionId(session.remoteAddress(), session.hashCode());
         }
     }
+
+    /** The same kind of guard, for offsets from a deleted topic. */
+    final BroadcastGuard broadcasts;
 
     private final ReplicaState state;
     private final Losses losses;
@@ -77,6 +80,7 @@ public final class StaleOffsetGuard {
 
     public StaleOffsetGuard(ReplicaState state, GroupDirectory directory, CommandProposer proposer) {
         this.state = state;
+        this.broadcasts = new BroadcastGuard(state, directory, proposer);
         this.losses = state.losses();
         this.directory = directory;
         this.proposer = proposer;

@@ -18,6 +18,7 @@ import io.triadmq.broker.store.key.KeyIndex;
 import io.triadmq.broker.store.kv.LogForce;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreBatch;
+import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.sequencer.LeaderTerms;
 import io.triadmq.broker.store.state.AppliedListener;
@@ -156,7 +157,14 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
                 catalog,
                 owned);
         this.sends = new SendApplier(
-                topics, producers, uniqueKeys, commands.halves(), timers, indexWriter, duplicateOffsets, gaplessTime);
+                topics,
+                producers,
+                uniqueKeys,
+                commands.halves(),
+                commands.timers(),
+                indexWriter,
+                duplicateOffsets,
+                gaplessTime);
         this.force = force;
         this.onBroken = onBroken;
         this.batch = store.newBatch();
@@ -317,6 +325,9 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
             results[i] = command == null
                     ? new CommandResult.Done()
                     : commands.apply(command, entry.logIndex(), entry.position() + starts.get(i), logTime, batch);
+            if (command != null && commands.featureLevel() >= Feature.RECORD_COPIES.level()) {
+                keys.addCopy(command, entry.position() + starts.get(i), batch);
+            }
         }
         indexWriter.endEntry(logTime, batch);
         return results;

@@ -17,6 +17,7 @@ import io.triadmq.broker.store.index.IndexWriter;
 import io.triadmq.broker.store.index.RecordCopies;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreBatch;
+import io.triadmq.broker.store.model.BroadcastPosition;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
@@ -97,7 +98,7 @@ final class CommandApplier {
         this.trash =
                 new TrashApplier(topics, groups, settings, offsets, locks, shared, index, catalog, this::featureLevel);
         this.halves = new HalfApplier(topics, halfTable, timers, index, settings, this::featureLevel, timeSteps);
-        this.timers = new TimerApplier(topics, timers, uniqueKeys, index);
+        this.timers = new TimerApplier(topics, timers, uniqueKeys, index, this::featureLevel);
         this.sendBacks = new SendBackDeduplicator(topics, uniqueKeys);
         this.levels = levels;
         this.audit = audit;
@@ -115,6 +116,10 @@ final class CommandApplier {
     /** @param before log time of the entry before the one whose commands follow */
     void startEntry(long before) {
         previousLogTime = before;
+    }
+
+    TimerApplier timers() {
+        return timers;
     }
 
     HalfApplier halves() {
@@ -315,6 +320,13 @@ final class CommandApplier {
                 losses.add(index.ends(), position, logTime, batch);
                 locks.fenceLostOwners(batch);
             }
+            return DONE;
+        }
+
+        @Override
+        public CommandResult visit(ConsumerCommand.MarkBroadcaster c) {
+            offsets.broadcasts.put(
+                    c.reader(), new BroadcastPosition(c.topicId(), c.lastStale(), c.highestStale()), batch);
             return DONE;
         }
 

@@ -7,6 +7,7 @@ import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.kv.StoreCursor;
 import io.triadmq.broker.store.kv.Table;
+import io.triadmq.broker.store.model.BroadcastPosition;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.state.ConsumerOffsets;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Saved consumer offsets. Any thread reads; the apply thread changes.
@@ -41,6 +43,7 @@ final class OffsetTable implements ConsumerOffsets {
     /** Numbers of the last resets, by group and packed queue id. */
     private volatile ConcurrentHashMap<String, ConcurrentHashMap<Long, Long>> lastResets = new ConcurrentHashMap<>();
 
+    final BroadcastTable broadcasts = new BroadcastTable();
     private final FinishedTable finished = new FinishedTable();
     private final LossTable losses;
 
@@ -70,6 +73,12 @@ final class OffsetTable implements ConsumerOffsets {
         resets = loadedResets;
         lastResets = loadedNumbers;
         finished.load(store);
+        broadcasts.load(store);
+    }
+
+    @Override
+    public @Nullable BroadcastPosition broadcastPosition(long reader) {
+        return broadcasts.get(reader);
     }
 
     private static void put(

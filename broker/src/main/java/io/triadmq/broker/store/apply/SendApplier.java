@@ -39,7 +39,7 @@ final class SendApplier {
             ProducerTable producers,
             UniqueKeyTable uniqueKeys,
             HalfApplier halves,
-            TimerTable timers,
+            TimerApplier timers,
             IndexWriter writer,
             DuplicateOffsetLookup duplicateOffsets,
             GaplessLogTime gaplessTime) {
@@ -47,7 +47,7 @@ final class SendApplier {
         this.producers = producers;
         this.writer = writer;
         this.halves = halves;
-        this.timers = new TimerApplier(topics, timers, uniqueKeys, writer);
+        this.timers = timers;
         this.byUniqueKey = new UniqueKeySends(uniqueKeys, writer, this.halves, this.timers);
         this.duplicateOffsets = duplicateOffsets;
         this.gaplessTime = gaplessTime;

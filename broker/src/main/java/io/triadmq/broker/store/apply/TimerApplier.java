@@ -7,7 +7,10 @@ import io.triadmq.broker.store.entry.SendResult;
 import io.triadmq.broker.store.entry.SendResult.Status;
 import io.triadmq.broker.store.entry.UnreadableEntryException;
 import io.triadmq.broker.store.index.IndexWriter;
+import io.triadmq.broker.store.index.RecordCopies;
 import io.triadmq.broker.store.kv.StoreBatch;
+import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.Move;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.Timer;
@@ -31,8 +34,10 @@ final class TimerApplier {
     private final TimerTable timers;
     private final UniqueKeyTable keys;
     private final IndexWriter index;
+    private final FeatureLevel level;
 
-    TimerApplier(TopicRegistry topics, TimerTable timers, UniqueKeyTable keys, IndexWriter index) {
+    TimerApplier(TopicRegistry topics, TimerTable timers, UniqueKeyTable keys, IndexWriter index, FeatureLevel level) {
+        this.level = level;
         this.topics = topics;
         this.timers = timers;
         this.keys = keys;
@@ -78,6 +83,9 @@ final class TimerApplier {
                 null,
                 previous);
         timers.add(timer, batch);
+        if (timer.id() != position && level.allows(Feature.RECORD_COPIES)) {
+            RecordCopies.put(timer.id(), new RecordCopies.Replacement(position, null), batch);
+        }
         return new SendResult(Status.STORED, position, new long[] {position}, logTime, 0);
     }
 

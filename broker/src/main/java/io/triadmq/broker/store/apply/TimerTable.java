@@ -3,6 +3,7 @@ package io.triadmq.broker.store.apply;
 import io.triadmq.broker.store.bytes.BigEndian;
 import io.triadmq.broker.store.bytes.ByteCursor;
 import io.triadmq.broker.store.bytes.ByteSink;
+import io.triadmq.broker.store.index.RecordCopies;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.kv.StoreCursor;
@@ -198,7 +199,10 @@ final class TimerTable implements Timers {
 
     @Override
     public @Nullable Timer ofRecordAt(long position) {
-        return firstAt(position, timer -> timer.retry() == null);
+        RecordCopies.Replacement newer = new RecordCopies(store).replacementOf(position);
+        return firstAt(
+                newer == null || newer.leasedFrom() != null ? position : newer.position(),
+                timer -> timer.retry() == null);
     }
 
     @Override

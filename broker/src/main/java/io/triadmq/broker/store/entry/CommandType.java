@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.triadmq.broker.store.entry.ConsumerCommand.ForgetFormerOwner;
 import io.triadmq.broker.store.entry.ConsumerCommand.LockQueues;
+import io.triadmq.broker.store.entry.ConsumerCommand.MarkBroadcaster;
 import io.triadmq.broker.store.entry.ConsumerCommand.ReleaseLocks;
 import io.triadmq.broker.store.entry.ConsumerCommand.ResumeAfterLoss;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
@@ -76,6 +77,12 @@ public enum CommandType {
             needs(Feature.TIME_STEPS),
             CommandType::sendsWait,
             bytes(TimeCommand.ShiftTimers.class, TimeRow::encode, TimeRow::shift)),
+
+    MARK_BROADCASTER(
+            88,
+            needs(Feature.BROADCAST_POSITIONS),
+            CommandType::sendsPass,
+            bytes(MarkBroadcaster.class, MarkBroadcaster::encode, MarkBroadcaster::decode)),
 
     REFOUND(
             32,

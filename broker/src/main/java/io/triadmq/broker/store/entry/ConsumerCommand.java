@@ -1,5 +1,7 @@
 package io.triadmq.broker.store.entry;
 
+import io.triadmq.broker.store.bytes.ByteCursor;
+import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.model.QueueId;
 import java.util.List;
 
@@ -120,6 +122,37 @@ public sealed interface ConsumerCommand extends GroupCommand {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.visit(this);
+        }
+    }
+
+    /**
+     * Stores a {@code BroadcastPosition}.
+     *
+     * @param reader a hash of the names that the position belongs to
+     */
+    record MarkBroadcaster(long reader, int topicId, long lastStale, long highestStale) implements ConsumerCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.MARK_BROADCASTER;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visit(this);
+        }
+
+        byte[] encode() {
+            return new ByteSink(32)
+                    .putLong(reader)
+                    .putVarint(topicId)
+                    .putVarint(lastStale)
+                    .putVarint(highestStale)
+                    .toArray();
+        }
+
+        static MarkBroadcaster decode(byte[] fields) {
+            ByteCursor cursor = new ByteCursor().over(fields);
+            return new MarkBroadcaster(cursor.getLong(), cursor.getCount(), cursor.getVarint(), cursor.getVarint());
         }
     }
 

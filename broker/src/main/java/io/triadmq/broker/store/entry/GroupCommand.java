@@ -81,6 +81,8 @@ public sealed interface GroupCommand
 
         R visit(ConsumerCommand.ResumeAfterLoss command);
 
+        R visit(ConsumerCommand.MarkBroadcaster command);
+
         R visit(ConsumerCommand.SaveProgress command);
 
         R visit(ProducerCommand.FenceProducer command);

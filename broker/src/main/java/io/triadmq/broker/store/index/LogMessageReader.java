@@ -321,7 +321,16 @@ public final class LogMessageReader implements MessageReader {
     @Override
     public byte @Nullable [] readAt(long position) throws IOException {
         Found found = find(position);
-        return found == null ? readByRecord(position) : found.record();
+        byte[] record = found == null ? readByRecord(position) : found.record();
+        RecordCopies.Replacement newer = record == null ? index.copies.replacementOf(position) : null;
+        if (newer == null) {
+            return record;
+        }
+        QueueId leasedFrom = newer.leasedFrom();
+        if (leasedFrom == null) {
+            return readAt(newer.position());
+        }
+        return topics.get(leasedFrom.topicId()) == null ? null : readCandidate(newer.position());
     }
 
     /**

@@ -8,6 +8,7 @@ import io.triadmq.broker.store.kv.StoreCursor;
 import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.model.QueueId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Maps the position of a record to its newest copy in the log. Index rows and half messages keep their first positions.
  *
  * <pre>
- * MOVES  0x7f, position of a record 8   -> position of the copy 8
+ * MOVES  0x7d, id of a timer 8          -> position of the record that has replaced its own 8
+ *        0x7d, id of a leased message 8 -> position of the copy 8, as it is delivered; its queue 8
+ *        0x7e, hash of a key 4, position of a record or id of a leased message 8 -> position of the copy 8
+ *        0x7f, position of a record 8   -> position of the copy 8
  *        0x7f, position of a move 8     -> position of the copy 8, the queue that the message entered 8
  * </pre>
  *
@@ -25,7 +29,19 @@ public final class RecordCopies {
     /** Above the first byte of every position, so these rows follow the moves. */
     private static final byte PREFIX = 0x7f;
 
+    private static final byte REPLACED = 0x7d;
+
+    /** Starts the rows that {@code KeyIndex} writes and reads. */
+    public static final byte KEYS = 0x7e;
+
     private final StateStore store;
+
+    /**
+     * The record that stands for a timer's or a lease's first one.
+     *
+     * @param leasedFrom null for a timer
+     */
+    public record Replacement(long position, @Nullable QueueId leasedFrom) {}
 
     public RecordCopies(StateStore store) {
         this.store = store;
@@ -43,9 +59,31 @@ public final class RecordCopies {
         }
     }
 
+    /** @param id the position by which clients know the message */
+    public static void put(long id, Replacement by, StoreBatch batch) {
+        QueueId queue = by.leasedFrom;
+        batch.put(
+                Table.MOVES,
+                key(REPLACED, id),
+                queue == null ? BigEndian.longs(by.position) : BigEndian.longs(by.position, queue.packed()));
+    }
+
+    public @Nullable Replacement replacementOf(long id) {
+        byte[] row = store.get(Table.MOVES, key(REPLACED, id));
+        return row == null
+                ? null
+                : new Replacement(
+                        BigEndian.getLong(row, 0),
+                        row.length == Long.BYTES ? null : QueueId.unpack(BigEndian.getLong(row, Long.BYTES)));
+    }
+
     private static byte[] key(long position) {
+        return key(PREFIX, position);
+    }
+
+    private static byte[] key(byte prefix, long position) {
         byte[] key = new byte[1 + Long.BYTES];
-        key[0] = PREFIX;
+        key[0] = prefix;
         BigEndian.putLong(key, 1, position);
         return key;
     }
@@ -76,11 +114,11 @@ public final class RecordCopies {
         try (StoreCursor copies = store.cursor(Table.MOVES);
                 StoreCursor moves = store.cursor(Table.MOVES)) {
             long nextMove = firstMove(moves, 0);
-            for (boolean more = copies.seek(key(0)); more; more = copies.next()) {
+            for (boolean more = copies.seek(key(REPLACED, 0)); more; more = copies.next()) {
                 long record = BigEndian.getLong(copies.key(), 1);
                 if (BigEndian.getLong(copies.value(), 0) < start) {
-                    gone.add(key(record));
-                } else if (record < start && record >= nextMove) {
+                    gone.add(Arrays.copyOf(copies.key(), copies.keyLength()));
+                } else if (copies.key()[0] == PREFIX && record < start && record >= nextMove) {
                     if (record > nextMove) {
                         ranges.add(new long[] {nextMove, record});
                     }

@@ -3,6 +3,8 @@ package io.triadmq.broker.store.key;
 import io.triadmq.broker.store.bytes.BigEndian;
 import io.triadmq.broker.store.bytes.ByteCursor;
 import io.triadmq.broker.store.bytes.ByteSink;
+import io.triadmq.broker.store.entry.GroupCommand;
+import io.triadmq.broker.store.entry.LeaseCommand;
 import io.triadmq.broker.store.index.RecordCopies;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreBatch;
@@ -11,6 +13,7 @@ import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.state.MessageKeys;
 import io.triadmq.protocol.message.MessageRecord;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -131,6 +134,54 @@ public final class KeyIndex implements MessageKeys {
         adding = new FreshKeys(end, RUN_KEYS);
     }
 
+    /**
+     * Keeps the keys of a record that a command appends again, because its run goes with its first segment.
+     *
+     * @param position of the command in the CommitLog
+     */
+    public void addCopy(GroupCommand command, long position, StoreBatch batch) {
+        if (command instanceof GroupCommand.CopyRecord copy) {
+            addCopy(copy.record(), copy.position(), position + copy.recordAt(), batch);
+        } else if (command instanceof LeaseCommand.KeepMessage keep) {
+            long id = keep.row().visibleAt();
+            RecordCopies.put(id, new RecordCopies.Replacement(position + keep.recordAt(), keep.queue()), batch);
+            addCopy(keep.record(), id, position + keep.recordAt(), batch);
+        }
+    }
+
+    private static void addCopy(ByteBuffer record, long id, long copy, StoreBatch batch) {
+        int at = record.arrayOffset() + record.position();
+        if (record.remaining() >= MessageRecord.MIN_SIZE
+                && MessageRecord.defect(record.array(), at, at + record.remaining()) == null) {
+            KeyHash.ofRecord(
+                    record.array(), at, hash -> batch.put(Table.MOVES, copyKey(hash, id), BigEndian.longs(copy)));
+        }
+    }
+
+    private static byte[] copyKey(int hash, long id) {
+        return new ByteSink(16)
+                .putByte(RecordCopies.KEYS)
+                .putInt(hash)
+                .putLong(id)
+                .toArray();
+    }
+
+    /** The positions of the copied messages with certain hashes, newest first. */
+    private long[] copied(KeyMatch match) {
+        LongStream.Builder found = LongStream.builder();
+        try (StoreCursor rows = store.cursor(Table.MOVES)) {
+            for (int hash : match.between() ? new int[] {match.first()} : new int[] {match.first(), match.last()}) {
+                boolean more = rows.seek(copyKey(hash, 0));
+                for (;
+                        more && rows.key()[0] == RecordCopies.KEYS && match.takes(BigEndian.getInt(rows.key(), 1));
+                        more = rows.next()) {
+                    found.add(-BigEndian.getLong(rows.key(), 1 + Integer.BYTES));
+                }
+            }
+        }
+        return found.build().distinct().sorted().map(negated -> -negated).toArray();
+    }
+
     private void add(int hash) {
         adding.add(hash, entryPosition + recordAt, entryTime);
         row.putInt(hash).putVarint(recordAt);
@@ -148,6 +199,13 @@ public final class KeyIndex implements MessageKeys {
 
     @Override
     public void find(Wanted wanted, long storedFrom, long storedTo, Visitor visitor) throws IOException {
+        if (findInRuns(wanted, storedFrom, storedTo, visitor)) {
+            visit(copied(KeyMatch.ofMoved(wanted)), visitor);
+        }
+    }
+
+    /** Returns false if the visitor has ended the search. */
+    private boolean findInRuns(Wanted wanted, long storedFrom, long storedTo, Visitor visitor) throws IOException {
         KeyMatch stored = KeyMatch.ofStored(wanted);
         KeyMatch moved = KeyMatch.ofMoved(wanted);
         boolean elsewhere = !moved.equals(stored);
@@ -155,7 +213,7 @@ public final class KeyIndex implements MessageKeys {
         FreshKeys newest = fresh;
         if (!visit(newest.find(stored, storedTo), visitor)
                 || (elsewhere && !visitAll(moves(newest.find(moved, storedTo)), visitor))) {
-            return;
+            return false;
         }
         RunSet set = runSet;
         long next = set.lastEndWhere(newest.begin, run -> run.firstMillis() <= storedTo);
@@ -163,25 +221,32 @@ public final class KeyIndex implements MessageKeys {
         long inTimeFrom = set.lastEndWhere(next, run -> run.lastMillis() < storedFrom);
         long stopAt = wanted.unique() ? inTimeFrom : 0;
         int early = 0;
-        while (next > stopAt && visitor.lookOn()) {
+        while (next > stopAt) {
+            if (!visitor.lookOn()) {
+                return false;
+            }
             // The hashes of moved records include those of stored ones.
             RunSet.Candidates candidates = set.candidates(next, moved);
             next = candidates.next();
             for (int i = candidates.runs().size() - 1; i >= 0; i--) {
                 KeyRun run = candidates.runs().get(i);
                 boolean inTime = run.end() > inTimeFrom;
-                if (run.end() <= stopAt || !visitor.lookOn() || (inTime && !visit(positions(run, stored), visitor))) {
-                    return;
+                if (run.end() <= stopAt) {
+                    return true;
+                }
+                if (!visitor.lookOn() || (inTime && !visit(positions(run, stored), visitor))) {
+                    return false;
                 }
                 if (!inTime || elsewhere) {
                     long[] positions = positions(run, moved);
                     early += inTime ? 0 : positions.length;
                     if (!visitAll(from(inTime ? 0 : inTimeFrom, moves(positions)), visitor) || early >= MAX_EARLY) {
-                        return;
+                        return false;
                     }
                 }
             }
         }
+        return true;
     }
 
     private static long[] from(long position, long[] positions) {

@@ -65,6 +65,9 @@ public record Feature(int level) {
     /** The commands that correct the broker group's time, and the row that records its steps. */
     public static final Feature TIME_STEPS = new Feature(5);
 
+    /** The command and the rows that record which topic of a name a broadcasting consumer has read. */
+    public static final Feature BROADCAST_POSITIONS = new Feature(5);
+
     /** Half messages with a due time, whose commit sets a timer. */
     public static final Feature DELAYED_TRANSACTIONS = new Feature(5);
 

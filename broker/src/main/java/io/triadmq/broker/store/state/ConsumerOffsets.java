@@ -1,10 +1,12 @@
 package io.triadmq.broker.store.state;
 
+import io.triadmq.broker.store.model.BroadcastPosition;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Saved consumer offsets as of the last applied entry. Thread-safe, never blocks. */
 public interface ConsumerOffsets extends GroupRows {
@@ -43,4 +45,8 @@ public interface ConsumerOffsets extends GroupRows {
     default Set<String> groups() {
         return Set.of();
     }
+
+    /** @param reader as in {@code MarkBroadcaster} */
+    @Nullable
+    BroadcastPosition broadcastPosition(long reader);
 }

@@ -9,6 +9,7 @@ import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.entry.SendResult;
+import io.triadmq.broker.store.model.BroadcastPosition;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.sequencer.Proposals;
 import io.triadmq.broker.store.state.ConsumerOffsets;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class OffsetBufferTest {
@@ -47,6 +49,11 @@ final class OffsetBufferTest {
                 }
             },
             new ConsumerOffsets() {
+                @Override
+                public @Nullable BroadcastPosition broadcastPosition(long reader) {
+                    return null;
+                }
+
                 @Override
                 public OptionalLong get(String group, QueueId queue) {
                     Long offset = saved.get(queue);

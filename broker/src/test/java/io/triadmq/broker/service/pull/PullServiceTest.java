@@ -24,6 +24,7 @@ import io.triadmq.broker.service.quota.QuotaLimiter;
 import io.triadmq.broker.service.stats.TrafficMeter;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
+import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.model.QueueId;
@@ -55,9 +56,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Drives the pull and offset services on an in-memory log, without a frame or a port. */
 final class PullServiceTest {
-    private final PullPool pool = new PullPool("test", 1, 8);
+    private final MemoryCommitLog.Stored stored = new MemoryCommitLog.Stored();
     private final FakeConnection session = new FakeConnection(1);
-    private final ClientRegistry clients = new ClientRegistry(Clock.systemUTC(), System::nanoTime);
+
+    @TempDir
+    private Path directory;
+
+    private PullPool pool;
+    private ClientRegistry clients;
     private TestReplica replica;
     private LiveConfig live;
     private OffsetService offsets;
@@ -66,9 +72,10 @@ final class PullServiceTest {
     private SendRequest.Message message;
     private QueueId queue;
 
-    @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
-        replica = TestReplica.start(directory, new MemoryCommitLog.Stored());
+    private void open() throws Exception {
+        pool = new PullPool("test", 1, 8);
+        clients = new ClientRegistry(Clock.systemUTC(), System::nanoTime);
+        replica = TestReplica.start(directory, stored);
         Replica node = replica.replica();
         ReplicaState state = replica.state();
         Leadership leadership = state.leadership();
@@ -118,6 +125,11 @@ final class PullServiceTest {
                 guard,
                 new QuotaLimiter(state.settings(), false, System::nanoTime),
                 config.pulls());
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        open();
         clients.register(session, Members.heartbeat(Members.member("G", "c1", Map.of())));
 
         byte[] record = new MessageRecordBuilder()
@@ -273,7 +285,8 @@ final class PullServiceTest {
 
     @Test
     void stockBroadcastingConsumer_isMovedToTheStartOfARecreatedTopic() throws Exception {
-        clients.register(session, Members.heartbeat(Members.member("G", "c1", MessageModel.BROADCASTING, Map.of())));
+        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
+        registerBroadcaster("c1");
         assertEquals(5, valueOf(pull("T", 0, 0, -1)).nextOffset());
         replica.propose(new MetadataCommand.DeleteTopic("T"));
         replica.send(
@@ -283,6 +296,43 @@ final class PullServiceTest {
         assertEquals(0, valueOf(pull("T", 0, 5, -1)).nextOffset(), "the first response may be lost");
         assertEquals(8, valueOf(pull("T", 0, 0, -1)).nextOffset());
         assertEquals(8, valueOf(pull("T", 0, 5, -1)).nextOffset());
+    }
+
+    @Test
+    void stockBroadcastingConsumer_skipsNothingOfARecreatedTopic_acrossRestartsOfBothSides() throws Exception {
+        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
+        registerBroadcaster("c1");
+        assertEquals(5, valueOf(pull("T", 0, 0, -1)).nextOffset());
+        replica.propose(new MetadataCommand.DeleteTopic("T"));
+        replica.send(
+                new SendRequest(new QueueId(replica.createTopic("T", 1), 0), Collections.nCopies(8, message), null));
+
+        restart();
+        registerBroadcaster("c1");
+        assertEquals(0, valueOf(pull("T", 0, 5, -1)).nextOffset());
+        assertEquals(8, valueOf(pull("T", 0, 0, -1)).nextOffset());
+
+        restart();
+        assertEquals(Cause.NO_SUBSCRIPTION, causeOf(pull("T", 0, 5, -1)), "before the heartbeat");
+        registerBroadcaster("c1");
+        assertEquals(0, valueOf(pull("T", 0, 5, -1)).nextOffset(), "the consumer's file may still hold 5");
+
+        restart();
+        registerBroadcaster("c1");
+        assertEquals(8, valueOf(pull("T", 0, 6, -1)).nextOffset());
+
+        restart();
+        registerBroadcaster("c2");
+        assertEquals(8, valueOf(pull("T", 0, 5, -1)).nextOffset(), "it never read the old topic");
+    }
+
+    private void registerBroadcaster(String id) {
+        clients.register(session, Members.heartbeat(Members.member("G", id, MessageModel.BROADCASTING, Map.of())));
+    }
+
+    private void restart() throws Exception {
+        stop();
+        open();
     }
 
     @Test

@@ -5,8 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.pull.QueueReader;
 import io.triadmq.broker.service.pull.Selection;
+import io.triadmq.broker.service.query.KeyQuery;
+import io.triadmq.broker.service.query.QueryService;
+import io.triadmq.broker.service.query.SearchPace;
+import io.triadmq.broker.service.query.SearchTurns;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.entry.DelayCommand;
 import io.triadmq.broker.store.entry.GroupCommand;
@@ -20,12 +25,15 @@ import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.model.Retry;
 import io.triadmq.broker.store.model.Timer;
+import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.broker.testing.MemoryCommitLog;
-import io.triadmq.broker.testing.Records;
 import io.triadmq.broker.testing.TestClock;
 import io.triadmq.broker.testing.TestReplica;
 import io.triadmq.broker.testing.TestRetention;
 import io.triadmq.protocol.command.NodeCondition;
+import io.triadmq.protocol.message.MessageProperties;
+import io.triadmq.protocol.message.MessageRecordBuilder;
+import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.message.SystemTopic;
 import java.io.IOException;
@@ -36,7 +44,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -105,9 +115,19 @@ final class LogCompactorTest {
             throws Exception {
         SendRequest.Later later =
                 delay == null ? null : new SendRequest.Later(now.plus(delay).toEpochMilli(), Timer.NONE, true);
-        return replica.send(new SendRequest(
-                        queue, Records.request(topic, queue, null, 0, body).messages(), null, half, later))
+        byte[] record = new MessageRecordBuilder()
+                .topic(topic.getBytes(StandardCharsets.UTF_8))
+                .body(body.getBytes(StandardCharsets.UTF_8))
+                .properties(keysOf(body).getBytes(StandardCharsets.UTF_8))
+                .build();
+        return replica.send(new SendRequest(queue, List.of(new SendRequest.Message(record, 0)), null, half, later))
                 .positions()[0];
+    }
+
+    private static String keysOf(String body) {
+        String key = body.substring(0, Math.min(body.length(), 8));
+        return MessageProperties.append(
+                MessageProperties.append("", PropertyName.KEYS, key), PropertyName.UNIQ_KEY, "id-" + key);
     }
 
     private long sendHalf(String body) throws Exception {
@@ -214,6 +234,60 @@ final class LogCompactorTest {
                             .queueOffset());
         }
         assertEquals(List.of(), bodies(orders), "the consumed messages are gone");
+    }
+
+    @Test
+    void copiedMessages_ofEveryKind_areFoundByKey_uniqueKey_andId() throws Exception {
+        start(5);
+        QueueId leased = new QueueId(replica.createTopic("leased", 1), 0);
+        deadLetter("dead");
+        Map<String, Long> positions = new TreeMap<>();
+        positions.put("unread", send("orders", orders, "unread", null, null));
+        positions.put("half", sendHalf("half"));
+        positions.put("delayed", send("orders", orders, "delayed", null, MONTH));
+        positions.put("leased", send("leased", leased, "leased", null, null));
+        replica.propose(
+                new LeaseCommand.TakeMessages("billing", leased, 1, MONTH.toMillis(), 0, 1, List.of(0L), List.of()));
+        // So many keys end the run that has the keys above, which then goes with their segment.
+        QueueId gone = new QueueId(replica.createTopic("gone", 1), 0);
+        for (int i = 0; i < 3; i++) {
+            byte[] record = new MessageRecordBuilder()
+                    .topic("gone".getBytes(StandardCharsets.UTF_8))
+                    .properties(MessageProperties.append("", PropertyName.KEYS, "k ".repeat(12_000))
+                            .getBytes(StandardCharsets.UTF_8))
+                    .build();
+            replica.send(new SendRequest(gone, List.of(new SendRequest.Message(record, 0)), null));
+        }
+        replica.propose(new MetadataCommand.DeleteTopic("gone"));
+        traffic(3 * SEGMENTS);
+        stop();
+        open();
+
+        assertTrue(replica.replica().log().minPosition() > positions.get("leased"));
+        assertEquals(List.of("dead"), search("%DLQ%billing", "dead", false));
+        for (String body : positions.keySet()) {
+            String topic = body.equals("leased") ? body : "orders";
+            assertEquals(List.of(body), search(topic, body, false));
+            assertEquals(List.of(body), search(topic, "id-" + body, true));
+            assertNotNull(replica.replica().reader().readAt(positions.get(body)), body);
+        }
+    }
+
+    private List<String> search(String topic, String key, boolean unique) {
+        Replica node = replica.replica();
+        List<String> bodies = new ArrayList<>();
+        new QueryService(
+                        replica.state().keys(),
+                        node.reader(),
+                        () -> 0,
+                        new SearchTurns(() -> new SearchPace(() -> false, nanos -> {}), () -> 0),
+                        node.clock())
+                .search(new KeyQuery(topic, key, unique, 0, Long.MAX_VALUE, 10), outcome -> StoredMessage.decodeAll(
+                                ((Outcome.Done<QueryService.SearchResult>) outcome)
+                                        .value()
+                                        .records())
+                        .forEach(message -> bodies.add(new String(message.storedBody(), StandardCharsets.UTF_8))));
+        return bodies;
     }
 
     @Test

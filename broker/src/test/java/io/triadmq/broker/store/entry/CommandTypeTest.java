@@ -49,6 +49,7 @@ final class CommandTypeTest {
                         CommandType.APPEND_AUDIT,
                         CommandType.COPY_RECORD,
                         CommandType.RESUME_AFTER_LOSS,
+                        CommandType.MARK_BROADCASTER,
                         CommandType.CHECK_HALVES,
                         CommandType.FIRE_TIMER,
                         CommandType.RECALL_TIMER,
