@@ -5,6 +5,7 @@ import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.kv.StoreCursor;
 import io.triadmq.broker.store.kv.Table;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +19,17 @@ import org.jspecify.annotations.Nullable;
 final class AgeIndex {
     private static final byte[] NOTHING = {};
 
+    /** Fewer adjacent keys are deleted one by one, because each range deletion slows down the cursors that follow. */
+    private static final int MIN_RANGE_KEYS = 100;
+
     private final StateStore store;
     private final Table table;
 
     /** Of this round: whether the key is in the table. */
     private final TreeMap<byte[], Boolean> unwritten = new TreeMap<>(Arrays::compareUnsigned);
+
+    /** No key is below it. A seek from the table's start would pass over every deleted row that RocksDB still keeps. */
+    private byte[] floor = NOTHING;
 
     /** Looks at one key; the walk goes on while the answer is true. */
     interface Visitor {
@@ -38,6 +45,9 @@ final class AgeIndex {
     void add(byte[] key, StoreBatch batch) {
         batch.put(table, key, NOTHING);
         unwritten.put(key, Boolean.TRUE);
+        if (Arrays.compareUnsigned(key, floor) < 0) {
+            floor = key;
+        }
     }
 
     void remove(byte[] key, StoreBatch batch) {
@@ -45,13 +55,39 @@ final class AgeIndex {
         unwritten.put(key, Boolean.FALSE);
     }
 
-    /** The round is written, or was given up. */
+    /** Removes keys that follow one another in the table, and empties the list. */
+    void removeAdjacent(List<byte[]> keys, StoreBatch batch) {
+        if (keys.size() < MIN_RANGE_KEYS) {
+            keys.forEach(key -> remove(key, batch));
+        } else {
+            batch.deleteRange(table, keys.get(0), after(keys.get(keys.size() - 1)));
+            keys.forEach(key -> unwritten.put(key, Boolean.FALSE));
+        }
+        keys.clear();
+    }
+
+    /** The smallest key after this one. */
+    private static byte[] after(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
+    /** Starts over on other state. */
+    void load() {
+        unwritten.clear();
+        floor = NOTHING;
+    }
+
+    /** The round is written. */
     void endRound() {
         unwritten.clear();
     }
 
+    /** The caller removes each key for which the visitor returns true. The visitor adds only later keys. */
     void fromEldest(Visitor visitor) {
-        from(NOTHING, visitor);
+        from(floor, key -> {
+            floor = key;
+            return visitor.visit(key);
+        });
     }
 
     /** @param begin the keys before it are passed over */
@@ -66,7 +102,7 @@ final class AgeIndex {
                 if (next == null || !visitor.visit(next)) {
                     return;
                 }
-                at = Arrays.copyOf(next, next.length + 1); // the smallest key after it
+                at = after(next);
                 if (more && compare(next, rows) == 0) {
                     more = rows.next();
                 }

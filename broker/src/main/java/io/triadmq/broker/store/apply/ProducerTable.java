@@ -84,7 +84,7 @@ final class ProducerTable {
         cached.clear();
         changed.clear();
         removed.clear();
-        ages.endRound();
+        ages.load();
         count = MetaRow.PRODUCERS.get(store, 0);
         writtenCount = count;
     }

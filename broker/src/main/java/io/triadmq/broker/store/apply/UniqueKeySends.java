@@ -89,7 +89,7 @@ final class UniqueKeySends {
                 ? null
                 : new String(data, (int) (found >>> Integer.SIZE), length, StandardCharsets.UTF_8);
         int bodyCrc = MessageRecord.bodyCrc(data, at);
-        boolean repeated = key != null && !seen.add(bodyCrc + key);
+        boolean repeated = key != null && message.messageCount() > 1 && !seen.add(bodyCrc + key);
         return new Part(key, bodyCrc, at, message.recordBytes(), message.tagHash(), repeated);
     }
 

@@ -8,9 +8,13 @@ import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.kv.StoreCursor;
 import io.triadmq.broker.store.kv.StoreException;
 import io.triadmq.broker.store.kv.Table;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +54,8 @@ final class UniqueKeyTable {
     private final AgeIndex ages;
     private final int maxRows;
 
-    /** What the round has changed; null: gone. */
-    private final Map<Key, @Nullable Row> unwritten = new HashMap<>();
+    /** What the round has read or changed; null: there is no row. */
+    private final Map<ByteBuffer, @Nullable Row> inRound = new HashMap<>();
 
     /** By topic id; follows from the rows. */
     private final Map<Integer, Share> shares = new HashMap<>();
@@ -74,28 +78,6 @@ final class UniqueKeyTable {
         void add(long expiry) {
             rows++;
             eldest = Math.min(eldest, expiry);
-        }
-    }
-
-    /** @param text key and checksum: who sends one message object with two bodies sent two messages */
-    private record Key(int topicId, String text) {
-        static Key of(int topicId, String key, int bodyCrc) {
-            return new Key(topicId, key + '/' + Integer.toHexString(bodyCrc));
-        }
-
-        byte[] bytes() {
-            byte[] name = text.getBytes(StandardCharsets.UTF_8);
-            byte[] key = new byte[Integer.BYTES + name.length];
-            BigEndian.putInt(key, 0, topicId);
-            System.arraycopy(name, 0, key, Integer.BYTES, name.length);
-            return key;
-        }
-
-        static Key read(byte[] bytes, int at) {
-            int nameAt = at + Integer.BYTES;
-            return new Key(
-                    BigEndian.getInt(bytes, at),
-                    new String(bytes, nameAt, bytes.length - nameAt, StandardCharsets.UTF_8));
         }
     }
 
@@ -141,8 +123,8 @@ final class UniqueKeyTable {
     }
 
     void load() {
-        unwritten.clear();
-        ages.endRound();
+        inRound.clear();
+        ages.load();
         count = MetaRow.UNIQUE_KEYS.get(store, 0);
         lastSweep = MetaRow.UNIQUE_KEYS_SWEPT.get(store, 0);
         writtenCount = count;
@@ -176,25 +158,41 @@ final class UniqueKeyTable {
     /** Where a message with this key and body was stored within its window; null when nothing is known. */
     @Nullable
     Row get(int topicId, String key, int bodyCrc, long logTime) {
-        Row row = find(Key.of(topicId, key, bodyCrc));
+        Row row = find(keyOf(topicId, key, bodyCrc));
         return row == null || row.expiry <= expiry(logTime, 0) ? null : row;
     }
 
-    private @Nullable Row find(Key key) {
-        if (unwritten.containsKey(key)) {
-            return unwritten.get(key);
+    /** Includes the checksum, because one message object that is sent with two bodies makes two messages. */
+    private static byte[] keyOf(int topicId, String text, int bodyCrc) {
+        byte[] name = (text + '/' + Integer.toHexString(bodyCrc)).getBytes(StandardCharsets.UTF_8);
+        byte[] key = new byte[Integer.BYTES + name.length];
+        BigEndian.putInt(key, 0, topicId);
+        System.arraycopy(name, 0, key, Integer.BYTES, name.length);
+        return key;
+    }
+
+    private @Nullable Row find(byte[] key) {
+        ByteBuffer name = ByteBuffer.wrap(key);
+        if (inRound.containsKey(name)) {
+            return inRound.get(name);
         }
-        byte[] stored = store.get(Table.UNIQUE_KEYS, key.bytes());
-        return stored == null ? null : Row.read(stored);
+        byte[] stored = store.get(Table.UNIQUE_KEYS, key);
+        Row row = stored == null ? null : Row.read(stored);
+        inRound.put(name, row);
+        return row;
     }
 
     /** Remembers where a message is; of several with one key and body the last. */
     void put(int topicId, String text, Row row, StoreBatch batch) {
-        Key key = Key.of(topicId, text, row.bodyCrc);
-        remove(key, batch);
-        batch.put(Table.UNIQUE_KEYS, key.bytes(), row.toBytes());
+        byte[] key = keyOf(topicId, text, row.bodyCrc);
+        Row before = find(key);
+        if (before != null) {
+            ages.remove(ageKey(key, before), batch);
+            uncount(topicId);
+        }
+        batch.put(Table.UNIQUE_KEYS, key, row.toBytes());
         ages.add(ageKey(key, row), batch);
-        unwritten.put(key, row);
+        inRound.put(ByteBuffer.wrap(key), row);
         count++;
         share(topicId).add(row.expiry);
         if (count > maxRows) {
@@ -206,16 +204,18 @@ final class UniqueKeyTable {
         }
     }
 
-    private void remove(Key key, StoreBatch batch) {
-        Row row = find(key);
-        if (row != null) {
-            batch.delete(Table.UNIQUE_KEYS, key.bytes());
-            ages.remove(ageKey(key, row), batch);
-            unwritten.put(key, null);
-            count--;
-            if (--share(key.topicId).rows == 0) {
-                shares.remove(key.topicId);
-            }
+    /** Deletes the row of an age key without reading it. The caller removes the age key. */
+    private void removeRow(byte[] age, StoreBatch batch) {
+        byte[] key = Arrays.copyOfRange(age, TOPIC_AT_IN_AGE, age.length);
+        batch.delete(Table.UNIQUE_KEYS, key);
+        inRound.put(ByteBuffer.wrap(key), null);
+        uncount(BigEndian.getInt(key, 0));
+    }
+
+    private void uncount(int topicId) {
+        count--;
+        if (--share(topicId).rows == 0) {
+            shares.remove(topicId);
         }
     }
 
@@ -228,14 +228,16 @@ final class UniqueKeyTable {
     }
 
     private void removeEldest(long expiredBy, long enough, StoreBatch batch) {
-        int[] left = {SLICE};
+        List<byte[]> removed = new ArrayList<>();
         ages.fromEldest(age -> {
-            if (BigEndian.getLong(age, 0) > expiredBy || count <= enough || left[0]-- == 0) {
+            if (BigEndian.getLong(age, 0) > expiredBy || count <= enough || removed.size() == SLICE) {
                 return false;
             }
-            remove(Key.read(age, TOPIC_AT_IN_AGE), batch);
+            removeRow(age, batch);
+            removed.add(age);
             return true;
         });
+        ages.removeAdjacent(removed, batch);
     }
 
     /**
@@ -255,13 +257,18 @@ final class UniqueKeyTable {
                 return;
             }
             long before = count;
+            List<byte[]> removed = new ArrayList<>();
             ages.from(BigEndian.longs(share.eldest), age -> {
                 if (BigEndian.getInt(age, TOPIC_AT_IN_AGE) == topicId) {
                     share.eldest = BigEndian.getLong(age, 0);
-                    remove(Key.read(age, TOPIC_AT_IN_AGE), batch);
+                    removeRow(age, batch);
+                    removed.add(age);
+                } else {
+                    ages.removeAdjacent(removed, batch);
                 }
                 return count > enough && share.rows > 0;
             });
+            ages.removeAdjacent(removed, batch);
             if (count == before) {
                 throw new StoreException(
                         "topic " + topicId + " has " + share.rows + " unique keys and none has an age");
@@ -270,7 +277,7 @@ final class UniqueKeyTable {
     }
 
     void endRound(StoreBatch batch) {
-        unwritten.clear();
+        inRound.clear();
         ages.endRound();
         if (count != writtenCount) {
             MetaRow.UNIQUE_KEYS.putUnlessZero(batch, count);
@@ -282,11 +289,10 @@ final class UniqueKeyTable {
         }
     }
 
-    private static byte[] ageKey(Key key, Row row) {
-        byte[] bytes = key.bytes();
-        byte[] age = new byte[Long.BYTES + bytes.length];
+    private static byte[] ageKey(byte[] key, Row row) {
+        byte[] age = new byte[Long.BYTES + key.length];
         BigEndian.putLong(age, 0, row.expiry);
-        System.arraycopy(bytes, 0, age, Long.BYTES, bytes.length);
+        System.arraycopy(key, 0, age, Long.BYTES, key.length);
         return age;
     }
 }

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.AbstractImmutableNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -32,9 +34,13 @@ final class Database implements AutoCloseable {
     private static final long ARENA_BLOCK_BYTES = 128 << 10;
     private static final int BLOCK_BYTES = 8 << 10;
     private static final int FILTER_BITS_PER_KEY = 10;
+    /** Of the write buffer's size: 150 KB, or 10 bits for each unique key that is written between two flushes. */
+    private static final double MEMTABLE_FILTER_SHARE = 0.0005;
+
+    private static final int DEDUP_FILES_PER_COMPACTION = 12;
     private static final long SST_BYTES = 16 << 20;
 
-    /** 8 shards of 4 MiB by default. RocksDB would choose shards of 512 KiB, which a few index blocks fill. */
+    /** 8 shards of at least 4 MiB. RocksDB would choose shards of 512 KiB, which a few index blocks fill. */
     private static final int CACHE_SHARD_BITS = 3;
 
     /**
@@ -58,7 +64,7 @@ final class Database implements AutoCloseable {
     Database(Path directory, StoreOptions options, boolean readOnly) {
         this.directory = directory;
         LRUCache cache = own(new LRUCache(options.cacheBytes(), CACHE_SHARD_BITS, false, PROTECTED_CACHE_SHARE));
-        DBOptions dbOptions = own(dbOptions());
+        DBOptions dbOptions = own(dbOptions(options));
         List<Table> tables = new ArrayList<>();
         try {
             List<ColumnFamilyDescriptor> families = new ArrayList<>();
@@ -121,7 +127,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private static DBOptions dbOptions() {
+    private static DBOptions dbOptions(StoreOptions options) {
         return new DBOptions()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
@@ -130,7 +136,7 @@ final class Database implements AutoCloseable {
                 .setAvoidFlushDuringShutdown(true)
                 // A simulated store lies in memory, where preallocating a file means filling it.
                 .setAllowFAllocate(!Environment.current().isSimulated())
-                .setMaxBackgroundJobs(2)
+                .setMaxBackgroundJobs(options.backgroundJobs())
                 .setMaxOpenFiles(256)
                 // The default starts 15 threads for each table, however few files it has.
                 .setMaxFileOpeningThreads(1)
@@ -150,11 +156,22 @@ final class Database implements AutoCloseable {
                 .setBlockSize(BLOCK_BYTES)
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
-        if (table == Table.PRODUCERS) {
-            // The only table asked for keys that mostly do not exist: new producers.
+        ColumnFamilyOptions family =
+                own(table == Table.INDEX || table == Table.PRODUCERS ? withInsertHints() : new ColumnFamilyOptions());
+        if (table == Table.PRODUCERS || table == Table.UNIQUE_KEYS) {
+            // Most keys that these tables are asked for do not exist.
             blocks.setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY)));
         }
-        ColumnFamilyOptions family = own(new ColumnFamilyOptions());
+        if (table == Table.UNIQUE_KEYS) {
+            family.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
+        }
+        if (table == Table.UNIQUE_KEYS || table == Table.UNIQUE_KEY_AGES) {
+            // Each flushed file spans the whole table, from the deleted rows to the new ones. So each compaction
+            // rewrites all rows.
+            family.setLevel0FileNumCompactionTrigger(DEDUP_FILES_PER_COMPACTION)
+                    .setLevel0SlowdownWritesTrigger(3 * DEDUP_FILES_PER_COMPACTION)
+                    .setLevel0StopWritesTrigger(4 * DEDUP_FILES_PER_COMPACTION);
+        }
         if (table == Table.KEYS) {
             // The first byte is the kind of row. A file of two kinds would overlap all older runs, and a compaction
             // would rewrite them. In a model of 100 million messages, each byte is written 4.5 times instead of up to
@@ -171,6 +188,17 @@ final class Database implements AutoCloseable {
                 .setTargetFileSizeBase(SST_BYTES)
                 .setMaxBytesForLevelBase(4 * SST_BYTES)
                 .setLevelCompactionDynamicLevelBytes(true);
+    }
+
+    /**
+     * Lets the memtable remember where each queue's last row went, so that an insert does not search the skip list. With 1,000
+     * queues that saves a third of apply. A hint takes about 300 bytes until the next flush. RocksDB's Java API has no setter for it.
+     */
+    private static ColumnFamilyOptions withInsertHints() {
+        Properties hints = new Properties();
+        hints.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.FixedPrefix." + Long.BYTES);
+        return Objects.requireNonNull(
+                ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints), "RocksDB refuses insert hints");
     }
 
     private <T extends AbstractImmutableNativeReference> T own(T reference) {

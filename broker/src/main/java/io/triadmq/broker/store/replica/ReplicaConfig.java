@@ -2,6 +2,7 @@ package io.triadmq.broker.store.replica;
 
 import io.triadmq.broker.store.kv.StoreOptions;
 import io.triadmq.broker.store.sequencer.SequencerLimits;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.CommitLogConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,9 @@ public record ReplicaConfig(
                 log,
                 stateDirectory,
                 clientAddress,
-                StoreOptions.DEFAULT,
+                StoreOptions.forMachine(
+                        Environment.current().maxHeapBytes(),
+                        Environment.current().availableProcessors()),
                 SequencerLimits.of(log.maxInFlightBytes()),
                 FLUSH_INTERVAL);
     }
