@@ -19,7 +19,7 @@ final class OwnTransactions implements AutoCloseable {
     }
 
     void transact(String topic, byte[] body) {
-        producer.send(new Message(topic, body), (message, id) -> Resolution.COMMIT);
+        var unused = producer.sendAndResolveAsync(new Message(topic, body), (message, id) -> Resolution.COMMIT);
     }
 
     long visible(String topic) {

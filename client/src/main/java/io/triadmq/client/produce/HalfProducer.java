@@ -34,6 +34,9 @@ public final class HalfProducer implements AutoCloseable {
     /** No caller waits for a resolution, so it is retried through a slow election. */
     private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(15);
 
+    /** Under load, fewer and larger batches of commits save requests, log entries and consumers' pulls. */
+    private static final long RESOLVE_LINGER_MILLIS = 10;
+
     private static final long DISCOVERY_MILLIS = 1_000;
     private static final int CHECK_THREADS = 4;
     private static final int MAX_WAITING_CHECKS = 2_000;
@@ -78,7 +81,7 @@ public final class HalfProducer implements AutoCloseable {
         settings.accept(builder);
         this.producer = builder.buildTransactional();
         ClientRuntime runtime = producer.runtime();
-        this.calls = new TransactionCalls(runtime, group, RESOLVE_TIMEOUT, firstCheckAfter);
+        this.calls = new TransactionCalls(runtime, group, RESOLVE_TIMEOUT, firstCheckAfter, RESOLVE_LINGER_MILLIS);
         this.outages = new BrokerOutages(runtime);
         this.checks = new Checks(
                 runtime.namespace(),

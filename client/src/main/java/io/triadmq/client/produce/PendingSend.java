@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 class PendingSend extends CompletableFuture<SendResult> {
     /** What a message costs in memory besides its bytes: this object, the future's callback, queue nodes. */
-    private static final int OVERHEAD_BYTES = 200;
+    static final int OVERHEAD_BYTES = 200;
 
     /** With less time than this a fence and another attempt after it have no chance. */
     private static final long SHORTEST_SETTLING_MILLIS = 100;

@@ -64,8 +64,8 @@ public final class Producer implements AutoCloseable {
     Producer(ProducerConfig config) {
         this.config = config;
         this.runtime = new ClientRuntime(config.nameServers(), config.credentials(), config.namespace(), config.tls());
-        this.chooser = new QueueChooser(runtime, ClientRuntime::monotonicMillis);
         this.budget = new SendBudget(config.maxBufferBytes());
+        this.chooser = new QueueChooser(runtime, ClientRuntime::monotonicMillis, budget::usedBytes);
         this.callbacks = new Callbacks(config.callbackExecutor());
         this.outbox = new Outbox(
                 config,
@@ -345,6 +345,10 @@ public final class Producer implements AutoCloseable {
     /** Connections and routes, for what else shares them. */
     ClientRuntime runtime() {
         return runtime;
+    }
+
+    Callbacks callbacks() {
+        return callbacks;
     }
 
     /** The approximate size of the messages in flight, in bytes. */

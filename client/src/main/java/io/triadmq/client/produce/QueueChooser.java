@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +39,15 @@ final class QueueChooser {
      */
     private static final long MAKING_MILLIS = 300;
 
+    /**
+     * With so many messages in flight, keyless ones go to a queue in runs. A run fills requests, but most of it waits for the answer
+     * to its first ones. Below this the round trip matters more than the cost of a request.
+     */
+    private static final int RUNS_FROM_MESSAGES = 256;
+
+    /** On fewer queues, so many messages share requests anyway. */
+    private static final int RUNS_FROM_QUEUES = 16;
+
     /** @param byKey null if any queue would do, or the application has named the queue */
     record Choice(MessageQueue queue, @Nullable ByKey byKey) {}
 
@@ -56,14 +64,19 @@ final class QueueChooser {
     private final TopicSearch search;
     private final NewTopics newTopics;
     private final LongSupplier clock;
-    private final Map<String, AtomicInteger> turns = new ConcurrentHashMap<>();
+    private final LongSupplier pendingBytes;
+    private final Map<String, QueueRotation> rotations = new ConcurrentHashMap<>();
     private final Map<String, Guess> guesses = new ConcurrentHashMap<>();
 
     /** Topics that were found in some groups only, to the time until which they may be on their way to the others. */
     private final Map<String, Long> partial = new ConcurrentHashMap<>();
 
-    /** @param clock monotonic milliseconds */
-    QueueChooser(ClientRuntime runtime, LongSupplier clock) {
+    /**
+     * @param clock monotonic milliseconds
+     * @param pendingBytes the size of the producer's messages in flight
+     */
+    QueueChooser(ClientRuntime runtime, LongSupplier clock, LongSupplier pendingBytes) {
+        this.pendingBytes = pendingBytes;
         this.routes = runtime.routes();
         this.search = new TopicSearch(routes, clock);
         this.newTopics = new NewTopics(runtime);
@@ -90,7 +103,7 @@ final class QueueChooser {
             // As QueueSelector.byHash, without keeping the uncompressed message in memory.
             return new ByKey(queues, from -> from.get(Math.abs(shardingKey.hashCode() % from.size()))).choose();
         }
-        MessageQueue next = inTurn(message.topic(), queues);
+        MessageQueue next = inTurn(message, queues);
         int priority = message.priority();
         return new Choice(priority < 0 ? next : forPriority(priority, next.brokerName(), queues), null);
     }
@@ -110,17 +123,17 @@ final class QueueChooser {
         return selected;
     }
 
-    private MessageQueue inTurn(String topic, List<MessageQueue> queues) {
-        AtomicInteger turn = turns.get(topic);
-        if (turn == null) {
-            AtomicInteger random =
-                    new AtomicInteger(Environment.current().random().nextInt(1 << 20));
-            AtomicInteger other = turns.putIfAbsent(topic, random);
-            turn = other == null ? random : other;
-        }
-        MessageQueue next = queues.get(Math.floorMod(turn.getAndIncrement(), queues.size()));
+    private MessageQueue inTurn(Message message, List<MessageQueue> queues) {
+        QueueRotation rotation = rotations.computeIfAbsent(
+                message.topic(),
+                topic -> new QueueRotation(Environment.current().random().nextInt(1 << 20)));
+        boolean inRuns = queues.size() >= RUNS_FROM_QUEUES
+                && pendingBytes.getAsLong() / ((long) message.body().length + PendingSend.OVERHEAD_BYTES)
+                        >= RUNS_FROM_MESSAGES;
+        MessageQueue next = queues.get(
+                inRuns ? rotation.nextInRun(queues.size(), clock.getAsLong()) : rotation.next(queues.size()));
         for (int i = 1; i < queues.size() && !routes.group(next.brokerName()).isAvailable(); i++) {
-            next = queues.get(Math.floorMod(turn.getAndIncrement(), queues.size()));
+            next = queues.get(rotation.next(queues.size()));
         }
         return next;
     }

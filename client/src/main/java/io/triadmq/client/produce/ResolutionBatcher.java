@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -29,14 +30,20 @@ final class ResolutionBatcher {
 
     private final String producerGroup;
     private final Function<Supplier<Command>, CompletableFuture<Command>> leader;
+    private final Executor linger;
     private volatile boolean supported;
 
     // Guarded by this.
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>();
     private int inFlight;
 
-    /** @param leader sends a request to the broker group, with retries */
-    ResolutionBatcher(String producerGroup, Function<Supplier<Command>, CompletableFuture<Command>> leader) {
+    /**
+     * @param leader sends a request to the broker group, with retries
+     * @param linger frees the place of an answered request, at once or after a pause in which more resolutions gather
+     */
+    ResolutionBatcher(
+            String producerGroup, Function<Supplier<Command>, CompletableFuture<Command>> leader, Executor linger) {
+        this.linger = linger;
         this.producerGroup = producerGroup;
         this.leader = leader;
     }
@@ -75,12 +82,20 @@ final class ResolutionBatcher {
             return;
         }
         var unused = call(() -> encode(batch))
-                .whenComplete((answer, failure) -> sendNext(1))
+                .whenComplete((answer, failure) -> ended(batch))
                 .thenAccept(answer -> answered(batch, answer))
                 .exceptionally(failure -> {
                     batch.forEach(entry -> entry.answer().completeExceptionally(failure));
                     return null;
                 });
+    }
+
+    private void ended(List<Entry> batch) {
+        if (batch.size() == MAX_PER_REQUEST) {
+            sendNext(1);
+        } else {
+            linger.execute(() -> sendNext(1));
+        }
     }
 
     private Command encode(List<Entry> batch) {

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,16 +33,26 @@ final class TransactionCalls {
     private final Duration timeout;
     private final long firstCheckMillis;
     private final long peaceMillis;
+    private final long lingerMillis;
     private final Map<String, ResolutionBatcher> batchers = new ConcurrentHashMap<>();
 
-    /** Commits of ordered messages that got no answer. Bounded by the sending threads, through {@link #confirmEarlierCommits}. */
+    /** Commits of ordered messages that got no answer. Bounded by the sending threads and {@link OpenResolutions}, through {@link #confirmEarlierCommits}. */
     private final Set<Half> unconfirmed = ConcurrentHashMap.newKeySet();
 
     /** A half message that is stored. */
     record Half(String brokerName, long position, String transactionId) {}
 
-    /** @param firstCheckAfter null: as the brokers are set */
-    TransactionCalls(ClientRuntime runtime, String group, Duration timeout, @Nullable Duration firstCheckAfter) {
+    /**
+     * @param firstCheckAfter null: as the brokers are set
+     * @param lingerMillis see {@link ResolutionBatcher}
+     */
+    TransactionCalls(
+            ClientRuntime runtime,
+            String group,
+            Duration timeout,
+            @Nullable Duration firstCheckAfter,
+            long lingerMillis) {
+        this.lingerMillis = lingerMillis;
         this.runtime = runtime;
         this.group = group;
         this.timeout = timeout;
@@ -88,9 +100,15 @@ final class TransactionCalls {
     /**
      * Retries the unconfirmed commits at the broker group of {@code next}, which would otherwise overtake them.
      *
+     * @param inFlight the earlier commits of its key that have not ended; each becomes unconfirmed if it gets no answer
      * @throws SendUnknownException if one still gets no answer; the transaction of {@code next} must not run
      */
-    void confirmEarlierCommits(Half next) {
+    void confirmEarlierCommits(Half next, CompletableFuture<?> inFlight) {
+        try {
+            await(inFlight);
+        } catch (RequestFailedException e) {
+            throw notRun(next, "an earlier message of its key or queue");
+        }
         Iterator<Half> commits = unconfirmed.iterator();
         while (commits.hasNext()) {
             Half earlier = commits.next();
@@ -98,13 +116,17 @@ final class TransactionCalls {
                 continue;
             }
             if (answerTo(resolve(earlier, Resolution.COMMIT, false)) == null) {
-                var unused = resolve(next, Resolution.ROLLBACK, false);
-                throw new SendUnknownException("message " + next.transactionId
-                        + " is stored, but its transaction did not run, because the commit of the earlier message "
-                        + earlier.transactionId + " is not confirmed");
+                throw notRun(next, "the earlier message " + earlier.transactionId);
             }
             commits.remove();
         }
+    }
+
+    private SendUnknownException notRun(Half half, String earlier) {
+        var unused = resolve(half, Resolution.ROLLBACK, false);
+        return new SendUnknownException(
+                "message " + half.transactionId + " is stored, but its transaction did not run, because the commit of "
+                        + earlier + " is not confirmed");
     }
 
     private @Nullable Command answerTo(CompletableFuture<Command> call) {
@@ -122,12 +144,25 @@ final class TransactionCalls {
             return call(half, kind, true, null);
         }
         return batchers.computeIfAbsent(
-                        half.brokerName, name -> new ResolutionBatcher(group, request -> toLeader(name, request)))
+                        half.brokerName,
+                        name -> new ResolutionBatcher(group, request -> toLeader(name, request), this::linger))
                 .resolve(half, kind, () -> request(half, kind, false, null));
     }
 
+    private void linger(Runnable task) {
+        if (lingerMillis == 0) {
+            task.run();
+            return;
+        }
+        try {
+            var unused = runtime.timer().schedule(task, lingerMillis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closed) {
+            task.run();
+        }
+    }
+
     /** Waits somewhat longer than a call takes at most. */
-    Command await(CompletableFuture<Command> answer) {
+    <T> T await(CompletableFuture<T> answer) {
         return RetryingCalls.await(answer, timeout.plusSeconds(2));
     }
 

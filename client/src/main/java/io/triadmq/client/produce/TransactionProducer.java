@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +50,7 @@ public final class TransactionProducer implements AutoCloseable {
     private final Checks checks;
     private final List<String> topics;
     private final RunningTransactions running = new RunningTransactions();
+    private final OpenResolutions open;
     private final Duration closeTimeout;
 
     /** What every half message gets besides its own properties. */
@@ -64,11 +67,12 @@ public final class TransactionProducer implements AutoCloseable {
         this.group = config.group;
         this.producer = config.producer.buildTransactional();
         this.runtime = producer.runtime();
+        this.open = new OpenResolutions(producer.callbacks());
         this.topics = new ArrayList<>(config.topics);
         topics.add(SystemTopic.TEMPLATE);
         this.closeTimeout = config.closeTimeout;
         Duration firstCheck = config.firstCheckAfter;
-        this.calls = new TransactionCalls(runtime, group, config.resolveTimeout, firstCheck);
+        this.calls = new TransactionCalls(runtime, group, config.resolveTimeout, firstCheck, 0);
         this.halfProperties = firstCheck == null
                 ? Map.of()
                 : Map.of(PropertyName.CHECK_IMMUNITY_TIME, Long.toString(firstCheck.toSeconds()));
@@ -95,7 +99,7 @@ public final class TransactionProducer implements AutoCloseable {
 
     /** Whether this producer is still at work on a transaction: from before anybody else can know its message. */
     boolean isRunning(String transactionId) {
-        return running.contains(transactionId);
+        return running.contains(transactionId) || open.contains(transactionId);
     }
 
     /** Brokers ask only those whom they know. */
@@ -118,12 +122,12 @@ public final class TransactionProducer implements AutoCloseable {
      *     {@link SendUnknownException} a check may follow, which must answer ROLLBACK
      */
     public TransactionResult send(Message message, LocalTransaction local) {
-        return run(message, Address.OF_THE_MESSAGE, local);
+        return run(message, Address.OF_THE_MESSAGE, local, true).join();
     }
 
     /** As {@link #send(Message, LocalTransaction)}, to a certain queue. */
     public TransactionResult send(Message message, MessageQueue queue, LocalTransaction local) {
-        return run(message, Address.of(queue), local);
+        return run(message, Address.of(queue), local, true).join();
     }
 
     /**
@@ -132,15 +136,46 @@ public final class TransactionProducer implements AutoCloseable {
      * @throws TransactionCallbackException with such an exception as its cause; a check resolves the message
      */
     public TransactionResult send(Message message, ThrowingLocalTransaction local) {
-        return run(message, Address.OF_THE_MESSAGE, local);
+        return run(message, Address.OF_THE_MESSAGE, local, true).join();
     }
 
     /** As {@link #send(Message, ThrowingLocalTransaction)}, to a certain queue. */
     public TransactionResult send(Message message, MessageQueue queue, ThrowingLocalTransaction local) {
-        return run(message, Address.of(queue), local);
+        return run(message, Address.of(queue), local, true).join();
     }
 
-    private TransactionResult run(Message message, Address address, LocalTransaction local) {
+    /**
+     * As {@link #send(Message, LocalTransaction)}, but returns after the local transaction, while its commit or rollback is in
+     * flight. It throws the same exceptions. With 1,024 futures open, it waits for the confirmation too.
+     *
+     * <p>The next transaction with the same sharding key or chosen queue runs only after the confirmation, so it cannot overtake.
+     *
+     * @return never fails; completed on a thread of the producer, where a callback must not wait for another such future
+     */
+    public CompletableFuture<TransactionResult> sendAndResolveAsync(Message message, LocalTransaction local) {
+        return run(message, Address.OF_THE_MESSAGE, local, false);
+    }
+
+    /** As {@link #sendAndResolveAsync(Message, LocalTransaction)}, to a certain queue. */
+    public CompletableFuture<TransactionResult> sendAndResolveAsync(
+            Message message, MessageQueue queue, LocalTransaction local) {
+        return run(message, Address.of(queue), local, false);
+    }
+
+    /** As {@link #sendAndResolveAsync(Message, LocalTransaction)}, for a local transaction that may throw checked exceptions. */
+    public CompletableFuture<TransactionResult> sendAndResolveAsync(Message message, ThrowingLocalTransaction local) {
+        return run(message, Address.OF_THE_MESSAGE, local, false);
+    }
+
+    /** As {@link #sendAndResolveAsync(Message, ThrowingLocalTransaction)}, to a certain queue. */
+    public CompletableFuture<TransactionResult> sendAndResolveAsync(
+            Message message, MessageQueue queue, ThrowingLocalTransaction local) {
+        return run(message, Address.of(queue), local, false);
+    }
+
+    /** @param waits whether to wait for the confirmation, so that the returned future is complete */
+    private CompletableFuture<TransactionResult> run(
+            Message message, Address address, LocalTransaction local, boolean waits) {
         Settings.given("local", local);
         HalfProducer.requireTransactional(message);
         running.begin();
@@ -153,15 +188,33 @@ public final class TransactionProducer implements AutoCloseable {
             running.named(id);
             long sentAt = ClientRuntime.monotonicMillis();
             producer.launch(send);
-            boolean ordered = address.queue() != null || message.shardingKey() != null;
-            return finish(message, Outbox.await(send), sentAt, ordered, local);
+            return finish(message, Outbox.await(send), sentAt, orderKeys(message, address), local, waits);
         } finally {
             running.end(id);
         }
     }
 
-    private TransactionResult finish(
-            Message message, SendResult half, long sentAt, boolean ordered, LocalTransaction local) {
+    /** The chosen queue and the sharding key, as far as the message has them. */
+    private static List<Object> orderKeys(Message message, Address address) {
+        List<Object> keys = new ArrayList<>(0);
+        MessageQueue queue = address.queue();
+        String key = message.shardingKey();
+        if (queue != null) {
+            keys.add(queue);
+        }
+        if (key != null) {
+            keys.add(List.of(message.topic(), key));
+        }
+        return keys;
+    }
+
+    private CompletableFuture<TransactionResult> finish(
+            Message message,
+            SendResult half,
+            long sentAt,
+            List<Object> orderKeys,
+            LocalTransaction local,
+            boolean waits) {
         long position = HalfProducer.positionOf(half);
         if (position < 0) {
             throw new SendUnknownException("message " + half.msgId()
@@ -170,37 +223,53 @@ public final class TransactionProducer implements AutoCloseable {
         SendResult stored = new SendResult(
                 half.status(), half.msgId(), half.offsetMsgId(), half.messageQueue(), -1, half.duplicate());
         Half place = new Half(half.messageQueue().brokerName(), position, half.msgId());
+        boolean ordered = !orderKeys.isEmpty();
         if (ordered) {
-            calls.confirmEarlierCommits(place);
+            calls.confirmEarlierCommits(place, open.earlier(orderKeys));
         }
         calls.announce(place, sentAt);
         Resolution wanted = Resolution.of(execute(local, message, half.msgId()));
+        TransactionResult unanswered = new TransactionResult(stored, half.msgId(), wanted, Resolution.UNKNOWN, -1);
         if (wanted == Resolution.UNKNOWN) {
-            return new TransactionResult(stored, half.msgId(), wanted, wanted, -1);
+            return CompletableFuture.completedFuture(unanswered);
         }
-        try {
-            Command resolved = calls.await(calls.resolve(place, wanted, false));
-            Resolution confirmed = confirmed(resolved);
-            if (confirmed != wanted && confirmed != Resolution.UNKNOWN) {
-                LOG.warn(
-                        "transaction {} ended here with {}, but a check was answered with {} before, which is"
-                                + " final. A check must not roll back a transaction that may be running; see"
-                                + " firstCheckAfter",
-                        half.msgId(),
-                        wanted,
-                        confirmed);
-            }
-            long queueOffset =
-                    confirmed == Resolution.COMMIT ? resolved.fields().longOr("queueOffset", -1) : -1;
-            return new TransactionResult(stored, half.msgId(), wanted, confirmed, queueOffset);
-        } catch (RequestFailedException e) {
+        Function<Throwable, TransactionResult> giveUp = failure -> {
             if (ordered && wanted == Resolution.COMMIT) {
                 calls.addUnconfirmedCommit(place);
             }
             LOG.warn(
-                    "the resolution of {} is not confirmed, a check will resolve it: {}", half.msgId(), e.getMessage());
-            return new TransactionResult(stored, half.msgId(), wanted, Resolution.UNKNOWN, -1);
+                    "the resolution of {} is not confirmed, a check will resolve it: {}",
+                    half.msgId(),
+                    failure.getMessage());
+            return unanswered;
+        };
+        CompletableFuture<Command> answer = calls.resolve(place, wanted, false);
+        if (!waits && open.hasRoom()) {
+            return open.add(
+                    orderKeys,
+                    answer.thenApply(resolved -> resultOf(resolved, unanswered)).exceptionally(giveUp),
+                    unanswered);
         }
+        try {
+            return CompletableFuture.completedFuture(resultOf(calls.await(answer), unanswered));
+        } catch (RequestFailedException e) {
+            return CompletableFuture.completedFuture(giveUp.apply(e));
+        }
+    }
+
+    private static TransactionResult resultOf(Command resolved, TransactionResult sent) {
+        Resolution confirmed = confirmed(resolved);
+        if (confirmed != sent.local() && confirmed != Resolution.UNKNOWN) {
+            LOG.warn(
+                    "transaction {} ended here with {}, but a check was answered with {} before, which is"
+                            + " final. A check must not roll back a transaction that may be running; see"
+                            + " firstCheckAfter",
+                    sent.transactionId(),
+                    sent.local(),
+                    confirmed);
+        }
+        long queueOffset = confirmed == Resolution.COMMIT ? resolved.fields().longOr("queueOffset", -1) : -1;
+        return new TransactionResult(sent.stored(), sent.transactionId(), sent.local(), confirmed, queueOffset);
     }
 
     private static @Nullable Resolution execute(LocalTransaction local, Message message, String transactionId) {
@@ -240,10 +309,12 @@ public final class TransactionProducer implements AutoCloseable {
         return producer.queues(topic);
     }
 
-    /** Waits for the running transactions and checks, and unregisters from the brokers. */
+    /** Waits for the running transactions, their confirmations and the checks, and unregisters from the brokers. */
     @Override
     public void close() {
+        long start = ClientRuntime.monotonicMillis();
         int left = running.close(closeTimeout);
+        left += open.close(closeTimeout.minusMillis(ClientRuntime.monotonicMillis() - start));
         if (left > 0) {
             LOG.warn(
                     "producer group {} is closed while {} of its transactions run: another producer of the"

@@ -112,7 +112,7 @@ public final class TransactionProducerBuilder {
         return this;
     }
 
-    /** How long {@link TransactionProducer#close()} waits for transactions that are running; default 10 s. */
+    /** How long {@link TransactionProducer#close()} waits for running transactions and their confirmations; default 10 s. */
     public TransactionProducerBuilder closeTimeout(Duration timeout) {
         closeTimeout = Settings.positive("closeTimeout", timeout);
         return this;

@@ -71,7 +71,7 @@ final class NewTopicsTest {
 
     private List<String> groupsOfTheFirstSend() {
         try (ClientRuntime runtime = new ClientRuntime(nameServer)) {
-            QueueChooser chooser = new QueueChooser(runtime, ClientRuntime::monotonicMillis);
+            QueueChooser chooser = new QueueChooser(runtime, ClientRuntime::monotonicMillis, () -> 0);
             return chooser.queuesToSendTo(TOPIC, ClientRuntime.monotonicMillis() + 50_000).stream()
                     .map(MessageQueue::brokerName)
                     .toList();

@@ -13,18 +13,23 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 final class ResolutionBatcherTest {
     private final List<Command> requests = new ArrayList<>();
     private final List<CompletableFuture<Command>> responses = new ArrayList<>();
     private final List<CompletableFuture<Command>> results = new ArrayList<>();
-    private final ResolutionBatcher batcher = new ResolutionBatcher("p", request -> {
-        CompletableFuture<Command> response = new CompletableFuture<>();
-        requests.add(request.get());
-        responses.add(response);
-        return response;
-    });
+    private Executor linger = Runnable::run;
+    private final ResolutionBatcher batcher = new ResolutionBatcher(
+            "p",
+            request -> {
+                CompletableFuture<Command> response = new CompletableFuture<>();
+                requests.add(request.get());
+                responses.add(response);
+                return response;
+            },
+            task -> linger.execute(task));
 
     private void commit(int count) {
         for (int i = 0; i < count; i++) {
@@ -48,6 +53,24 @@ final class ResolutionBatcherTest {
         responses.get(1).completeExceptionally(new IllegalStateException("timeout"));
         assertTrue(results.get(1).isCompletedExceptionally());
         assertEquals("3,4", requests.get(3).fields().get("commitLogOffset"));
+    }
+
+    @Test
+    void resolutionsThatArriveDuringTheLinger_shareARequest_andAFullRequestIsFollowedAtOnce() {
+        List<Runnable> lingering = new ArrayList<>();
+        linger = lingering::add;
+        commit(1);
+        responses.get(0).complete(success().with(TriadCode.TransactionField.BATCHES, "true"));
+        commit(2);
+        responses.get(1).complete(success().with("commitOrRollback", 8).with("queueOffset", 0));
+        assertTrue(results.get(1).isDone(), "the answer does not linger");
+        commit(258);
+        assertEquals(3, requests.size());
+
+        lingering.get(0).run();
+        responses.get(3).completeExceptionally(new IllegalStateException("timeout"));
+
+        assertEquals("259,260", requests.get(4).fields().get("commitLogOffset"));
     }
 
     @Test
