@@ -26,6 +26,7 @@ podSecurityContext:
 
 broker:
   # Broker groups: broker-a, broker-b, ... You can add groups later. Lowering this takes a group's messages offline.
+  # On Kubernetes nodes with 8 cores or more, 3 groups give each of three nodes a leader.
   groups: 1
   # Nodes in each group. Run triad node add after raising this, and triad node remove before lowering it.
   nodes: 3

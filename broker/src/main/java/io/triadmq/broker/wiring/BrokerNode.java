@@ -26,6 +26,7 @@ import io.triadmq.broker.store.kv.StorePlatform;
 import io.triadmq.broker.store.replica.LogOpener;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.broker.threads.BrokerThreads;
+import io.triadmq.broker.threads.EventLoopCounts;
 import io.triadmq.metrics.BudgetReadings;
 import io.triadmq.metrics.MetricsServer;
 import io.triadmq.metrics.TlsReadings;
@@ -298,7 +299,7 @@ public final class BrokerNode implements AutoCloseable {
                 ports,
                 RpcServerConfig.DEFAULT_MAX_FRAME_BYTES,
                 Duration.ofSeconds(120),
-                Math.max(1, Math.min(4, Environment.current().availableProcessors())),
+                EventLoopCounts.ofThisProcess().remoting(),
                 Integer.MAX_VALUE,
                 RpcServerConfig.DEFAULT_MAX_PENDING_BYTES);
     }

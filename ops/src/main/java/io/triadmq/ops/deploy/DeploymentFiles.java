@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class DeploymentFiles {
     private static final int MIN_HEAP_MIB = 128;
 
+    /** Each broker takes up to a quarter of the memory as heap, and as much again as direct memory. */
+    private static final int BROKERS_WITH_FULL_HEAP = 2;
+
     private final Topology topology;
     private final ServerLayout layout;
     private final NodeSettings settings;
@@ -113,6 +116,8 @@ public final class DeploymentFiles {
     }
 
     private String unit(Node node) {
+        long brokers = topology.on(node.host()).stream().filter(Node::isBroker).count();
+        boolean sharesHeap = node.isBroker() && brokerHeapMiB == null && brokers > BROKERS_WITH_FULL_HEAP;
         return fill(
                 "unit",
                 Map.of(
@@ -124,6 +129,8 @@ public final class DeploymentFiles {
                         node.isBroker() ? "mqbroker" : "mqnamesrv",
                         "broker",
                         node.isBroker(),
+                        "brokersOnHost",
+                        sharesHeap ? List.of(brokers) : List.of(),
                         "heap",
                         node.isBroker() && brokerHeapMiB != null ? List.of(brokerHeapMiB) : List.of()));
     }

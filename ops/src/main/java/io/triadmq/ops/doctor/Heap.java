@@ -52,7 +52,9 @@ public final class Heap {
         long given = bytes(given(environment));
         long memory =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-        return given > 0 ? given : Math.max(128, Math.min(4096, memory / MIB / 4)) * MIB;
+        String sharing = environment.getOrDefault("TRIAD_BROKERS_ON_HOST", "");
+        int brokers = sharing.matches("[1-9][0-9]?") ? Integer.parseInt(sharing) : 1;
+        return given > 0 ? given : Math.max(128, Math.min(4096, memory / MIB / 4 / brokers)) * MIB;
     }
 
     /** Empty when the environment names no heap. */

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.triadmq.chaos.scripts.Installation.Result;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -151,6 +153,16 @@ final class ScriptsIT {
     void maxPossibleHeap_isTheHeap(String size) throws Exception {
         List<String> arguments = arguments("mqbroker", "17.0.1", Map.of("MAX_POSSIBLE_HEAP", size));
         assertTrue(arguments.contains("-Xmx256m"), arguments.toString());
+    }
+
+    @Test
+    void brokersOnOneHost_shareTheDefaultHeap() throws Exception {
+        long memoryMiB =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize() >> 20;
+        List<String> arguments =
+                arguments("mqbroker", "17.0.1", Map.of("MAX_POSSIBLE_HEAP", "", "TRIAD_BROKERS_ON_HOST", "8"));
+        assertTrue(
+                arguments.contains("-Xmx" + Math.max(128, Math.min(4096, memoryMiB / 32)) + "m"), arguments.toString());
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.util.concurrent.EventExecutor;
+import io.triadmq.broker.threads.EventLoopCounts;
 import io.triadmq.protocol.tls.ClientEngines;
 import io.triadmq.protocol.tls.NodeTls;
 import io.triadmq.protocol.transport.AcceptPacer;
@@ -63,9 +64,8 @@ public final class GrpcTransport implements AutoCloseable {
     /** A received batch has up to 32 messages, and the other node limits it. */
     private static final int MAX_RESPONSE_BYTES = Integer.MAX_VALUE;
 
-    /** Half of the cores, because the log needs the others. A forwarded call that changes loops also wakes a thread twice. */
-    private final EventLoopGroup loops = EventLoops.start(
-            "grpc", Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2)));
+    private final EventLoopGroup loops =
+            EventLoops.start("grpc", EventLoopCounts.ofThisProcess().grpc());
 
     private final HandshakePool clientHandshakes = new HandshakePool(1);
     private final @Nullable ClientEngines clientTls;

@@ -38,8 +38,6 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 public final class InitCommand implements Callable<Integer> {
     private static final int DEFAULT_NAME_SERVERS = 3;
-    /** Each broker takes up to a quarter of the memory as heap, and as much again as direct memory. */
-    private static final int BROKERS_PER_HOST_WITH_DEFAULT_HEAP = 2;
 
     @Option(
             names = "--hosts",
@@ -97,7 +95,8 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--heap",
             paramLabel = "MIB",
-            description = "Heap of each broker in MiB. Default: a quarter of the host's memory, at most 4096.")
+            description =
+                    "Heap of each broker in MiB. Default: a quarter of the host's memory, shared if the host has 3 or more brokers; at most 4096.")
     private @Nullable Integer heapMiB;
 
     @Option(
@@ -152,6 +151,9 @@ public final class InitCommand implements Callable<Integer> {
         show(topology, grpc);
         warn(topology);
         output.note("wrote " + files.size() + " files to " + directory);
+        if (groups == 1 && nodes > 1) {
+            output.note("advice:   on hosts with 8 cores or more, use --groups 3, so that every host runs a leader");
+        }
         output.note("next:     on each host, unpack the release as " + installDir + ", copy "
                 + directory.resolve("HOST") + " there, and run: sudo sh HOST/install.sh");
         if (secrets == null) {
@@ -205,11 +207,6 @@ public final class InitCommand implements Callable<Integer> {
         } else if (nodes % 2 == 0) {
             output.warn("warning: a broker group of " + nodes + " nodes survives no more failures than one of "
                     + (nodes - 1));
-        }
-        int hostCount = topology.hosts().size();
-        if (heapMiB == null && topology.brokers().size() > hostCount * BROKERS_PER_HOST_WITH_DEFAULT_HEAP) {
-            output.warn("warning: a host runs more than " + BROKERS_PER_HOST_WITH_DEFAULT_HEAP
-                    + " brokers, and each takes up to a quarter of its memory as heap; set --heap");
         }
         List<String> unused = topology.hosts().stream()
                 .filter(host -> topology.on(host).isEmpty())

@@ -49,6 +49,21 @@ final class InitCommandTest {
     }
 
     @Test
+    void oneGroup_getsTheAdviceToUseThree_whoseBrokersShareTheHeap() throws IOException {
+        assertEquals(ExitCode.OK, init("--hosts=a,b,c"), err::toString);
+        assertTrue(out.toString().contains("8 cores or more, use --groups 3"), out::toString);
+        assertFalse(Files.readString(file("a/triadmq-broker-a-n0.service")).contains("TRIAD_BROKERS_ON_HOST"));
+        out.getBuffer().setLength(0);
+
+        assertEquals(ExitCode.OK, init("--hosts=a,b,c", "--groups=3", "--force"), err::toString);
+
+        assertFalse(out.toString().contains("--groups 3"), out::toString);
+        assertTrue(Files.readString(file("a/triadmq-broker-a-n0.service"))
+                .contains("\nEnvironment=TRIAD_BROKERS_ON_HOST=3\n"));
+        assertFalse(Files.readString(file("a/triadmq-namesrv.service")).contains("TRIAD_BROKERS_ON_HOST"));
+    }
+
+    @Test
     void hostsWithIpAddresses_areAllGrpcEndpoints() {
         assertEquals(ExitCode.OK, init("--hosts=10.0.0.1,10.0.0.2,10.0.0.3"), err::toString);
 
