@@ -115,6 +115,11 @@ metadata:
             # The broker finds its node id by looking for this name in dLegerPeers.
             - name: TRIAD_ADVERTISED_ADDR
               value: $(POD_NAME).{{ $domain }}
+            # Leaders spread over the Kubernetes nodes.
+            - name: TRIAD_MACHINE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: NAMESRV_ADDR
               value: {{ include "triadmq.nameServers" $ | quote }}
             - name: TRIAD_CONF_brokerName

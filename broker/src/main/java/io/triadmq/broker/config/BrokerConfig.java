@@ -198,6 +198,7 @@ public record BrokerConfig(
         ConfigValues values =
                 file == null ? ConfigValues.of("the defaults", Map.of()) : ConfigValues.read(file, environment);
         values.override("brokerIP1", "TRIAD_ADVERTISED_ADDR", environment.get("TRIAD_ADVERTISED_ADDR"), true);
+        values.override(LiveConfig.MACHINE_NAME, "TRIAD_MACHINE_NAME", environment.get("TRIAD_MACHINE_NAME"), false);
         overrides.forEach((key, value) -> values.override(key, COMMAND_LINE, value, true));
         values.override("namesrvAddr", "-Drocketmq.namesrv.addr", System.getProperty("rocketmq.namesrv.addr"), false);
         values.override("namesrvAddr", "NAMESRV_ADDR", environment.get("NAMESRV_ADDR"), false);

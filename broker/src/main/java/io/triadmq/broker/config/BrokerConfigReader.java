@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link BrokerConfig} from the given values, and lists the values in force. */
 final class BrokerConfigReader {
+    /** NameServers refuse a report with a longer name. */
+    private static final int MAX_MACHINE_NAME_CHARS = 255;
+
     private BrokerConfigReader() {}
 
     static BrokerConfig read(ConfigValues values, @Nullable Path file, Path home) {
@@ -21,6 +24,9 @@ final class BrokerConfigReader {
         values.review(remarks);
         reviewCombinations(values);
         values.flag(LiveConfig.SPREAD_LEADERS, true); // LiveConfig reads it from the effective values
+        if (values.textOr(LiveConfig.MACHINE_NAME, "").length() > MAX_MACHINE_NAME_CHARS) {
+            throw new ConfigException("key '" + LiveConfig.MACHINE_NAME + "' is longer than " + MAX_MACHINE_NAME_CHARS + " characters");
+        }
         ArchiveConfig.of(values); // only checked here; the archiver reads the effective values
         MetricsConfig metrics = NetworkKeys.metrics(values, warnings);
         NetworkConfig network = NetworkKeys.network(values, metrics.enabled() ? metrics.port() : 0, remarks);

@@ -87,6 +87,9 @@ final class BrokerKeys {
                         The node gives and takes leadership to [spread the
                         leaders](../operate/broker-groups.md#spreading-leaders) of broker groups that share
                         machines."""),
+                used(Section.GROUP, LiveConfig.MACHINE_NAME, "", false, """
+                        The node's machine, for spreading leaders. `TRIAD_MACHINE_NAME` sets it too.
+                        Default: the host of the node's Raft address"""),
                 accepted("enableDLegerCommitLog", "every log is replicated by Raft"),
                 used(Section.GROUP, "dLegerGroup", "", true, """
                         Only checked: the broker reports a name that differs from `brokerName`.

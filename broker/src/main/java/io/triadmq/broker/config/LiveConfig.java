@@ -8,6 +8,7 @@ import java.util.Set;
 /** The parts of a broker's configuration that can change while it runs. Thread-safe. */
 public final class LiveConfig {
     static final String SPREAD_LEADERS = "spreadLeaders";
+    static final String MACHINE_NAME = "machineName";
 
     /** What {@link #change} takes. */
     public static final Set<String> KEYS = Set.of(
@@ -20,6 +21,7 @@ public final class LiveConfig {
             "fileReservedTime");
 
     private final Map<String, String> entries;
+    private final String machineName;
     private volatile RetentionConfig retention;
     private volatile TopicPolicy topics;
     private volatile Restrictions restrictions;
@@ -27,6 +29,7 @@ public final class LiveConfig {
 
     public LiveConfig(BrokerConfig begin) {
         this.entries = new HashMap<>(begin.effective());
+        this.machineName = entries.getOrDefault(MACHINE_NAME, "");
         this.retention = begin.retention();
         this.topics = begin.topics();
         this.restrictions = begin.restrictions();
@@ -36,6 +39,11 @@ public final class LiveConfig {
     /** Whether this node gives and takes leadership to spread leaders over machines. */
     public boolean spreadLeaders() {
         return spreadLeaders;
+    }
+
+    /** This node's machine in the spreading of leaders; empty for the host of its Raft address. */
+    public String machineName() {
+        return machineName;
     }
 
     public Restrictions restrictions() {

@@ -1,5 +1,6 @@
 package io.triadmq.broker.wiring;
 
+import io.triadmq.broker.cluster.peer.FollowerStates;
 import io.triadmq.broker.cluster.groups.GroupReporter;
 import io.triadmq.broker.cluster.groups.LeaderSpreading;
 import io.triadmq.broker.cluster.groups.ManualTransfers;
@@ -69,6 +70,7 @@ final class SeveralGroups {
         drains = new DrainService(drain, remains, state.featureLevel(), services.proposer, catalog::leave, clock);
         manual = new ManualTransfers(state.settings(), services.proposer, clock);
         spreading = new LeaderSpreading(
+                node.live().machineName(),
                 status,
                 () -> cluster.followers.ask(TriadCode.WILLING_TO_LEAD),
                 () -> isAvailable() && node.live().spreadLeaders() && !manual.isRecent(),
@@ -137,7 +139,7 @@ final class SeveralGroups {
 
     /** An operator's transfer of leadership, which spreading must not reverse. */
     CompletableFuture<Void> handOverManually(String target) {
-        return isAvailable() && LeaderSpreading.spansMachines(status.get())
+        return isAvailable() && spreading.spansMachines(status.get())
                 ? manual.record()
                         .thenComposeAsync(
                                 recorded -> services.leaderTransfer.start(target),
@@ -163,6 +165,6 @@ final class SeveralGroups {
                 && node.live().spreadLeaders()
                 && self.role().equals(LogStatus.Role.FOLLOWER.name())
                 && self.refuses() == null;
-        return Command.response(request, ResponseCode.SUCCESS).withBody(willing ? self.toJson() : null);
+        return Command.response(request, ResponseCode.SUCCESS).with(FollowerStates.MACHINE, node.live().machineName()).withBody(willing ? self.toJson() : null);
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
  * The body of GROUP_REPORT: what the leader of a broker group tells each NameServer every second.
  *
  * @param digest the {@link ClusterSettings#digest} of the settings that the broker group has stored
- * @param machine the host of the leader's Raft address
+ * @param machine the leader's {@code machineName}, or else the host of the leader's Raft address
  * @param candidates the other machines that could take leadership now; empty if the leader must stay
  */
 public record GroupReport(String group, long term, long digest, String machine, List<String> candidates)

@@ -172,6 +172,7 @@ final class HelmIT {
 
         assertEquals("1073741824", variables.get("TRIAD_CONF_mappedFileSizeCommitLog"));
         assertEquals("a: \"b\" $(POD_NAME)", variables.get("TRIAD_CONF_zone"));
+        assertEquals("worker", variables.get("TRIAD_MACHINE_NAME"));
     }
 
     @Test

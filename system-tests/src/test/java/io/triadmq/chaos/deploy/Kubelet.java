@@ -46,13 +46,15 @@ final class Kubelet {
         this.listener = listener;
     }
 
-    /** Resolves the pod's name, ConfigMap keys, {@code $(NAME)} and {@code $$}. */
+    /** Resolves the pod's name, its node's name, ConfigMap keys, {@code $(NAME)} and {@code $$}. */
     static Map<String, String> environment(JsonNode container, String podName, JsonNode configMap) {
         Map<String, String> variables = new LinkedHashMap<>();
         for (JsonNode variable : container.get("env")) {
             String value;
             if (variable.at("/valueFrom/fieldRef/fieldPath").asText().equals("metadata.name")) {
                 value = podName;
+            } else if (variable.at("/valueFrom/fieldRef/fieldPath").asText().equals("spec.nodeName")) {
+                value = "worker";
             } else if (variable.at("/valueFrom/configMapKeyRef/name")
                     .asText("none")
                     .equals(configMap.at("/metadata/name").asText())) {

@@ -1,5 +1,6 @@
 package io.triadmq.broker.cluster.groups;
 
+import io.triadmq.broker.cluster.peer.FollowerStates.Answer;
 import io.triadmq.broker.cluster.peer.FollowerStates;
 import io.triadmq.broker.service.condition.ProgressConditions;
 import io.triadmq.protocol.cluster.GroupReport;
@@ -43,8 +44,9 @@ public final class LeaderSpreading {
 
     private record Advice(String machine, long heardNanos) {}
 
+    private final String machineName;
     private final Supplier<NodeStatus> status;
-    private final Supplier<CompletableFuture<List<NodeStatus>>> willingFollowers;
+    private final Supplier<CompletableFuture<List<Answer>>> willingFollowers;
     private final BooleanSupplier mayMove;
     private final Function<String, CompletableFuture<Void>> handOver;
     private final Executor timer;
@@ -63,17 +65,20 @@ public final class LeaderSpreading {
     private long pausedUntilNanos;
 
     /**
+     * @param machineName this node's setting; empty for the host of its Raft address
      * @param willingFollowers asks for the voters that may lead and have disk space
      * @param mayMove false while a setting or an operator's transfer keeps the leader in place
      * @param handOver transfers leadership to a node id
      */
     public LeaderSpreading(
+            String machineName,
             Supplier<NodeStatus> status,
-            Supplier<CompletableFuture<List<NodeStatus>>> willingFollowers,
+            Supplier<CompletableFuture<List<Answer>>> willingFollowers,
             BooleanSupplier mayMove,
             Function<String, CompletableFuture<Void>> handOver,
             Executor timer,
             LongSupplier nanoTime) {
+        this.machineName = machineName;
         this.status = status;
         this.willingFollowers = willingFollowers;
         this.mayMove = mayMove;
@@ -83,16 +88,19 @@ public final class LeaderSpreading {
         this.pausedUntilNanos = nanoTime.getAsLong();
     }
 
-    /** Whether the members of a broker group are on more than one machine. */
-    public static boolean spansMachines(NodeStatus node) {
-        return node.peers().keySet().stream()
-                        .map(member -> machineOf(member, node))
+    /** Whether the members of a broker group can be on more than one machine. */
+    public boolean spansMachines(NodeStatus node) {
+        return !machineName.isEmpty() || node.peers().keySet().stream()
+                        .map(member -> machineOf(null, member, node))
                         .distinct()
                         .count()
                 > 1;
     }
 
-    private static String machineOf(String member, NodeStatus witness) {
+    private static String machineOf(@Nullable String name, String member, NodeStatus witness) {
+        if (name != null && !name.isEmpty()) {
+            return name.toLowerCase(Locale.ROOT);
+        }
         String address = witness.peers().getOrDefault(member, "");
         String host =
                 address.substring(0, Math.max(0, address.lastIndexOf(':'))).toLowerCase(Locale.ROOT);
@@ -102,7 +110,7 @@ public final class LeaderSpreading {
     GroupReport report(long leaderTerm, long digest) {
         NodeStatus self = status.get();
         List<String> machines = leaderTerm == term ? List.copyOf(candidates.keySet()) : List.of();
-        return new GroupReport(self.group(), leaderTerm, digest, machineOf(self.nodeId(), self), machines);
+        return new GroupReport(self.group(), leaderTerm, digest, machineOf(machineName, self.nodeId(), self), machines);
     }
 
     /** @param machine null if the NameServer advises no move */
@@ -129,17 +137,22 @@ public final class LeaderSpreading {
     }
 
     /** A follower has caught up if it has applied what was committed one check ago. */
-    private void decide(NodeStatus self, List<NodeStatus> followers, long committed) {
+    private void decide(NodeStatus self, List<Answer> followers, long committed) {
         if (self.term() != term || nanoTime.getAsLong() - pausedUntilNanos < 0) {
             return;
         }
         Map<String, String> found = new TreeMap<>();
-        followers.stream()
-                .filter(follower -> follower.term() == term && self.peers().containsKey(follower.nodeId()))
-                .filter(follower -> !ProgressConditions.shouldNotLead(follower))
-                .filter(follower -> follower.appliedIndex() >= committed && FollowerStates.inSync(self, follower))
-                .forEach(follower -> found.putIfAbsent(machineOf(follower.nodeId(), self), follower.nodeId()));
-        found.remove(machineOf(self.nodeId(), self));
+        for (Answer answer : followers) {
+            NodeStatus follower = answer.status();
+            if (follower.term() == term
+                    && self.peers().containsKey(follower.nodeId())
+                    && !ProgressConditions.shouldNotLead(follower)
+                    && follower.appliedIndex() >= committed
+                    && FollowerStates.inSync(self, follower)) {
+                found.putIfAbsent(machineOf(answer.machineName(), follower.nodeId(), self), follower.nodeId());
+            }
+        }
+        found.remove(machineOf(machineName, self.nodeId(), self));
         candidates = found;
 
         List<String> machines =

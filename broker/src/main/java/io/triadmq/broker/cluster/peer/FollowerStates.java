@@ -22,6 +22,12 @@ public final class FollowerStates {
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
+    /** Optional field of the answer to WILLING_TO_LEAD: the follower's setting {@code machineName}. */
+    public static final String MACHINE = "machine";
+
+    /** @param machineName null or empty if the follower names none */
+    public record Answer(NodeStatus status, @Nullable String machineName) {}
+
     private final GroupMembership membership;
 
     public FollowerStates(GroupMembership membership) {
@@ -30,12 +36,12 @@ public final class FollowerStates {
 
     /** Those that answer, in order of their ids; nobody when this node does not lead. */
     public CompletableFuture<List<NodeStatus>> ask() {
-        return ask(TriadCode.NODE_STATUS);
+        return ask(TriadCode.NODE_STATUS).thenApply(answers -> answers.stream().map(Answer::status).toList());
     }
 
     /** The same with another request whose answer may have a status as its body. */
-    public CompletableFuture<List<NodeStatus>> ask(int code) {
-        List<CompletableFuture<@Nullable NodeStatus>> asked = membership.connectionsOfPeers().stream()
+    public CompletableFuture<List<Answer>> ask(int code) {
+        List<CompletableFuture<@Nullable Answer>> asked = membership.connectionsOfPeers().stream()
                 .map(FollowerConnection::unwrap)
                 .map(follower -> ask(follower, code))
                 .toList();
@@ -43,7 +49,7 @@ public final class FollowerStates {
                 .thenApply(all -> asked.stream()
                         .map(Environment.current()::join)
                         .flatMap(Stream::ofNullable)
-                        .sorted(Comparator.comparing(NodeStatus::nodeId))
+                        .sorted(Comparator.comparing(answer -> answer.status().nodeId()))
                         .toList());
     }
 
@@ -57,10 +63,10 @@ public final class FollowerStates {
     }
 
     /** Completes with null when there is no answer. */
-    private static CompletableFuture<@Nullable NodeStatus> ask(Connection follower, int code) {
+    private static CompletableFuture<@Nullable Answer> ask(Connection follower, int code) {
         return follower.invoke(Command.request(code), PATIENCE).handle((answer, failure) -> {
             byte[] body = answer == null ? null : answer.body();
-            return body == null ? null : NodeStatus.fromJson(body);
+            return answer == null || body == null ? null : new Answer(NodeStatus.fromJson(body), answer.fields().get(MACHINE));
         });
     }
 

@@ -1,5 +1,6 @@
 package io.triadmq.broker.cluster.groups;
 
+import io.triadmq.broker.cluster.peer.FollowerStates.Answer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.protocol.command.NodeStatus;
@@ -22,16 +23,24 @@ final class LeaderSpreadingTest {
     private long nanos;
     private String conditionOfN1 = "draining";
 
-    private final LeaderSpreading spreading = new LeaderSpreading(
-            () -> status("n0", 100),
-            () -> CompletableFuture.completedFuture(List.of(status("n1", appliedByN1), status("n2", 100))),
-            () -> mayMove,
-            target -> {
-                handedTo.add(target);
-                return CompletableFuture.failedFuture(new IllegalStateException("still leading"));
-            },
-            Runnable::run,
-            () -> nanos);
+    private List<String> machineNames = List.of("", "", "");
+    private LeaderSpreading spreading = newSpreading();
+
+    private LeaderSpreading newSpreading() {
+        return new LeaderSpreading(
+                machineNames.get(0),
+                () -> status("n0", 100),
+                () -> CompletableFuture.completedFuture(List.of(
+                        new Answer(status("n1", appliedByN1), machineNames.get(1)),
+                        new Answer(status("n2", 100), machineNames.get(2)))),
+                () -> mayMove,
+                target -> {
+                    handedTo.add(target);
+                    return CompletableFuture.failedFuture(new IllegalStateException("still leading"));
+                },
+                Runnable::run,
+                () -> nanos);
+    }
 
     private NodeStatus status(String id, long applied) {
         String json = """
@@ -60,6 +69,17 @@ final class LeaderSpreadingTest {
 
     private List<String> offered() {
         return spreading.report(3, 0).candidates();
+    }
+
+    @Test
+    void machineNames_countInsteadOfHosts() {
+        machineNames = List.of("Worker-1", "worker-1", "worker-2");
+        spreading = newSpreading();
+        pass(LONG_ENOUGH, null, null);
+        assertEquals("worker-1", spreading.report(3, 0).machine());
+        assertEquals(List.of("worker-2"), offered());
+        pass(LONG_ENOUGH, "worker-2", "worker-2");
+        assertEquals(List.of("n2"), handedTo);
     }
 
     @Test
