@@ -143,7 +143,8 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
             return false; // only the proxy serves gRPC, and the plain pair has the other rows
         }
         if (isSecure()) {
-            return row.takesTurns(); // the other rows have further clients, which get no credentials
+            return row.takesTurns()
+                    && !row.isSlowApply(); // the other rows have further clients, which get no credentials
         }
         if (isSyncFlush) {
             return Row.SYNC_FLUSH.contains(row);
@@ -151,7 +152,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
         if (row.isScale()) {
             return isOurs() || name.equals(SINGLE);
         }
-        if (row == Row.MANY_TOPICS || row == Row.OUTBOX_1K) {
+        if (row == Row.MANY_TOPICS || row == Row.OUTBOX_1K || row.isSlowApply()) {
             return isOurs(); // compared with another row of our own
         }
         // The pair and a single node have nobody who takes over; batches make no difference to DLedger's election.

@@ -15,6 +15,7 @@ import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -165,6 +166,15 @@ public final class LoadGenerator {
                 new Transactions(client, meter, topic, command.number("bytes"), command.number("threads"));
             case "async" ->
                 new AsyncSends(asyncSend(topic, command), meter, Schedule.unlimited(), command.number("inFlight"));
+            case "keys" -> {
+                byte[] body = Bodies.random(command.number("bytes"));
+                yield new AsyncSends(
+                        (due, done) -> client.sendInOrder(
+                                topic, "key-" + ThreadLocalRandom.current().nextInt(100_000), body, done),
+                        meter,
+                        Schedule.unlimited(),
+                        command.number("inFlight"));
+            }
             case "batch" ->
                 new BatchSends(
                         client,

@@ -38,6 +38,7 @@ public final class PreWarm {
             throws IOException, InterruptedException {
         List<Row> mix = rows.stream()
                 .filter(row -> row.takesTurns() && row != Row.CONSUME_1K && row != Row.FILTER_1K && row != Row.TX_1K)
+                .filter(row -> row != Row.DEDUP_128B) // Its keys would expire during other rows.
                 .toList();
         int weights = mix.stream().mapToInt(PreWarm::weight).sum();
         for (double pass : PASSES) {

@@ -26,6 +26,10 @@ public enum Row {
     RETRY_1K("retry-1k", "sent back once and consumed 1 s later, 128 threads, 1 KiB", 1024),
     FILTER_1K("filter-1k", "consume an eighth of a backlog by SQL92, 1 KiB; counted is what was scanned", 1024),
     QUERY_FLOOD("query-flood", "sync at 500/s, 1 KiB, while 8 connections search by key", 1024),
+    QUEUES_128B("queues-128b", "async, 1,024 in flight, 128 B, to 1,000 queues", 128),
+    KEYED_QUEUES_128B("keyed-queues-128b", "async, 1,024 in flight, 128 B, to 1,000 queues by sharding key", 128),
+    /** After the other sends, because its keys expire for 2 minutes more. */
+    DEDUP_128B("dedup-128b", "async, 1,024 in flight, 128 B, dedup.uniqKey=2m with a full table", 128),
     IDLE("idle", "nobody sends or consumes, 30 s", 1024),
     /** Late, and in no {@link PreWarm}: after transactions, a thread of RocketMQ's broker spins, which slows down later rows. */
     TX_1K("tx-1k", "transactions that commit, 128 threads, 1 KiB", 1024),
@@ -90,6 +94,16 @@ public enum Row {
         return this == JDBC_1K || this == OUTBOX_1K;
     }
 
+    /** Whether it measures a slow case of TriadMQ's apply thread. */
+    public boolean isSlowApply() {
+        return this == DEDUP_128B || hasManyQueues();
+    }
+
+    /** Such a row needs TriadMQ's client, whose producer stamps add a RocksDB row for each queue. */
+    boolean hasManyQueues() {
+        return this == QUEUES_128B || this == KEYED_QUEUES_128B;
+    }
+
     /** Whether it shows how TriadMQ scales, and compares with no other system. */
     public boolean isScale() {
         return this == MANY_CLIENTS || this == DEEP_BACKLOG;
@@ -99,7 +113,12 @@ public enum Row {
     boolean needsStockClient() {
         // Our client chooses the delay of a retry itself, and joins the messages of a queue that wait together; servers
         // at rest are the same whoever sent before. Who searches must be the same client for all of them.
-        return this == RETRY_1K || this == MANY_TOPICS || this == IDLE || this == QUERY_FLOOD || isScale();
+        return this == RETRY_1K
+                || this == DEDUP_128B
+                || this == MANY_TOPICS
+                || this == IDLE
+                || this == QUERY_FLOOD
+                || isScale();
     }
 
     /** Whether its figure is that of a load which can be stopped and started again. */
@@ -146,6 +165,7 @@ public enum Row {
         return switch (this) {
             case MANY_TOPICS -> 3L * ManyTopics.TOPICS;
             case JDBC_1K, OUTBOX_1K -> 1_000; // and each thread its database connection
+            case DEDUP_128B -> 1_100_000; // and the table of 1,000,000 keys evicts
             case GRPC_SEND_1K -> 1_000; // and each producer its connection
             default -> 0;
         };
@@ -158,6 +178,9 @@ public enum Row {
 
     /** Queues of the row's topic. */
     int queues() {
+        if (hasManyQueues()) {
+            return 1_000;
+        }
         if (this == MANY_CLIENTS) {
             return ManyClientsMeasurement.MEMBERS;
         }
@@ -172,7 +195,8 @@ public enum Row {
                 start.with("workload", "sync").with("threads", 128);
             case SYNC_32_1K, SYNC_32_128B -> start.with("workload", "sync").with("threads", 32);
             case SYNC_1_1K, ORDERED_SYNC_1K -> start.with("workload", "sync").with("threads", 1);
-            case ASYNC_1K, ASYNC_128B -> async(start, 0);
+            case ASYNC_1K, ASYNC_128B, DEDUP_128B, QUEUES_128B -> async(start, 0);
+            case KEYED_QUEUES_128B -> start.with("workload", "keys").with("inFlight", 1024);
             case ORDERED_ASYNC_1K -> async(start, 0).with("key", "order-1");
             case MANY_TOPICS -> async(start, ManyTopics.TOPICS);
             case DELAY_1K -> consumed(start, "delayed", topic);

@@ -6,6 +6,8 @@ import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.DiskWrites;
 import io.triadmq.bench.measure.WarmUp;
 import io.triadmq.bench.report.Result;
+import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.ops.load.Fields;
 import java.io.IOException;
@@ -140,6 +142,7 @@ public final class Session implements AutoCloseable {
                 .filter(i -> row.isGrpc() == clients.get(i).isGrpc())
                 .filter(i -> !row.needsStockClient() || clients.get(i).isStock())
                 .filter(i -> !needsOwnClient || !clients.get(i).isStock())
+                .filter(i -> !row.hasManyQueues() || !clients.get(i).isStock())
                 .filter(i -> clients.get(i).drives(row))
                 .boxed()
                 .toList();
@@ -169,6 +172,12 @@ public final class Session implements AutoCloseable {
         String topic = "bench-" + topics; // stored with every message, so as long as an application's
         GeneratorProcess creator = row.isGrpc() ? stock() : generator; // the gRPC SDK cannot create a topic
         creator.call(Fields.of("create").with("topic", topic).with("queues", row.queues()));
+        if (row == Row.DEDUP_128B) {
+            try (Admin admin = new Admin(cluster.nameServers(), Duration.ofSeconds(30))) {
+                admin.putTopic(new TopicSpec(
+                        topic, QUEUES, QUEUES, TopicSpec.READ_WRITE, false, Map.of("dedup.uniqKey", "2m")));
+            }
+        }
         return topic;
     }
 
