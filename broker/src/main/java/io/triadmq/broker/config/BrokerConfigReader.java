@@ -25,7 +25,8 @@ final class BrokerConfigReader {
         reviewCombinations(values);
         values.flag(LiveConfig.SPREAD_LEADERS, true); // LiveConfig reads it from the effective values
         if (values.textOr(LiveConfig.MACHINE_NAME, "").length() > MAX_MACHINE_NAME_CHARS) {
-            throw new ConfigException("key '" + LiveConfig.MACHINE_NAME + "' is longer than " + MAX_MACHINE_NAME_CHARS + " characters");
+            throw new ConfigException(
+                    "key '" + LiveConfig.MACHINE_NAME + "' is longer than " + MAX_MACHINE_NAME_CHARS + " characters");
         }
         ArchiveConfig.of(values); // only checked here; the archiver reads the effective values
         MetricsConfig metrics = NetworkKeys.metrics(values, warnings);

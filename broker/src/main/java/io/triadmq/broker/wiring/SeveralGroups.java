@@ -1,10 +1,10 @@
 package io.triadmq.broker.wiring;
 
-import io.triadmq.broker.cluster.peer.FollowerStates;
 import io.triadmq.broker.cluster.groups.GroupReporter;
 import io.triadmq.broker.cluster.groups.LeaderSpreading;
 import io.triadmq.broker.cluster.groups.ManualTransfers;
 import io.triadmq.broker.cluster.groups.NamespaceSwitch;
+import io.triadmq.broker.cluster.peer.FollowerStates;
 import io.triadmq.broker.service.catalog.Placements;
 import io.triadmq.broker.service.drain.DrainService;
 import io.triadmq.broker.service.drain.DrainState;
@@ -165,6 +165,8 @@ final class SeveralGroups {
                 && node.live().spreadLeaders()
                 && self.role().equals(LogStatus.Role.FOLLOWER.name())
                 && self.refuses() == null;
-        return Command.response(request, ResponseCode.SUCCESS).with(FollowerStates.MACHINE, node.live().machineName()).withBody(willing ? self.toJson() : null);
+        return Command.response(request, ResponseCode.SUCCESS)
+                .with(FollowerStates.MACHINE, node.live().machineName())
+                .withBody(willing ? self.toJson() : null);
     }
 }

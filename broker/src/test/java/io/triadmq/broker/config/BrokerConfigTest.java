@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
 import io.triadmq.raftlog.CommitLogConfig.Peer;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -242,6 +243,16 @@ final class BrokerConfigTest {
                 load(file, Map.of(), Map.of("TRIAD_ADVERTISED_ADDR", "9.9.9.9"))
                         .network()
                         .advertisedHost());
+    }
+
+    @Test
+    void machineName_comesFromTheEnvironment_unlessItIsSet(@TempDir Path own) throws IOException {
+        Path file = Files.writeString(own.resolve("broker.properties"), "brokerName = a\n");
+        Map<String, String> pod = Map.of("TRIAD_MACHINE_NAME", "worker-1");
+
+        assertEquals("worker-1", new LiveConfig(load(file, Map.of(), pod)).machineName());
+        assertEquals("rack", new LiveConfig(load(file, Map.of("machineName", "rack"), pod)).machineName());
+        assertThrows(ConfigException.class, () -> load(file, Map.of("machineName", "x".repeat(256)), pod));
     }
 
     private static BrokerConfig load(Path file, Map<String, String> overrides, Map<String, String> environment) {

@@ -13,6 +13,7 @@ import io.triadmq.client.route.Settings;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.message.SystemTopic;
@@ -122,12 +123,12 @@ public final class TransactionProducer implements AutoCloseable {
      *     {@link SendUnknownException} a check may follow, which must answer ROLLBACK
      */
     public TransactionResult send(Message message, LocalTransaction local) {
-        return run(message, Address.OF_THE_MESSAGE, local, true).join();
+        return Environment.current().join(run(message, Address.OF_THE_MESSAGE, local, true));
     }
 
     /** As {@link #send(Message, LocalTransaction)}, to a certain queue. */
     public TransactionResult send(Message message, MessageQueue queue, LocalTransaction local) {
-        return run(message, Address.of(queue), local, true).join();
+        return Environment.current().join(run(message, Address.of(queue), local, true));
     }
 
     /**
@@ -136,12 +137,12 @@ public final class TransactionProducer implements AutoCloseable {
      * @throws TransactionCallbackException with such an exception as its cause; a check resolves the message
      */
     public TransactionResult send(Message message, ThrowingLocalTransaction local) {
-        return run(message, Address.OF_THE_MESSAGE, local, true).join();
+        return Environment.current().join(run(message, Address.OF_THE_MESSAGE, local, true));
     }
 
     /** As {@link #send(Message, ThrowingLocalTransaction)}, to a certain queue. */
     public TransactionResult send(Message message, MessageQueue queue, ThrowingLocalTransaction local) {
-        return run(message, Address.of(queue), local, true).join();
+        return Environment.current().join(run(message, Address.of(queue), local, true));
     }
 
     /**

@@ -23,6 +23,7 @@ final class NodeSettings {
             "dLegerPeers",
             "dLegerGroup",
             "listenPort",
+            "machineName",
             "raftPort",
             "metricsPromExporterPort",
             "storePathRootDir",

@@ -1,7 +1,7 @@
 package io.triadmq.broker.cluster.groups;
 
-import io.triadmq.broker.cluster.peer.FollowerStates.Answer;
 import io.triadmq.broker.cluster.peer.FollowerStates;
+import io.triadmq.broker.cluster.peer.FollowerStates.Answer;
 import io.triadmq.broker.service.condition.ProgressConditions;
 import io.triadmq.protocol.cluster.GroupReport;
 import io.triadmq.protocol.command.NodeStatus;
@@ -90,11 +90,12 @@ public final class LeaderSpreading {
 
     /** Whether the members of a broker group can be on more than one machine. */
     public boolean spansMachines(NodeStatus node) {
-        return !machineName.isEmpty() || node.peers().keySet().stream()
-                        .map(member -> machineOf(null, member, node))
-                        .distinct()
-                        .count()
-                > 1;
+        return !machineName.isEmpty()
+                || node.peers().keySet().stream()
+                                .map(member -> machineOf(null, member, node))
+                                .distinct()
+                                .count()
+                        > 1;
     }
 
     private static String machineOf(@Nullable String name, String member, NodeStatus witness) {

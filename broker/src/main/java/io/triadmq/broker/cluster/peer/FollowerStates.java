@@ -36,7 +36,8 @@ public final class FollowerStates {
 
     /** Those that answer, in order of their ids; nobody when this node does not lead. */
     public CompletableFuture<List<NodeStatus>> ask() {
-        return ask(TriadCode.NODE_STATUS).thenApply(answers -> answers.stream().map(Answer::status).toList());
+        return ask(TriadCode.NODE_STATUS)
+                .thenApply(answers -> answers.stream().map(Answer::status).toList());
     }
 
     /** The same with another request whose answer may have a status as its body. */
@@ -66,7 +67,9 @@ public final class FollowerStates {
     private static CompletableFuture<@Nullable Answer> ask(Connection follower, int code) {
         return follower.invoke(Command.request(code), PATIENCE).handle((answer, failure) -> {
             byte[] body = answer == null ? null : answer.body();
-            return answer == null || body == null ? null : new Answer(NodeStatus.fromJson(body), answer.fields().get(MACHINE));
+            return answer == null || body == null
+                    ? null
+                    : new Answer(NodeStatus.fromJson(body), answer.fields().get(MACHINE));
         });
     }
 

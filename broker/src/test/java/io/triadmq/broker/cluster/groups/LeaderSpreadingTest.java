@@ -1,8 +1,8 @@
 package io.triadmq.broker.cluster.groups;
 
-import io.triadmq.broker.cluster.peer.FollowerStates.Answer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.cluster.peer.FollowerStates.Answer;
 import io.triadmq.protocol.command.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
