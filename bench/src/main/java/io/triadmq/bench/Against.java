@@ -1,6 +1,8 @@
 package io.triadmq.bench;
 
+import io.triadmq.bench.cluster.Links;
 import io.triadmq.bench.cluster.TriadCluster;
+import io.triadmq.bench.cluster.TriadCluster.SetUp;
 import io.triadmq.bench.measure.Footprint;
 import io.triadmq.bench.report.Rounds;
 import io.triadmq.bench.report.RoundsTable;
@@ -19,11 +21,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -70,6 +74,9 @@ public final class Against implements Callable<Integer> {
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker (default: ${DEFAULT-VALUE}).")
     private String heap = "1g";
+
+    @Mixin
+    private ClusterOptions options = new ClusterOptions();
 
     @Option(
             names = "--jvm",
@@ -129,18 +136,33 @@ public final class Against implements Callable<Integer> {
         List<Row> wanted = checkedRows();
         Build other = Build.in(baseline);
         PrintWriter out = commandLine.getOut();
-        Conditions.describe(heap).forEach((name, value) -> out.println(name + ": " + value));
+        options.describe(wanted, Conditions.describe(heap)).forEach((name, value) -> out.println(name + ": " + value));
         out.println("further JVM flags: " + ourFlags + ", baseline " + baselineFlags);
         out.printf(
                 "baseline: %s%nflush: %s%n%n",
                 commit, (syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH") + (secure ? "; this checkout runs secure" : ""));
         List<Rounds> results = new ArrayList<>();
-        try (RpcClient rpc = RpcClients.create();
+        // An older load generator lacks the loads of the rows with a link.
+        Build theirClient = options.hasLink(wanted) ? Build.own() : other;
+        try (Links links = options.open(wanted);
+                RpcClient rpc = RpcClients.create();
                 DataDirectory data = DataDirectory.create(directory, keep);
-                TriadCluster ours = start(Build.own(), ourFlags, "this", secure, data, rpc);
-                TriadCluster theirs = start(other, baselineFlags, "base", false, data, rpc);
-                Session ourSession = open(ours, Build.own(), "this");
-                Session theirSession = open(theirs, other, "baseline")) {
+                TriadCluster ours = start(
+                        Build.own(),
+                        ourFlags,
+                        "this",
+                        new SetUp(3, syncFlush, secure, hasGrpcRow(), options.settings(), links),
+                        data,
+                        rpc);
+                TriadCluster theirs = start(
+                        other,
+                        baselineFlags,
+                        "base",
+                        new SetUp(3, syncFlush, false, hasGrpcRow(), Map.of(), links),
+                        data,
+                        rpc);
+                Session ourSession = open(ours, Build.own(), "this", links);
+                Session theirSession = open(theirs, theirClient, "baseline", links)) {
             Turns turns = new Turns(ourSession, theirSession, rounds);
             for (Row row : wanted) {
                 data.checkRoom();
@@ -180,6 +202,7 @@ public final class Against implements Callable<Integer> {
         }
         try {
             List<Row> wanted = rows.stream().map(Row::of).toList();
+            options.check(wanted);
             Turns.check(wanted, rounds, onlyClient != Client.OWN);
             if (secure && hasGrpcRow()) {
                 throw new IllegalArgumentException("the gRPC load has no credentials; leave --secure out");
@@ -195,20 +218,17 @@ public final class Against implements Callable<Integer> {
     }
 
     private TriadCluster start(
-            Build build, List<String> flags, String name, boolean secured, DataDirectory data, RpcClient rpc)
+            Build build, List<String> flags, String name, SetUp setUp, DataDirectory data, RpcClient rpc)
             throws InterruptedException {
         JvmSpec jvm = build.jvm(heap);
         JvmSpec flagged = jvm.withArguments(
                 Stream.concat(jvm.arguments().stream(), flags.stream()).toList());
-        Path home = data.path().resolve(name);
-        TriadCluster cluster = hasGrpcRow()
-                ? TriadCluster.withGrpc(3, syncFlush, flagged, home, rpc)
-                : new TriadCluster(3, syncFlush, secured, flagged, home, rpc);
+        TriadCluster cluster = new TriadCluster(setUp, flagged, data.path().resolve(name), rpc);
         data.started(cluster);
         return cluster;
     }
 
-    private Session open(TriadCluster cluster, Build build, String name) throws Exception {
+    private Session open(TriadCluster cluster, Build build, String name, Links links) throws Exception {
         cluster.awaitReady(READY_PATIENCE);
         List<LoadClient> clients = new ArrayList<>();
         if (onlyClient != Client.OWN) {
@@ -226,6 +246,7 @@ public final class Against implements Callable<Integer> {
                 syncFlush,
                 Duration.ZERO,
                 clients,
-                Effort.TURNS.withWarmUp(warmUpSeconds == null ? null : Duration.ofSeconds(warmUpSeconds)));
+                Effort.TURNS.withWarmUp(warmUpSeconds == null ? null : Duration.ofSeconds(warmUpSeconds)),
+                row -> links.shape(options.linkOf(row)));
     }
 }

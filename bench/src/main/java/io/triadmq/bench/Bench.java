@@ -1,6 +1,7 @@
 package io.triadmq.bench;
 
 import io.triadmq.bench.cluster.Cluster;
+import io.triadmq.bench.cluster.Links;
 import io.triadmq.bench.measure.Floor;
 import io.triadmq.bench.report.Chart;
 import io.triadmq.bench.report.Report;
@@ -12,6 +13,7 @@ import io.triadmq.bench.run.LoadClient;
 import io.triadmq.bench.run.PreWarm;
 import io.triadmq.bench.run.Row;
 import io.triadmq.bench.run.Session;
+import io.triadmq.bench.run.Turns;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
@@ -32,6 +34,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -82,11 +85,17 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--peers-only", description = "Leave TriadMQ out.")
     private boolean peersOnly;
 
+    @Option(names = "--client", paramLabel = "NAME", description = "Load TriadMQ only with this one: stock or own.")
+    private Against.@Nullable Client onlyClient;
+
     @Option(names = "--flush", paramLabel = "MODE", description = "async, sync or both (default; quick: async).")
     private @Nullable String flush;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker (default: ${DEFAULT-VALUE}).")
     private String heap = "1g";
+
+    @Mixin
+    private ClusterOptions options = new ClusterOptions();
 
     @Option(names = "--kills", paramLabel = "N", description = "Leader kills of the failover row.")
     private @Nullable Integer kills;
@@ -120,7 +129,9 @@ public final class Bench implements Callable<Integer> {
     private boolean listLibraries;
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new Bench()).execute(args));
+        System.exit(new CommandLine(new Bench())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(args));
     }
 
     @Override
@@ -139,15 +150,22 @@ public final class Bench implements Callable<Integer> {
             out.flush();
             return 0;
         }
-        Report report = new Report(Conditions.describe(heap));
+        Report report = new Report(options.describe(wantedRows(), Conditions.describe(heap)));
         if (!preWarm.isZero()) {
             report.conditions().put("preWarm", preWarm.toSeconds() + " s of mixed load on each system");
         }
-        try (RpcClient rpc = RpcClients.create();
+        Links opened;
+        try {
+            opened = options.open(wantedRows());
+        } catch (IOException e) {
+            return failed(e);
+        }
+        try (Links links = opened;
+                RpcClient rpc = RpcClients.create();
                 DataDirectory data = DataDirectory.create(directory, keep)) {
             measureFloor(data, report, out);
             for (Map.Entry<SystemUnderTest, List<Row>> step : plan.entrySet()) {
-                measure(step.getKey(), data, rpc, step.getValue(), effort, report, out);
+                measure(step.getKey(), data, rpc, links, step.getValue(), effort, report, out);
                 save(report);
             }
             save(report);
@@ -171,6 +189,8 @@ public final class Bench implements Callable<Integer> {
         Map<SystemUnderTest, List<Row>> plan = new LinkedHashMap<>();
         try {
             List<Row> wanted = wantedRows();
+            options.check(wanted);
+            Turns.checkClient(wanted, onlyClient != Against.Client.OWN);
             for (SystemUnderTest system : SystemUnderTest.choose(!peersOnly, wantedPeers(), flushModes())) {
                 List<Row> measured = wanted.stream()
                         .filter(system::measures)
@@ -264,6 +284,7 @@ public final class Bench implements Callable<Integer> {
             SystemUnderTest system,
             DataDirectory data,
             RpcClient rpc,
+            Links links,
             List<Row> wanted,
             Effort effort,
             Report report,
@@ -271,13 +292,13 @@ public final class Bench implements Callable<Integer> {
             throws IOException, InterruptedException {
         Path directoryOfSystem = data.path().resolve(system.key());
         long start = System.nanoTime();
-        try (Cluster cluster = system.start(heap, peerLibraries, directoryOfSystem, rpc)) {
+        try (Cluster cluster = system.start(heap, peerLibraries, directoryOfSystem, rpc, options.settings(), links)) {
             data.started(cluster);
             out.printf("%n%s%n", cluster.setUp());
             out.flush();
             cluster.awaitReady(READY_PATIENCE);
             Duration untilReady = Duration.ofNanos(System.nanoTime() - start);
-            measureRows(system, cluster, data, untilReady, wanted, effort, report, out);
+            measureRows(system, cluster, data, links, untilReady, wanted, effort, report, out);
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
@@ -287,6 +308,7 @@ public final class Bench implements Callable<Integer> {
             out.println("  FAILED: " + reason);
             out.flush();
         }
+        links.clear();
         data.ended();
         data.remove(directoryOfSystem);
     }
@@ -295,19 +317,31 @@ public final class Bench implements Callable<Integer> {
             SystemUnderTest system,
             Cluster cluster,
             DataDirectory data,
+            Links links,
             Duration untilReady,
             List<Row> wanted,
             Effort effort,
             Report report,
             PrintWriter out)
             throws Exception {
-        List<LoadClient> all = system.clients(peerLibraries, wanted);
+        List<LoadClient> all = new ArrayList<>(system.clients(peerLibraries, wanted));
+        if (onlyClient != null && Report.isOurs(system.name())) {
+            String other = onlyClient == Against.Client.OWN ? "stock" : "own";
+            all.removeIf(client -> client.name().equals(other));
+        }
         List<LoadClient> clients = targets ? TargetsPreset.clients(system, all) : all;
         Consumer<String> progress = line -> {
             out.println("  " + line);
             out.flush();
         };
-        try (Session session = new Session(cluster, system.name(), system.isSyncFlush(), untilReady, clients, effort)) {
+        try (Session session = new Session(
+                cluster,
+                system.name(),
+                system.isSyncFlush(),
+                untilReady,
+                clients,
+                effort,
+                row -> links.shape(options.linkOf(row)))) {
             // A lone row needs no mix: its own warm-up ends as soon as the JIT is quiet.
             if (!preWarm().isZero() && (wanted.size() > 1 || !targets)) {
                 PreWarm.run(session, wanted, preWarm(), data::checkRoom, progress);
@@ -335,6 +369,7 @@ public final class Bench implements Callable<Integer> {
         }
         if (wanted.isEmpty()) {
             wanted.addAll(quick ? Row.QUICK : Row.FULL);
+            wanted.removeIf(row -> row == Row.FAILOVER && options.hasLink(List.of(row)));
         }
         return List.copyOf(wanted);
     }

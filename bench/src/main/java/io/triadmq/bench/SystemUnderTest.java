@@ -2,6 +2,7 @@ package io.triadmq.bench;
 
 import io.triadmq.bench.cluster.Cluster;
 import io.triadmq.bench.cluster.KafkaCluster;
+import io.triadmq.bench.cluster.Links;
 import io.triadmq.bench.cluster.RocketMqCluster;
 import io.triadmq.bench.cluster.RocketMqSetUp;
 import io.triadmq.bench.cluster.TriadCluster;
@@ -15,7 +16,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -41,6 +44,10 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
     /** No linger suits synchronous senders, and the default of 5 ms suits a stream. */
     private static final List<String> KAFKA_VARIANTS = List.of("linger.ms=0", "linger.ms=5");
 
+    /** Kafka compresses in the producer, and larger batches compress better. */
+    private static final List<String> KAFKA_JSON_VARIANTS = List.of(
+            "compression.type=zstd", "compression.type=zstd,compression.zstd.level=1,batch.size=131072", "linger.ms=5");
+
     /** The other rows need a feature or a protocol of RocketMQ, or a single leader. */
     private static final Set<Row> KAFKA_ROWS = Set.of(
             Row.SYNC_1_1K,
@@ -55,6 +62,8 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
             Row.BATCH_1K,
             Row.E2E_500,
             Row.CONSUME_1K,
+            Row.ZONES_1K,
+            Row.NARROW_JSON_1K,
             Row.IDLE);
 
     private static final String PEER_VERSION = "5.5.0";
@@ -159,28 +168,39 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
         return row != Row.FAILOVER || isOurs() || peer == RocketMqSetUp.DLEDGER;
     }
 
-    Cluster start(String heap, Path peerLibraries, Path directory, RpcClient rpc) throws Exception {
+    Cluster start(
+            String heap, Path peerLibraries, Path directory, RpcClient rpc, Map<String, String> settings, Links links)
+            throws Exception {
         if (isKafka()) {
             return new KafkaCluster(
-                    heap, peerLibraries.resolveSibling(KAFKA), locationOf(LoadGenerator.class), directory);
-        }
-        if (name.equals(Report.OURS_SECURE)) {
-            return new TriadCluster(3, isSyncFlush, true, Build.own().jvm(heap), directory, rpc);
+                    heap, peerLibraries.resolveSibling(KAFKA), locationOf(LoadGenerator.class), directory, links);
         }
         if (peer == null) {
-            return TriadCluster.withGrpc(
-                    isOurs() ? 3 : 1, isSyncFlush, Build.own().jvm(heap), directory, rpc);
+            TriadCluster.SetUp setUp = new TriadCluster.SetUp(
+                    name.equals(SINGLE) ? 1 : 3, isSyncFlush, isSecure(), !isSecure(), settings, links);
+            return new TriadCluster(setUp, Build.own().jvm(heap), directory, rpc);
         }
         Path libraries = peer.hasProxy() ? peerLibraries.resolveSibling(PROXY_LIBRARIES) : peerLibraries;
         return new RocketMqCluster(
-                peer, isSyncFlush, PEER_VERSION, heap, libraries, locationOf(LoadGenerator.class), directory, rpc);
+                peer,
+                isSyncFlush,
+                PEER_VERSION,
+                heap,
+                libraries,
+                locationOf(LoadGenerator.class),
+                directory,
+                rpc,
+                links);
     }
 
     /** The clients that load it with these rows: the same stock clients everywhere, and our own against TriadMQ. */
     List<LoadClient> clients(Path peerLibraries, List<Row> rows) {
         if (isKafka()) {
             return List.of(new LoadClient("stock", KAFKA_CLIENT, generatorWith(peerLibraries.resolveSibling(KAFKA)))
-                    .withVariants(KAFKA_VARIANTS));
+                    .withVariants(rows.stream()
+                            .collect(Collectors.toMap(
+                                    row -> row,
+                                    row -> row == Row.NARROW_JSON_1K ? KAFKA_JSON_VARIANTS : KAFKA_VARIANTS))));
         }
         List<LoadClient> clients = new ArrayList<>(List.of(stockClient(peerLibraries)));
         if (Report.isOurs(name) && !rows.stream().allMatch(Row::isGrpc)) {

@@ -50,15 +50,18 @@ final class BrokerTable {
 
     /** Where the leader's CommitLog ends, counted from the first byte that was ever in it. */
     long commitLogEnd() throws InterruptedException, ExecutionException, TimeoutException {
+        return Long.parseLong(runtimeInfo().getOrDefault("commitLogMaxOffset", "none"));
+    }
+
+    /** The leader's numbers. */
+    Map<String, String> runtimeInfo() throws InterruptedException, ExecutionException, TimeoutException {
         String leader = addresses().get(0L);
         if (leader == null) {
             throw new IllegalStateException("nobody leads " + group + ", so there is no CommitLog to ask for");
         }
         Command answer = rpc.invoke(leader, Command.request(RequestCode.GET_BROKER_RUNTIME_INFO), CALL_PATIENCE)
                 .get(2 * CALL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        Map<String, String> numbers =
-                BodyCodec.decode(answer.body(), KVTable.class).table();
-        return Long.parseLong(numbers.getOrDefault("commitLogMaxOffset", "none"));
+        return BodyCodec.decode(answer.body(), KVTable.class).table();
     }
 
     /** See {@link Cluster#createGroupAtStart}. */

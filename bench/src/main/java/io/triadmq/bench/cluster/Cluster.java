@@ -4,6 +4,7 @@ import io.triadmq.ops.security.ClientAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A running cluster of servers, whoever made them. Used by one thread. */
@@ -40,6 +41,11 @@ public interface Cluster extends AutoCloseable {
 
     /** Bytes that ever went into the leader's CommitLog. */
     long commitLogBytes() throws Exception;
+
+    /** The leader's counts of the units that carry messages, by unit: {@code Entry} and {@code Request}. Empty if it has none. */
+    default Map<String, Long> batchCounters() throws Exception {
+        return Map.of();
+    }
 
     /** Where all data lies. */
     Path directory();

@@ -48,7 +48,7 @@ public final class KafkaCluster implements Cluster {
      * @param libraries directory with the released jars
      * @param ownClasses jar or directory with {@link Leash}
      */
-    public KafkaCluster(String heap, Path libraries, String ownClasses, Path directory)
+    public KafkaCluster(String heap, Path libraries, String ownClasses, Path directory, Links links)
             throws IOException, InterruptedException {
         this.version = versionIn(libraries);
         this.heap = heap;
@@ -62,6 +62,9 @@ public final class KafkaCluster implements Cluster {
         format();
         List<String> flags = new ArrayList<>(List.of("-Xms" + heap, "-Xmx" + heap));
         flags.addAll(JVM_FLAGS);
+        for (int node = 0; node < NODES; node++) {
+            links.carry(settings.replicationPort(node));
+        }
         for (int node = 0; node < NODES; node++) {
             nodes.add(java(
                     "n" + node,

@@ -10,10 +10,10 @@ import java.util.stream.IntStream;
 /**
  * The settings of Kafka nodes that are both broker and KRaft controller. All other settings keep their defaults.
  *
- * @param ports the broker port of each node; the next port is its controller's
+ * @param ports the broker port of each node; the next two ports are for its controller and for replication
  */
 record KafkaSettings(List<Integer> ports) {
-    static final int PORTS_PER_NODE = 2;
+    static final int PORTS_PER_NODE = 3;
     private static final String HOST = "127.0.0.1";
 
     String address(int node) {
@@ -22,6 +22,10 @@ record KafkaSettings(List<Integer> ports) {
 
     private String controllerAddress(int node) {
         return HOST + ":" + (ports.get(node) + 1);
+    }
+
+    int replicationPort(int node) {
+        return ports.get(node) + 2;
     }
 
     Map<String, String> of(int node, Path data) {
@@ -34,7 +38,13 @@ record KafkaSettings(List<Integer> ports) {
                 IntStream.range(0, ports.size())
                         .mapToObj(i -> i + "@" + controllerAddress(i))
                         .collect(Collectors.joining(",")));
-        settings.put("listeners", "PLAINTEXT://" + address(node) + ",CONTROLLER://" + controllerAddress(node));
+        settings.put(
+                "listeners",
+                "PLAINTEXT://" + address(node) + ",CONTROLLER://" + controllerAddress(node) + ",REPLICATION://" + HOST
+                        + ":" + replicationPort(node));
+        settings.put(
+                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,REPLICATION:PLAINTEXT");
+        settings.put("inter.broker.listener.name", "REPLICATION");
         settings.put("controller.listener.names", "CONTROLLER");
         settings.put("log.dirs", data.toString());
         settings.put("default.replication.factor", replicas);

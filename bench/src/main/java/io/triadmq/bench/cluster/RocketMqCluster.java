@@ -68,7 +68,8 @@ public final class RocketMqCluster implements Cluster {
             Path libraries,
             String ownClasses,
             Path directory,
-            RpcClient rpc)
+            RpcClient rpc,
+            Links links)
             throws IOException {
         this.setUp = setUp;
         this.syncFlush = syncFlush;
@@ -82,6 +83,9 @@ public final class RocketMqCluster implements Cluster {
         ports = IntStream.range(0, setUp.nodes())
                 .mapToObj(i -> new RocketMqPorts(blocks.take(RocketMqPorts.BLOCK)))
                 .toList();
+        for (RocketMqPorts each : ports) {
+            links.carry(setUp.isDledger() ? each.dledger() : each.replication());
+        }
         proxyPort = setUp.hasProxy() ? blocks.take(2) : 0;
         security = setUp == RocketMqSetUp.PAIR_SECURE ? new RocketMqSecurity(directory.resolve("security")) : null;
         table = new BrokerTable(security == null ? rpc : security.rpc(), nameServerAddress, GROUP);

@@ -5,12 +5,16 @@ import io.triadmq.ops.cluster.FlushMode;
 import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodePlan;
+import io.triadmq.ops.cluster.NodeSite;
+import io.triadmq.ops.cluster.Placement;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.ops.security.ClientAccess;
 import io.triadmq.protocol.transport.RpcClient;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,51 +31,75 @@ public final class TriadCluster implements Cluster {
     private final @Nullable RpcClient secureRpc;
     private final BrokerTable table;
     private final boolean syncFlush;
+    private final Map<String, String> settings;
     private final int heapMiB;
     private @Nullable NodePlan killed;
 
     /**
-     * Starts all processes.
-     *
-     * @param nodes of the group
-     * @param jvm says which build the nodes run, and with what heap
+     * @param nodes of the broker group
+     * @param secure with mutual TLS and authentication on every port
+     * @param grpc the brokers also serve gRPC, as they do on the standard ports
+     * @param settings of every broker, beyond the defaults
      */
+    public record SetUp(
+            int nodes, boolean syncFlush, boolean secure, boolean grpc, Map<String, String> settings, Links links) {}
+
+    /** A cluster with default settings on loopback. */
     public TriadCluster(int nodes, boolean syncFlush, JvmSpec jvm, Path directory, RpcClient rpc)
             throws InterruptedException {
-        this(nodes, syncFlush, false, jvm, directory, rpc);
+        this(new SetUp(nodes, syncFlush, false, false, Map.of(), Links.direct()), jvm, directory, rpc);
     }
 
-    /** @param secure with mutual TLS and authentication on every port */
-    public TriadCluster(int nodes, boolean syncFlush, boolean secure, JvmSpec jvm, Path directory, RpcClient rpc)
-            throws InterruptedException {
-        this(nodes, syncFlush, secure, false, jvm, directory, rpc);
-    }
-
-    /** A cluster whose brokers also serve gRPC, as they do on the standard ports. */
+    /** The same with gRPC. */
     public static TriadCluster withGrpc(int nodes, boolean syncFlush, JvmSpec jvm, Path directory, RpcClient rpc)
             throws InterruptedException {
-        return new TriadCluster(nodes, syncFlush, false, true, jvm, directory, rpc);
+        return new TriadCluster(
+                new SetUp(nodes, syncFlush, false, true, Map.of(), Links.direct()), jvm, directory, rpc);
     }
 
-    private TriadCluster(
-            int nodes, boolean syncFlush, boolean secure, boolean grpc, JvmSpec jvm, Path directory, RpcClient rpc)
-            throws InterruptedException {
-        this.nodes = nodes;
-        this.syncFlush = syncFlush;
+    /**
+     * Starts all processes.
+     *
+     * @param jvm says which build the nodes run, and with what heap
+     */
+    public TriadCluster(SetUp setUp, JvmSpec jvm, Path directory, RpcClient rpc) throws InterruptedException {
+        this.nodes = setUp.nodes();
+        this.syncFlush = setUp.syncFlush();
+        this.settings = setUp.settings();
         this.heapMiB = jvm.brokerHeapMiB();
-        ClusterSpec spec = ClusterSpec.in(directory)
+        ClusterSpec.Builder builder = ClusterSpec.in(directory)
                 .nodesPerGroup(nodes)
                 .flush(syncFlush ? FlushMode.SYNC : FlushMode.ASYNC)
-                .secure(secure)
-                .grpc(grpc)
+                .secure(setUp.secure())
+                .grpc(setUp.grpc())
                 .jvm(jvm)
-                .brokerProperty("mappedFileSizeCommitLog", Long.toString(SEGMENT_BYTES))
-                .build();
+                .placement(behind(setUp.links()))
+                .brokerProperty("mappedFileSizeCommitLog", Long.toString(SEGMENT_BYTES));
+        settings.forEach(builder::brokerProperty);
+        ClusterSpec spec = builder.build();
         cluster = LocalCluster.start(spec);
         secureRpc = cluster.clientAccess()
                 .map(access -> RpcClients.create(access.credentials(), access.tls()))
                 .orElse(null);
         table = new BrokerTable(secureRpc == null ? rpc : secureRpc, nameServers(), GROUP);
+    }
+
+    private static Placement behind(Links links) {
+        return new Placement() {
+            @Override
+            public NodeSite siteOf(String name) {
+                return LOOPBACK.siteOf(name);
+            }
+
+            @Override
+            public void planned(List<NodePlan> plans) throws IOException {
+                for (NodePlan node : plans) {
+                    if (node.isBroker()) {
+                        links.carry(node.raftPort());
+                    }
+                }
+            }
+        };
     }
 
     @Override
@@ -81,7 +109,8 @@ public final class TriadCluster implements Cluster {
 
     @Override
     public String setUp() {
-        return "TriadMQ x" + nodes + (secureRpc == null ? ", default settings, " : ", mutual TLS and authentication, ")
+        return "TriadMQ x" + nodes + (secureRpc == null ? "" : ", mutual TLS and authentication")
+                + (settings.isEmpty() ? ", default settings, " : ", " + settings + ", ")
                 + (syncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH") + ", heap " + heapMiB + " MiB per broker";
     }
 
@@ -125,6 +154,15 @@ public final class TriadCluster implements Cluster {
     @Override
     public long commitLogBytes() throws Exception {
         return table.commitLogEnd();
+    }
+
+    @Override
+    public Map<String, Long> batchCounters() throws Exception {
+        Map<String, String> numbers = table.runtimeInfo();
+        Map<String, Long> counters = new LinkedHashMap<>();
+        counters.put("Entry", Long.parseLong(numbers.getOrDefault("raftCommittedIndex", "0")));
+        counters.put("Request", Long.parseLong(numbers.getOrDefault("putRequestsTotal", "0")));
+        return counters;
     }
 
     @Override

@@ -18,8 +18,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Apache Kafka's own producer and consumer with their default settings and {@code acks=all}. A variant is one more
- * producer setting, such as {@code linger.ms=0}; each variant has its own producer.
+ * Apache Kafka's own producer and consumer with their default settings and {@code acks=all}. A variant has further
+ * producer settings with commas between them, such as {@code linger.ms=0}; each variant has its own producer.
  */
 public final class KafkaStockClient implements MessagingClient {
     private static final String DEFAULTS = "";
@@ -41,8 +41,10 @@ public final class KafkaStockClient implements MessagingClient {
     private static Producer<byte[], byte[]> newProducer(String brokers, String variant) {
         Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", brokers, "acks", "all"));
         if (!variant.equals(DEFAULTS)) {
-            int separator = variant.indexOf('=');
-            settings.put(variant.substring(0, separator), variant.substring(separator + 1));
+            for (String setting : variant.split(",", -1)) {
+                int separator = setting.indexOf('=');
+                settings.put(setting.substring(0, separator), setting.substring(separator + 1));
+            }
         }
         return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -130,10 +131,10 @@ public final class LoadGenerator {
 
     /** If the command has several topics, the sends go to {@code topic-0}, {@code topic-1}, ... in turn. */
     private AsyncSends.Send asyncSend(String topic, Fields command) {
-        byte[] body = Bodies.random(command.number("bytes"));
+        Supplier<byte[]> bodies = bodies(command);
         if (command.values().containsKey("key")) {
             String key = command.text("key");
-            return (due, done) -> client.sendInOrder(topic, key, body, done);
+            return (due, done) -> client.sendInOrder(topic, key, bodies.get(), done);
         }
         int count = command.number("topics");
         List<String> topics = count == 0
@@ -141,7 +142,15 @@ public final class LoadGenerator {
                 : IntStream.range(0, count).mapToObj(i -> topic + "-" + i).toList();
         AtomicInteger next = new AtomicInteger();
         return (due, done) ->
-                client.sendAsync(topics.get(Math.floorMod(next.getAndIncrement(), topics.size())), body, done);
+                client.sendAsync(topics.get(Math.floorMod(next.getAndIncrement(), topics.size())), bodies.get(), done);
+    }
+
+    private static Supplier<byte[]> bodies(Fields command) {
+        if (command.values().containsKey("json")) {
+            return new JsonBodies(command.number("bytes"));
+        }
+        byte[] body = Bodies.random(command.number("bytes"));
+        return () -> body;
     }
 
     private Workload create(Fields command) {
@@ -151,6 +160,10 @@ public final class LoadGenerator {
                 byte[] body = Bodies.random(command.number("bytes"));
                 yield new SyncSends(
                         due -> client.send(topic, body), meter, Schedule.unlimited(), command.number("threads"));
+            }
+            case "independent" -> {
+                Supplier<byte[]> bodies = bodies(command);
+                yield new IndependentSends(due -> client.send(topic, bodies.get()), meter, command.number("perSecond"));
             }
             case "paced" ->
                 new PacedSends(

@@ -47,22 +47,42 @@ public final class Proc {
     public static Map<Long, Double> compilerSeconds(Collection<Long> pids) {
         Map<Long, Double> seconds = new HashMap<>();
         for (long pid : pids) {
-            try (DirectoryStream<Path> threads =
-                    Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
-                for (Path thread : threads) {
-                    String name = read(thread.resolve("comm"));
-                    if (name.startsWith("C1 Compiler") || name.startsWith("C2 Compiler")) {
-                        long id = Long.parseLong(thread.getFileName().toString());
-                        seconds.put(id, cpuSeconds(thread.resolve("stat")));
-                    }
+            threadTimes(pid).forEach((id, time) -> {
+                if (time.isCompiler()) {
+                    seconds.put(id, time.nanos() / 1e9);
                 }
-            } catch (NoSuchFileException e) {
-                LOG.debug("process {} is gone, and its compilers with it", pid);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            });
         }
         return seconds;
+    }
+
+    /** @param name the first 15 characters of the thread's name */
+    record ThreadTime(String name, long nanos) {
+        boolean isCompiler() {
+            return name.startsWith("C1 Compiler") || name.startsWith("C2 Compiler");
+        }
+    }
+
+    /** CPU time of each thread of a process, by thread id. */
+    static Map<Long, ThreadTime> threadTimes(long pid) {
+        Map<Long, ThreadTime> times = new HashMap<>();
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
+            for (Path thread : threads) {
+                String exact = read(thread.resolve("schedstat"));
+                // A kernel without scheduler statistics counts only ticks.
+                long nanos = exact.isEmpty()
+                        ? (long) (cpuSeconds(thread.resolve("stat")) * 1e9)
+                        : Long.parseLong(exact.substring(0, exact.indexOf(' ')));
+                times.put(
+                        Long.parseLong(thread.getFileName().toString()),
+                        new ThreadTime(read(thread.resolve("comm")).strip(), nanos));
+            }
+        } catch (NoSuchFileException e) {
+            LOG.debug("process {} is gone, and its threads with it", pid);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return times;
     }
 
     /** Resident memory of some processes together but for mapped files, which the kernel takes back when it wants to. */

@@ -7,6 +7,7 @@ public enum Compared {
     THROUGHPUT("msg/s, ours : peer", "messagesPerSecond", true),
     /** For a load whose pace is given. */
     LATENCY("p99, peer : ours", "p99Millis", false),
+    MEAN_LATENCY("mean, peer : ours", "meanMillis", false),
     FAILOVER("next ack p50, peer : ours", "nextAckP50Millis", false),
     REST("cores at rest, peer : ours", "coresAtRest", false);
 
@@ -22,6 +23,11 @@ public enum Compared {
 
     String words() {
         return words;
+    }
+
+    /** For a figure in milliseconds: {@code p99} or {@code mean}. Else empty. */
+    String latency() {
+        return this == LATENCY || this == MEAN_LATENCY ? figure.replace("Millis", "") : "";
     }
 
     /** Its name among the figures of a result. */

@@ -3,6 +3,7 @@ package io.triadmq.bench.report;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.bench.measure.CpuWindow;
+import io.triadmq.bench.measure.ThreadWindow;
 import io.triadmq.bench.measure.WarmUp;
 import io.triadmq.ops.load.Fields;
 import java.time.Duration;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One row of one system with one client, filled in while it is measured. Not thread-safe. */
 public final class Result {
+    private static final int KEPT_THREADS = 40;
+    private static final int PRINTED_THREADS = 6;
+
     private final String system;
     private final String setUp;
     private final String client;
@@ -72,7 +76,48 @@ public final class Result {
         for (String percentile : List.of("p50", "p99", "p999", "max")) {
             figures.put(percentile + "Millis", report.longNumber(percentile) / 1e6);
         }
+        if (report.values().containsKey("mean")) { // the load generator of an older commit has none
+            figures.put("meanMillis", report.longNumber("mean") / 1e6);
+        }
         errors(report);
+    }
+
+    /** Keeps the brokers' busiest threads, and the rate at which the first of them would fill a core. */
+    public void threads(List<ThreadWindow.Use> busiestFirst) {
+        if (!busiestFirst.isEmpty()) {
+            figures.put("ceilingPerSecond", 1e6 / busiestFirst.get(0).microsPerMessage());
+            figures.put("threads", List.copyOf(busiestFirst.subList(0, Math.min(KEPT_THREADS, busiestFirst.size()))));
+        }
+    }
+
+    /** After {@link #load}: so many entries or requests per second carried its messages. */
+    public void carriedBy(String unit, double perSecond) {
+        if (perSecond > 0) {
+            figures.put("messagesPer" + unit, figure("messagesPerSecond").orElse(0) / perSecond);
+        }
+    }
+
+    /** What {@link #threads} and {@link #carriedBy} were told, on indented lines; empty when that was not measured. */
+    String threadsInWords() {
+        if (!(figures.get("threads") instanceof List<?> threads)) {
+            return "";
+        }
+        StringBuilder text = new StringBuilder(String.format(
+                Locale.ROOT,
+                "\n    ceiling %,.0f msg/s",
+                figure("ceilingPerSecond").orElse(0)));
+        for (String unit : List.of("Entry", "Request")) {
+            figure("messagesPer" + unit)
+                    .ifPresent(count -> text.append(
+                            String.format(Locale.ROOT, ", %.1f per %s", count, unit.toLowerCase(Locale.ROOT))));
+        }
+        return text.append(threads.stream()
+                        .limit(PRINTED_THREADS)
+                        .map(ThreadWindow.Use.class::cast)
+                        .map(use -> String.format(
+                                Locale.ROOT, "n%d %s %.2f", use.node(), use.thread(), use.microsPerMessage()))
+                        .collect(Collectors.joining(", ", "; CPU s/M: ", "")))
+                .toString();
     }
 
     /**
@@ -292,19 +337,26 @@ public final class Result {
         }
         return variants.entrySet().stream()
                 .filter(other -> !other.getKey().equals(best))
-                .map(other -> compared == Compared.LATENCY
-                        ? String.format(Locale.ROOT, " (%s: p99 %.2f ms)", other.getKey(), other.getValue())
+                .map(other -> !compared.latency().isEmpty()
+                        ? String.format(
+                                Locale.ROOT, " (%s: %s %.2f ms)", other.getKey(), compared.latency(), other.getValue())
                         : String.format(Locale.ROOT, " (%s: %,.0f)", other.getKey(), other.getValue()))
                 .collect(Collectors.joining("", best, ""));
     }
 
     /** The servers' cores under a load with a given pace; empty for other rows. */
     String coresInWords() {
-        return compared != Compared.LATENCY || figure("serverCores").isEmpty()
+        return compared.latency().isEmpty() || figure("serverCores").isEmpty()
                 ? ""
                 : String.format(
                         Locale.ROOT,
-                        "%.2f server cores (JIT %.2f)",
+                        "%s%.2f server cores (JIT %.2f)",
+                        compared == Compared.MEAN_LATENCY
+                                ? String.format(
+                                        Locale.ROOT,
+                                        "mean %.2f ms, ",
+                                        figure("meanMillis").orElse(0))
+                                : "",
                         figure("serverCores").getAsDouble(),
                         figure("serverCompilerCores").orElseThrow());
     }
@@ -334,6 +386,8 @@ public final class Result {
                 .filter(field -> !known.contains(field.getKey()))
                 .forEach(
                         field -> result.figures.put(field.getKey(), json.convertValue(field.getValue(), Object.class)));
+        result.figures.computeIfPresent(
+                "threads", (name, threads) -> List.of(json.convertValue(threads, ThreadWindow.Use[].class)));
         return result;
     }
 
@@ -380,7 +434,7 @@ public final class Result {
             text.append(" next ack after ms ")
                     .append(nextAckMillis().stream().map(Math::round).toList());
         }
-        text.append(detailsInWords());
+        text.append(detailsInWords()).append(threadsInWords());
         return error == null
                 ? text.toString()
                 : text.append(" FAILED: ").append(error).toString();

@@ -97,6 +97,13 @@ public record Rounds(List<Round> all) {
         StringBuilder text = new StringBuilder(String.format(
                 Locale.ROOT, "%s %s: %.2f, of", example().row(), example().client(), ratio()));
         all.forEach(round -> text.append(String.format(Locale.ROOT, " %.2f", round.ratio())));
+        Round last = all.get(all.size() - 1);
+        for (Result turn : List.of(last.ours(), last.baseline())) {
+            text.append(
+                    turn.threadsInWords().isEmpty()
+                            ? ""
+                            : "\n    last turn of " + turn.system() + ":" + turn.threadsInWords());
+        }
         return text.toString();
     }
 }

@@ -33,7 +33,7 @@ public final class RoundsTable {
         return List.of(
                 example.row(),
                 example.client(),
-                isRate ? "msg/s" : "p99 ms",
+                isRate ? "msg/s" : example.compared().latency() + " ms",
                 cell(format, rounds.median(round -> round.ours().figure(figure).orElseThrow())),
                 cell(
                         format,

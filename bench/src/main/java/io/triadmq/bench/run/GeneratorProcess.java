@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,7 +37,7 @@ final class GeneratorProcess implements AutoCloseable {
 
     private final Process process;
     private final Path log;
-    private final List<String> variants;
+    private final Map<Row, List<String>> variants;
     private final BufferedWriter commands;
     private final BufferedReader answers;
     private final ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
@@ -115,8 +116,8 @@ final class GeneratorProcess implements AutoCloseable {
     }
 
     /** See {@link LoadClient#variants}. */
-    List<String> variants() {
-        return variants;
+    List<String> variants(Row row) {
+        return variants.getOrDefault(row, List.of());
     }
 
     void useVariant(String variant) throws IOException, InterruptedException {

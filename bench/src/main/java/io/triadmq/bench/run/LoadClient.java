@@ -21,13 +21,13 @@ public record LoadClient(
         String className,
         String classPath,
         Map<String, String> environment,
-        List<String> variants,
+        Map<Row, List<String>> variants,
         Set<Row> rows) {
     /** The name of the client that connects to gRPC endpoints instead of NameServers. */
     public static final String GRPC = "grpc";
 
     public LoadClient(String name, String className, String classPath) {
-        this(name, className, classPath, Map.of(), List.of(), Set.of());
+        this(name, className, classPath, Map.of(), Map.of(), Set.of());
     }
 
     /** The same client, with the variables that let it into a secure cluster. */
@@ -39,7 +39,7 @@ public record LoadClient(
         return new LoadClient(name, className, classPath, variables, variants, rows);
     }
 
-    public LoadClient withVariants(List<String> settings) {
+    public LoadClient withVariants(Map<Row, List<String>> settings) {
         return new LoadClient(name, className, classPath, environment, settings, rows);
     }
 

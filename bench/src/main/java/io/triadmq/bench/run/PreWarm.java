@@ -68,7 +68,7 @@ public final class PreWarm {
             throws IOException, InterruptedException {
         Fields workload = row.workload(session.newTopic(row, generator));
         generator.call(row == Row.E2E_500 ? workload.with("perSecond", ROUND_TRIPS_PER_SECOND) : workload);
-        List<String> variants = generator.variants();
+        List<String> variants = generator.variants(row);
         if (variants.isEmpty()) {
             sleep(time, disk);
         }

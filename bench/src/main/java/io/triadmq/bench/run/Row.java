@@ -1,5 +1,6 @@
 package io.triadmq.bench.run;
 
+import io.triadmq.bench.cluster.Link;
 import io.triadmq.bench.load.MessagingClient;
 import io.triadmq.bench.report.Compared;
 import io.triadmq.ops.load.Fields;
@@ -21,6 +22,9 @@ public enum Row {
     ORDERED_ASYNC_1K("ordered-async-1k", "one queue in order, 1,024 in flight, 1 KiB", 1024),
     BATCH_1K("batch-1k", "32 threads, batches of 32, 1 KiB", 1024),
     E2E_500("e2e-500", "end to end at 500/s, 1 KiB", 1024),
+    ZONES_1K("zones-1k", "2,000 sends/s from independent senders, 2 ms of round trip between brokers, 1 KiB", 1024),
+    NARROW_JSON_1K(
+            "narrow-json-1k", "async, 1,024 in flight, links of 100 Mbit/s between brokers, JSON of 1 KiB", 1024),
     CONSUME_1K("consume-1k", "consume a backlog, 1 KiB", 1024),
     DELAY_1K("delay-1k", "delayed by 1 s and consumed, 128 threads, 1 KiB", 1024),
     RETRY_1K("retry-1k", "sent back once and consumed 1 s later, 128 threads, 1 KiB", 1024),
@@ -43,9 +47,10 @@ public enum Row {
     MANY_TOPICS("many-topics", "async, 1,024 in flight, 1 KiB, over 20,000 topics with 50,000 queues", 1024),
     DEEP_BACKLOG("deep-backlog", "sync at 500/s, 128 B, while a consumer reads a deep backlog from disk", 128);
 
-    /** Rows of a full run. The deep backlog needs a large disk and 2 rows need PostgreSQL, so they run only when named. */
+    /** Rows of a full run. The deep backlog needs a large disk, and some rows need PostgreSQL or a link, so they run only when named. */
     public static final List<Row> FULL = Arrays.stream(values())
-            .filter(row -> row != DEEP_BACKLOG && !row.needsDatabase())
+            .filter(row ->
+                    row != DEEP_BACKLOG && !row.needsDatabase() && row.link().equals(Link.LOOPBACK))
             .toList();
 
     /** Rows of a quick run. */
@@ -88,6 +93,14 @@ public enum Row {
     /** Whether the gRPC SDK drives it, and no remoting client. */
     public boolean isGrpc() {
         return this == GRPC_SEND_1K || this == GRPC_RECEIVE_1K;
+    }
+
+    /** The network between the brokers, unless the command line names another. */
+    public Link link() {
+        if (this == ZONES_1K) {
+            return new Link(Duration.ofMillis(2), 0);
+        }
+        return this == NARROW_JSON_1K ? new Link(Duration.ZERO, 100) : Link.LOOPBACK;
     }
 
     boolean needsDatabase() {
@@ -140,6 +153,7 @@ public enum Row {
     Compared compared() {
         return switch (this) {
             case E2E_500, QUERY_FLOOD, MANY_CLIENTS, DEEP_BACKLOG -> Compared.LATENCY;
+            case ZONES_1K -> Compared.MEAN_LATENCY;
             case IDLE -> Compared.REST;
             case FAILOVER -> Compared.FAILOVER;
             default -> Compared.THROUGHPUT;
@@ -198,6 +212,8 @@ public enum Row {
             case ASYNC_1K, ASYNC_128B, DEDUP_128B, QUEUES_128B -> async(start, 0);
             case KEYED_QUEUES_128B -> start.with("workload", "keys").with("inFlight", 1024);
             case ORDERED_ASYNC_1K -> async(start, 0).with("key", "order-1");
+            case NARROW_JSON_1K -> async(start, 0).with("json", true);
+            case ZONES_1K -> start.with("workload", "independent").with("perSecond", 2_000);
             case MANY_TOPICS -> async(start, ManyTopics.TOPICS);
             case DELAY_1K -> consumed(start, "delayed", topic);
             case RETRY_1K -> consumed(start, "retried", topic);

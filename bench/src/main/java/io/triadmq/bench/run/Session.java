@@ -4,6 +4,7 @@ import io.triadmq.bench.cluster.Cluster;
 import io.triadmq.bench.cluster.TriadCluster;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.DiskWrites;
+import io.triadmq.bench.measure.ThreadWindow;
 import io.triadmq.bench.measure.WarmUp;
 import io.triadmq.bench.report.Result;
 import io.triadmq.client.admin.Admin;
@@ -40,6 +41,7 @@ public final class Session implements AutoCloseable {
     private final Effort effort;
     private final List<GeneratorProcess> generators = new ArrayList<>();
     private final List<LoadClient> clients;
+    private final Consumer<Row> shapeLinks;
     private final DiskWrites disk;
     private final Set<Row> rowsBegun = EnumSet.noneOf(Row.class);
     private final Set<Row> preWarmed = EnumSet.noneOf(Row.class);
@@ -50,6 +52,7 @@ public final class Session implements AutoCloseable {
     /**
      * @param system short name for tables
      * @param untilReady what the cluster took to start
+     * @param shapeLinks gives the brokers the network of a row
      */
     public Session(
             Cluster cluster,
@@ -57,13 +60,15 @@ public final class Session implements AutoCloseable {
             boolean syncFlush,
             Duration untilReady,
             List<LoadClient> clients,
-            Effort effort)
+            Effort effort,
+            Consumer<Row> shapeLinks)
             throws Exception {
         this.cluster = cluster;
         this.system = system;
         this.syncFlush = syncFlush;
         this.untilReady = untilReady;
         this.effort = effort;
+        this.shapeLinks = shapeLinks;
         this.clients = clients;
         this.disk = new DiskWrites(cluster.directory());
         for (LoadClient client : clients) {
@@ -167,6 +172,7 @@ public final class Session implements AutoCloseable {
     }
 
     String newTopic(Row row, GeneratorProcess generator) throws IOException, InterruptedException {
+        shapeLinks.accept(row);
         rowsBegun.add(row);
         topics++;
         String topic = "bench-" + topics; // stored with every message, so as long as an application's
@@ -233,7 +239,7 @@ public final class Session implements AutoCloseable {
         disk.sync();
         OptionalLong writtenBefore = disk.bytes();
         long loggedBefore = cluster.commitLogBytes();
-        if (generator.variants().isEmpty()) {
+        if (generator.variants(row).isEmpty()) {
             startLoad(row, topic, generator, result);
             measureWindow(row, generator, result);
         } else {
@@ -255,7 +261,7 @@ public final class Session implements AutoCloseable {
     /** Gives each variant a window of the same load, which warms up once and does not pause between them. */
     private void measureVariants(Row row, String topic, GeneratorProcess generator, Result result) throws Exception {
         Map<String, Result> windows = new LinkedHashMap<>();
-        for (String variant : generator.variants()) {
+        for (String variant : generator.variants(row)) {
             generator.useVariant(variant);
             if (windows.isEmpty()) {
                 startLoad(row, topic, generator, result);
@@ -270,17 +276,25 @@ public final class Session implements AutoCloseable {
     }
 
     private void measureWindow(Row row, GeneratorProcess generator, Result result) throws Exception {
+        Map<String, Long> unitsBefore = cluster.batchCounters();
+        long start = System.nanoTime();
         WarmUp.Watch serverCompilers = new WarmUp.Watch(cluster.pids());
         CpuWindow cpu = openWindow();
+        ThreadWindow threads = new ThreadWindow(cluster.brokerPids());
         generator.call("begin");
         Thread.sleep(row.window(effort).toMillis());
         Fields report = generator.call("end");
         CpuWindow.Use use = cpu.close();
+        List<ThreadWindow.Use> perThread = threads.close(report.longNumber("messages"));
         result.cpu(use, report.longNumber("messages"));
         result.cores(
                 use.serverSeconds() * 1e9 / report.longNumber("nanos"),
                 serverCompilers.outcome().compilerCores());
         result.load(report);
+        result.threads(perThread);
+        Map<String, Long> units = cluster.batchCounters();
+        double seconds = (System.nanoTime() - start) / 1e9;
+        units.forEach((unit, count) -> result.carriedBy(unit, (count - unitsBefore.getOrDefault(unit, 0L)) / seconds));
     }
 
     /** After a failure: the next row must not have this one's load beside it. */

@@ -32,12 +32,19 @@ public final class Turns {
                 throw new IllegalArgumentException(
                         "row " + row.key() + " cannot take turns; use bench/run in both checkouts");
             }
+        }
+        checkClient(rows, withStockClient);
+        if (rounds < Rounds.LEAST) {
+            throw new IllegalArgumentException("fewer than " + Rounds.LEAST + " rounds decide nothing; got " + rounds);
+        }
+    }
+
+    /** @throws IllegalArgumentException if a row needs the stock client, and that is left out */
+    public static void checkClient(List<Row> rows, boolean withStockClient) {
+        for (Row row : rows) {
             if ((row.needsStockClient() || row.isGrpc()) && !withStockClient) {
                 throw new IllegalArgumentException("row " + row.key() + " needs the stock client; leave --client out");
             }
-        }
-        if (rounds < Rounds.LEAST) {
-            throw new IllegalArgumentException("fewer than " + Rounds.LEAST + " rounds decide nothing; got " + rounds);
         }
     }
 

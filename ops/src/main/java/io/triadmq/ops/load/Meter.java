@@ -63,6 +63,7 @@ public final class Meter {
                 .with("allMessages", messages.sum())
                 .with("errors", errors.sum() - errorsAtBegin)
                 .with("firstError", Objects.requireNonNullElse(firstError.get(), NO_ERROR))
+                .with("mean", Math.round(histogram.getMean()))
                 .with("p50", histogram.getValueAtPercentile(50))
                 .with("p99", histogram.getValueAtPercentile(99))
                 .with("p999", histogram.getValueAtPercentile(99.9))

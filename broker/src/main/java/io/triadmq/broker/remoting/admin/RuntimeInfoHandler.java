@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -148,6 +149,9 @@ public final class RuntimeInfoHandler implements RequestHandler {
         table.put("getTransferedTps", traffic.rateOut());
         table.put("getTransferredTps", traffic.rateOut());
         table.put("putMessageTimesTotal", Long.toString(traffic.messagesIn()));
+        table.put(
+                "putRequestsTotal",
+                Long.toString(Arrays.stream(traffic.sendTimes().counts()).sum()));
         table.put("putMessageSizeTotal", Long.toString(traffic.bytesIn()));
         table.put(
                 "putMessageAverageSize",

@@ -1,0 +1,80 @@
+package io.triadmq.bench;
+
+import io.triadmq.bench.cluster.Link;
+import io.triadmq.bench.cluster.Links;
+import io.triadmq.bench.run.Row;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that {@code bench/run} and {@code bench/against} share: the network between brokers, and TriadMQ's settings. */
+final class ClusterOptions {
+    private static final int MAX_ROUND_TRIP_MILLIS = 500;
+
+    @Option(names = "--round-trip", paramLabel = "MS", description = "Round trip between brokers, in every row.")
+    private @Nullable Double roundTripMillis;
+
+    @Option(names = "--bandwidth", paramLabel = "MBIT", description = "Mbit/s between two brokers, in every row.")
+    private @Nullable Integer megabits;
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of this checkout's brokers.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    Map<String, String> settings() {
+        return settings;
+    }
+
+    Link linkOf(Row row) {
+        return new Link(
+                roundTripMillis == null ? row.link().roundTrip() : Duration.ofNanos((long) (roundTripMillis * 1e6)),
+                megabits == null ? row.link().megabits() : megabits);
+    }
+
+    boolean hasLink(Collection<Row> rows) {
+        return rows.stream().anyMatch(row -> !linkOf(row).equals(Link.LOOPBACK));
+    }
+
+    /** @throws IllegalArgumentException if an option is out of range, or the rows cannot share a network */
+    void check(Collection<Row> rows) {
+        if (roundTripMillis != null && !(roundTripMillis >= 0 && roundTripMillis <= MAX_ROUND_TRIP_MILLIS)) {
+            throw new IllegalArgumentException(
+                    "--round-trip takes 0 to " + MAX_ROUND_TRIP_MILLIS + " ms, got " + roundTripMillis);
+        }
+        if (megabits != null && megabits < 1) {
+            throw new IllegalArgumentException("--bandwidth takes 1 or more Mbit/s, got " + megabits);
+        }
+        for (Row row : hasLink(rows) ? rows : List.<Row>of()) {
+            if (row == Row.FAILOVER) {
+                throw new IllegalArgumentException("failover cannot run with a delay or a bandwidth limit,"
+                        + " because the relay would accept connections for the dead leader");
+            }
+            if (linkOf(row).equals(Link.LOOPBACK)) {
+                throw new IllegalArgumentException("row " + row.key() + " runs on loopback, and the relay of the"
+                        + " other rows would slow it down; measure it in a run of its own");
+            }
+        }
+    }
+
+    Links open(Collection<Row> rows) throws IOException {
+        return hasLink(rows) ? Links.relayed() : Links.direct();
+    }
+
+    /** Adds what differs from a default run. */
+    Map<String, Object> describe(Collection<Row> rows, Map<String, Object> conditions) {
+        if (hasLink(rows)) {
+            conditions.put(
+                    "links",
+                    rows.stream().map(row -> row.key() + " " + linkOf(row)).collect(Collectors.joining("; ")));
+        }
+        if (!settings.isEmpty()) {
+            conditions.put("settings", settings.toString());
+        }
+        return conditions;
+    }
+}
