@@ -15,7 +15,7 @@ public enum Compression {
     ZSTD(BodyCompression.ZSTD);
 
     /** What is smaller gains little, and costs each consumer time; also where stock clients begin. */
-    private static final int SMALLEST_BODY_BYTES = 4096;
+    static final int DEFAULT_THRESHOLD_BYTES = 4096;
 
     private final @Nullable BodyCompression way;
 
@@ -27,8 +27,8 @@ public enum Compression {
     record Packed(byte[] bytes, int flags) {}
 
     /** The body to send: compressed if that makes it smaller. */
-    Packed pack(byte[] body) {
-        if (way != null && body.length >= SMALLEST_BODY_BYTES) {
+    Packed pack(byte[] body, int thresholdBytes) {
+        if (way != null && body.length >= thresholdBytes) {
             byte[] smaller = way.compress(body);
             if (smaller.length < body.length) {
                 return new Packed(smaller, way.flags());

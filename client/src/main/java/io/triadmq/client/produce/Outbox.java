@@ -97,6 +97,7 @@ final class Outbox {
                 runtime.address(),
                 config.maxMessageBytes(),
                 config.compression(),
+                config.compressionThreshold(),
                 config.transactional() ? config.namespace().onWire(config.group()) : null);
         this.budget = budget;
         this.callbacks = callbacks;

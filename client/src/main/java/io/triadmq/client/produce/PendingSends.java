@@ -29,12 +29,19 @@ final class PendingSends {
     private final UniqueKeys ids;
     private final int maxMessageBytes;
     private final Compression compression;
+    private final int compressionThreshold;
     private final @Nullable String transactionGroup;
 
     /** @param transactionGroup the group whose members tell the fate of the messages, all half messages; else null */
-    PendingSends(InetAddress address, int maxMessageBytes, Compression compression, @Nullable String transactionGroup) {
+    PendingSends(
+            InetAddress address,
+            int maxMessageBytes,
+            Compression compression,
+            int compressionThreshold,
+            @Nullable String transactionGroup) {
         this.transactionGroup = transactionGroup;
         this.compression = compression;
+        this.compressionThreshold = compressionThreshold;
         this.ids = new UniqueKeys(
                 address,
                 Environment.current().pid(),
@@ -76,7 +83,7 @@ final class PendingSends {
                     "the body has " + message.body().length + " bytes, at most " + maxMessageBytes + " are allowed");
         }
         String properties = properties(message, added, id);
-        Compression.Packed body = compression.pack(message.body());
+        Compression.Packed body = compression.pack(message.body(), compressionThreshold);
         long settling = Math.min(MAX_SETTLING_MILLIS, (deadline - now) / SETTLING_SHARE);
         return new PendingSend(
                 queue,

@@ -31,6 +31,7 @@ public final class ProducerBuilder {
     private boolean strictOrder;
     private int maxMessageBytes = 4 << 20;
     private Compression compression = Compression.ZLIB;
+    private int compressionThreshold = Compression.DEFAULT_THRESHOLD_BYTES;
     private int maxRequestsInFlight = PipelineLimits.DEFAULT.maxRequestsInFlight();
     private int maxRequestBytes = PipelineLimits.DEFAULT.maxRequestBytes();
     private @Nullable Executor callbackExecutor;
@@ -139,9 +140,15 @@ public final class ProducerBuilder {
         return this;
     }
 
-    /** The compression of bodies of 4 KiB or more; default {@link Compression#ZLIB}, as in RocketMQ's clients. */
+    /** The compression of large bodies; default {@link Compression#ZLIB}, as in RocketMQ's clients. */
     public ProducerBuilder compression(Compression how) {
         compression = Settings.given("compression", how);
+        return this;
+    }
+
+    /** The smallest body that is compressed, in bytes; default 4,096, as in RocketMQ's clients. */
+    public ProducerBuilder compressionThreshold(int bytes) {
+        compressionThreshold = Settings.positive("compressionThreshold", bytes);
         return this;
     }
 
@@ -209,6 +216,7 @@ public final class ProducerBuilder {
                 strictOrder,
                 maxMessageBytes,
                 compression,
+                compressionThreshold,
                 callbackExecutor,
                 transactional ? PipelineLimits.ALONE : limits,
                 transactional,

@@ -24,6 +24,7 @@ record ProducerConfig(
         boolean strictOrder,
         int maxMessageBytes,
         Compression compression,
+        int compressionThreshold,
         @Nullable Executor callbackExecutor,
         PipelineLimits limits,
         boolean transactional,

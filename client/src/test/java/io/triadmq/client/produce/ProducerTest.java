@@ -87,6 +87,20 @@ final class ProducerTest extends ProducerFixture {
     }
 
     @Test
+    void compression_beginsAtItsThreshold() {
+        try (Producer producer = builder().compressionThreshold(500).build()) {
+            MessageQueue queue = producer.queues(TOPIC).get(0);
+            producer.send(new Message(TOPIC, new byte[499]), queue);
+            producer.send(new Message(TOPIC, new byte[500]), queue);
+        }
+        assertEquals(
+                List.of(false, true),
+                cluster.messages(TOPIC, 0).stream()
+                        .map(each -> SysFlag.isCompressed(each.sysFlag()))
+                        .toList());
+    }
+
+    @Test
     void largeBodyThatCompressionDoesNotMakeSmaller_isSentAsItIs() {
         byte[] noise = new byte[10_000];
         new Random(1).nextBytes(noise);

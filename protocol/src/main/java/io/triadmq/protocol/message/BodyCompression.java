@@ -1,7 +1,6 @@
 package io.triadmq.protocol.message;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
-import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import io.triadmq.protocol.command.BadRequestException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,18 +17,18 @@ import net.jpountz.lz4.LZ4FrameOutputStream;
 
 /**
  * The ways in which clients compress message bodies (docs/reference/protocol.md#compression), each in the frames that stock
- * clients write. Only clients compress; servers store the bytes unchanged.
+ * clients write. Only clients compress bodies; servers store the bytes unchanged.
  */
 public enum BodyCompression {
     /** The only one that all clients know. */
     ZLIB(SysFlag.COMPRESSION_ZLIB) {
         @Override
-        OutputStream compressing(OutputStream out) {
-            return new DeflaterOutputStream(out) {
+        byte[] compressed(byte[] body) {
+            return written(body, out -> new DeflaterOutputStream(out) {
                 {
-                    def.setLevel(LEVEL);
+                    def.setLevel(ZLIB_LEVEL);
                 }
-            };
+            });
         }
 
         @Override
@@ -40,9 +39,9 @@ public enum BodyCompression {
     /** The fastest. */
     LZ4(SysFlag.COMPRESSION_LZ4) {
         @Override
-        OutputStream compressing(OutputStream out) throws IOException {
+        byte[] compressed(byte[] body) {
             // Stock clients make blocks of 4 MiB, whose buffers cost more than most bodies have.
-            return new LZ4FrameOutputStream(out, LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB);
+            return written(body, out -> new LZ4FrameOutputStream(out, LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB));
         }
 
         @Override
@@ -53,8 +52,8 @@ public enum BodyCompression {
     /** As small as zlib in a fraction of its time. */
     ZSTD(SysFlag.COMPRESSION_ZSTD) {
         @Override
-        OutputStream compressing(OutputStream out) throws IOException {
-            return new ZstdOutputStreamNoFinalizer(out, LEVEL);
+        byte[] compressed(byte[] body) {
+            return ZstdFrames.compress(body);
         }
 
         @Override
@@ -63,8 +62,8 @@ public enum BodyCompression {
         }
     };
 
-    /** What stock clients use, for zlib and for zstd. */
-    private static final int LEVEL = 5;
+    /** What stock clients use. */
+    private static final int ZLIB_LEVEL = 5;
 
     /** Each the first four bytes of a frame, little-endian. */
     private static final int LZ4_MAGIC = 0x184D2204;
@@ -77,7 +76,11 @@ public enum BodyCompression {
         this.type = type;
     }
 
-    abstract OutputStream compressing(OutputStream out) throws IOException;
+    private interface Compressor {
+        OutputStream into(OutputStream out) throws IOException;
+    }
+
+    abstract byte[] compressed(byte[] body);
 
     abstract InputStream expanding(InputStream in) throws IOException;
 
@@ -88,8 +91,12 @@ public enum BodyCompression {
 
     /** The result may be longer than the input. */
     public byte[] compress(byte[] body) {
+        return compressed(body);
+    }
+
+    private static byte[] written(byte[] body, Compressor compressor) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(body.length / 2 + 64);
-        try (OutputStream compressing = compressing(out)) {
+        try (OutputStream compressing = compressor.into(out)) {
             compressing.write(body);
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be written", e);
@@ -105,8 +112,14 @@ public enum BodyCompression {
      */
     public static byte[] expand(byte[] data, int at, int length, int sysFlag, int maxBytes) {
         byte[] body;
-        try (InputStream expanding = of(sysFlag).expanding(new ByteArrayInputStream(data, at, length))) {
-            body = expanding.readNBytes(maxBytes + 1);
+        try {
+            BodyCompression how = of(sysFlag);
+            body = how == ZSTD ? ZstdFrames.expandIfSized(data, at, length, maxBytes) : null;
+            if (body == null) {
+                try (InputStream expanding = how.expanding(new ByteArrayInputStream(data, at, length))) {
+                    body = expanding.readNBytes(maxBytes + 1);
+                }
+            }
         } catch (IOException | LinkageError e) { // the latter: a machine for which the library has no native part
             throw new BadRequestException("compressed body of " + length + " bytes cannot be expanded: " + e, e);
         }

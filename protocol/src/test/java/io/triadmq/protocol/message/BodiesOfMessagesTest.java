@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.protocol.command.BadRequestException;
 import io.triadmq.protocol.vectors.CapturedFrames;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,6 +36,18 @@ class BodiesOfMessagesTest {
     void compressionThatIsNotNamed_isZlib() {
         byte[] packed = BodyCompression.ZLIB.compress(new byte[5000]);
         assertArrayEquals(new byte[5000], BodyCompression.expand(packed, 0, packed.length, SysFlag.COMPRESSED, LIMIT));
+    }
+
+    @Test
+    void severalZstdFrames_expandToAllTheirBytes() {
+        byte[] frame = BodyCompression.ZSTD.compress("again ".getBytes(UTF_8));
+        byte[] both = ByteBuffer.allocate(1 + 2 * frame.length)
+                .put((byte) 0)
+                .put(frame)
+                .put(frame)
+                .array();
+        byte[] body = BodyCompression.expand(both, 1, both.length - 1, BodyCompression.ZSTD.flags(), LIMIT);
+        assertEquals("again again ", new String(body, UTF_8));
     }
 
     /** Several blocks of LZ4. */
