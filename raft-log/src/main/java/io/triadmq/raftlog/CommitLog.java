@@ -79,6 +79,11 @@ public interface CommitLog<R> extends AutoCloseable {
 
     LogStatus status();
 
+    /** On a leader, the network's round trip to the nearest followers that make a majority; 0 while unknown. Never blocks. */
+    default long roundTripNanos() {
+        return 0;
+    }
+
     /** Whether entries make progress here. Never blocks. */
     default LogHealth health() {
         return LogHealth.OK;

@@ -3,6 +3,8 @@ package io.triadmq.raftlog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * @param group name of the Raft group, {@code [A-Za-z0-9_-]+}
@@ -18,6 +20,7 @@ import java.util.List;
  * @param listenHost address that the Raft port listens on; empty: this node's own host in {@code peers}
  * @param mayFound false: with an empty store this node only joins an existing group
  * @param security TLS on the Raft port
+ * @param extensions the fields of later releases
  */
 public record CommitLogConfig(
         String group,
@@ -32,7 +35,40 @@ public record CommitLogConfig(
         boolean mayLead,
         String listenHost,
         boolean mayFound,
-        PeerSecurity security) {
+        PeerSecurity security,
+        Extensions extensions) {
+    /** A replica without compression. */
+    public CommitLogConfig(
+            String group,
+            String selfId,
+            List<Peer> peers,
+            Path directory,
+            long segmentBytes,
+            FlushMode flushMode,
+            Duration flushInterval,
+            Duration electionTimeout,
+            long maxInFlightBytes,
+            boolean mayLead,
+            String listenHost,
+            boolean mayFound,
+            PeerSecurity security) {
+        this(
+                group,
+                selfId,
+                peers,
+                directory,
+                segmentBytes,
+                flushMode,
+                flushInterval,
+                electionTimeout,
+                maxInFlightBytes,
+                mayLead,
+                listenHost,
+                mayFound,
+                security,
+                Extensions.NONE);
+    }
+
     /** A replica without TLS. */
     public CommitLogConfig(
             String group,
@@ -132,7 +168,61 @@ public record CommitLogConfig(
                 mayLead,
                 listenHost,
                 mayFound,
+                other,
+                extensions);
+    }
+
+    /** This configuration with other extensions. */
+    public CommitLogConfig withExtensions(Extensions other) {
+        return new CommitLogConfig(
+                group,
+                selfId,
+                peers,
+                directory,
+                segmentBytes,
+                flushMode,
+                flushInterval,
+                electionTimeout,
+                maxInFlightBytes,
+                mayLead,
+                listenHost,
+                mayFound,
+                security,
                 other);
+    }
+
+    /** The fields that this record has gained since 0.3.0. Start from {@link #NONE}. Immutable. */
+    public static final class Extensions {
+        public static final Extensions NONE = new Extensions(null);
+
+        private final @Nullable PeerCompression compression;
+
+        private Extensions(@Nullable PeerCompression compression) {
+            this.compression = compression;
+        }
+
+        public @Nullable PeerCompression getCompression() {
+            return compression;
+        }
+
+        public Extensions withCompression(@Nullable PeerCompression changed) {
+            return new Extensions(changed);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Extensions that && Objects.equals(compression, that.compression);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hashCode(compression);
+        }
+
+        @Override
+        public String toString() {
+            return "[compression=" + compression + "]";
+        }
     }
 
     /** When an entry counts as durable on a node, and so towards the quorum. */

@@ -127,6 +127,9 @@ final class BrokerKeys {
                         The size of a log segment. It is fixed for the life of the broker group."""),
                 used(Section.STORAGE, "mapedFileSizeCommitLog", "", false, """
                         The older spelling of `mappedFileSizeCommitLog`."""),
+                used(Section.GROUP, "raftCompression", "none", false, """
+                        `none` or `zstd`. Two nodes with `zstd` [compress the
+                        entries](../operate/sizing.md#compression-between-nodes) between them."""),
                 used(Section.GROUP, "electionTimeout", "1000", false, """
                         Milliseconds of silence after which the followers replace the leader. Above 1000 it also
                         scales the [limits for a stalled leader](../design/replication.md#stalled-leaders)."""),

@@ -28,7 +28,16 @@ final class StoreKeys {
                 Duration.ofMillis(values.integer("electionTimeout", 1000, 100, 60_000)),
                 values.number("maxInFlightBytes", defaultInFlight(), 64 * 1024, 1L << 30),
                 values.clampedNumber("maxHaTransferByteInSecond", DEFAULT_INSTALL_BYTES, 1L << 20, Long.MAX_VALUE),
-                RaftTlsConfig.of(values));
+                RaftTlsConfig.of(values),
+                StoreConfig.Extensions.NONE.withRaftCompressed(isRaftCompressed(values)));
+    }
+
+    private static boolean isRaftCompressed(ConfigValues values) {
+        String text = values.textOr("raftCompression", "none");
+        if (!text.equalsIgnoreCase("none") && !text.equalsIgnoreCase("zstd")) {
+            throw values.wrong("raftCompression", text, "none or zstd");
+        }
+        return text.equalsIgnoreCase("zstd");
     }
 
     private static long defaultInFlight() {

@@ -46,7 +46,11 @@ public final class StoreLayer {
     /** Opens the log on SOFAJRaft. */
     public static LogOpener raftLog(StoreConfig store) {
         return (logConfig, machine) -> {
-            JRaftCommitLog<EntryAnswer> log = JRaftCommitLog.start(logConfig, machine, LiveIdentity::comparePeers);
+            RaftZstd zstd = store.extensions().isRaftCompressed() ? new RaftZstd() : null;
+            JRaftCommitLog<EntryAnswer> log = JRaftCommitLog.start(
+                    logConfig.withExtensions(logConfig.extensions().withCompression(zstd)),
+                    machine,
+                    LiveIdentity::comparePeers);
             log.limitInstall(store.maxInstallBytesPerSecond());
             return log;
         };

@@ -36,6 +36,13 @@ final class BrokerConfigTest {
     }
 
     @Test
+    void raftCompression_isOffUnlessItNamesZstd() {
+        assertFalse(config().store().extensions().isRaftCompressed());
+        assertTrue(config("raftCompression", "zstd").store().extensions().isRaftCompressed());
+        assertTrue(problem("raftCompression", "lz4").contains("none or zstd"));
+    }
+
+    @Test
     void nothingGiven_isAGroupOfOneWithStockDefaults() {
         BrokerConfig config = config();
 

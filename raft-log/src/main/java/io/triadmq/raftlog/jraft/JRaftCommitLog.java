@@ -285,6 +285,11 @@ public final class JRaftCommitLog<R> implements CommitLog<R> {
     }
 
     @Override
+    public long roundTripNanos() {
+        return replica.roundTripNanos();
+    }
+
+    @Override
     public long minPosition() {
         return log.minPosition();
     }

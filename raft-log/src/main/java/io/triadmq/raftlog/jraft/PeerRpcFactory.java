@@ -31,7 +31,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
     /** A server without TLS. A replica makes its own. */
     @Override
     public RpcServer createRpcServer(Endpoint endpoint, ConfigHelper<RpcServer> helper) {
-        RpcServer server = new PeerServer(endpoint, PeerSecurity.NONE);
+        RpcServer server = new PeerServer(endpoint, PeerSecurity.NONE, null);
         if (helper != null) {
             helper.config(server);
         }

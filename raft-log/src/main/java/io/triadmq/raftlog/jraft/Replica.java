@@ -119,7 +119,11 @@ final class Replica<R> {
         this.config = config;
         rosterFile = new RosterFile(config);
         peers = rosterFile.load();
-        network = new PeerNetwork(peers::addressOf, peers::isMember, config.security());
+        network = new PeerNetwork(
+                peers::addressOf,
+                peers::isMember,
+                config.security(),
+                config.extensions().getCompression());
         fatalError = new FatalErrorLatch(config.group() + "/" + config.selfId(), machine::onBroken);
         inFlight = new InFlight(config.maxInFlightBytes());
         store = new ReplicaStore(config, machine, rule, peers, rosterFile, network, fatalError);
@@ -368,6 +372,10 @@ final class Replica<R> {
         if (peerClient() instanceof PeerRpcClient client) {
             client.dropConnections();
         }
+    }
+
+    long roundTripNanos() {
+        return peerClient() instanceof PeerRpcClient client ? client.roundTripNanos() : 0;
     }
 
     private RpcClient peerClient() {

@@ -7,6 +7,7 @@ import io.triadmq.raftlog.CommitLogConfig;
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
 import io.triadmq.raftlog.CommitLogConfig.Peer;
 import io.triadmq.raftlog.LogStatus.Role;
+import io.triadmq.raftlog.PeerCompression;
 import io.triadmq.raftlog.jraft.admission.AdmissionState;
 import io.triadmq.raftlog.jraft.admission.AdmissionStateFile;
 import io.triadmq.raftlog.jraft.base.FatalErrorLatch;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,7 @@ final class Group implements AutoCloseable {
     Duration electionTimeout = Duration.ofMillis(1000);
     long maxInFlightBytes = 16 << 20;
     String listenHost = "";
+    IntFunction<@Nullable PeerCompression> compression = node -> null;
     int ballastBytes = 1000;
     Set<Integer> notPreferred = Set.of();
     Set<Integer> neverFounding = Set.of();
@@ -77,18 +80,19 @@ final class Group implements AutoCloseable {
 
     CommitLogConfig config(int node) {
         return new CommitLogConfig(
-                name,
-                peers.get(node).id(),
-                seeds.getOrDefault(node, peers),
-                directory(node),
-                segmentBytes,
-                flushMode,
-                Duration.ofMillis(50),
-                electionTimeout,
-                maxInFlightBytes,
-                !notPreferred.contains(node),
-                listenHost,
-                !neverFounding.contains(node));
+                        name,
+                        peers.get(node).id(),
+                        seeds.getOrDefault(node, peers),
+                        directory(node),
+                        segmentBytes,
+                        flushMode,
+                        Duration.ofMillis(50),
+                        electionTimeout,
+                        maxInFlightBytes,
+                        !notPreferred.contains(node),
+                        listenHost,
+                        !neverFounding.contains(node))
+                .withExtensions(CommitLogConfig.Extensions.NONE.withCompression(compression.apply(node)));
     }
 
     Peer peer(int node) {

@@ -61,7 +61,7 @@ public final class PeerRpcClient implements RpcClient {
     @Override
     public void registerConnectEventListener(ReplicatorGroup group) {
         replicators = group;
-        windows = new ReplicationWindows(group, () -> client().dataLoop());
+        windows = new ReplicationWindows(group, this::client);
     }
 
     /** A leader starts the replicator of a member that was down when its term began. */
@@ -98,6 +98,11 @@ public final class PeerRpcClient implements RpcClient {
     /** The event loop that writes entries to the followers. It rejects tasks after {@link #shutdown}. */
     public Executor dataLoop() {
         return client().dataLoop();
+    }
+
+    /** See {@link PeerClient#roundTripNanos}. */
+    public long roundTripNanos() {
+        return client().roundTripNanos();
     }
 
     /** The replicators that wait for new entries. The caller must run each one after its append; none of them blocks. */

@@ -64,7 +64,7 @@ public final class RaftServer {
         executor = pool(THREADS, "raft-rpc-" + group);
         entries = pool(1, "raft-entries-" + group);
         heartbeats = pool(1, "raft-heartbeats-" + group);
-        server = new PeerServer(listenAddress, network.security());
+        server = new PeerServer(listenAddress, network.security(), network.compression());
         receiver = new AppendEntriesReceiver(entries, heartbeats);
         server.registerProcessor(receiver);
         votes = new VoteRequests(executor, group);

@@ -1,19 +1,22 @@
 package io.triadmq.raftlog.jraft.rpc;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.rpc.RaftClientService;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
+import com.alipay.sofa.jraft.storage.LogManager;
 import io.triadmq.raftlog.jraft.base.JRaftDefaults;
 import io.triadmq.raftlog.jraft.reflect.ReplicatorInternals;
+import io.triadmq.raftlog.jraft.transport.CompressedEntries;
+import io.triadmq.raftlog.jraft.transport.PeerClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -39,14 +42,14 @@ final class ReplicationWindows {
     private static final ThreadFactory THREADS = JRaftDefaults.daemonThreads("raft-replicator-");
 
     private final ReplicatorGroup replicators;
-    private final Supplier<ScheduledExecutorService> dataLoop;
+    private final Supplier<PeerClient> client;
     private final Map<PeerId, ReplicationWindow> windows = new ConcurrentHashMap<>();
     private final Map<PeerId, WindowedReplication> newest = new ConcurrentHashMap<>();
     private volatile LongPredicate inMemory = index -> false;
     private boolean installed;
 
-    ReplicationWindows(ReplicatorGroup replicators, Supplier<ScheduledExecutorService> dataLoop) {
-        this.dataLoop = dataLoop;
+    ReplicationWindows(ReplicatorGroup replicators, Supplier<PeerClient> client) {
+        this.client = client;
         this.replicators = replicators;
     }
 
@@ -79,6 +82,14 @@ final class ReplicationWindows {
             }
         }
         return idle;
+    }
+
+    /** Such an entry leaves from the replicator's thread, as an entry on disk does. */
+    private boolean isCompressed(LogManager log, long index) {
+        LogEntry entry = client.get().offersCompression() ? log.getEntry(index) : null;
+        return entry != null
+                && entry.getData() != null
+                && CompressedEntries.isWorthIt(entry.getData().remaining());
     }
 
     /** JRaft's own method would pass every answer to another thread. */
@@ -120,15 +131,16 @@ final class ReplicationWindows {
             super.setPeerId(follower);
             int followers = getNode().getOptions().getInitialConf().size() - 1;
             long limit = limitBytes(Runtime.getRuntime().maxMemory(), followers);
+            LogManager log = getLogManager();
             WindowedReplication replication = new WindowedReplication(
                     windows.computeIfAbsent(follower, first -> new ReplicationWindow(limit)),
-                    getLogManager(),
+                    log,
                     getRaftRpcService(),
                     sender(getRaftRpcService()),
                     replicatorThread(),
-                    index -> inMemory.test(index),
+                    index -> inMemory.test(index) && !isCompressed(log, index),
                     getBallotBox()::getLastCommittedIndex,
-                    dataLoop.get());
+                    client.get().dataLoop());
             newest.put(follower, replication);
             setLogManager(replication.log());
             setRaftRpcService(replication.rpc());

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** A request in flight. It ends once, and its callback runs on the callback's executor. The event loop owns this object. */
 final class Call {
     final int id;
+    final long startNanos = System.nanoTime();
     private final RequestType type;
     private final InvokeCallback callback;
 

@@ -47,6 +47,12 @@ public final class Frame {
     /** The id of a ping's response that no ping asked for. It says that bytes of a request are arriving. */
     static final int RECEIVING_ID = -1;
 
+    /** The id of a ping that offers compressed entries. A node without compression repeats it, as it does any id. */
+    static final int COMPRESSION_OFFERED_ID = -2;
+
+    /** The id of the response that accepts them for this connection. */
+    static final int COMPRESSION_ACCEPTED_ID = -3;
+
     static final int OK = 0;
     static final int BUSY = 0x04;
     static final int UNKNOWN_TYPE = 0x06;

@@ -35,7 +35,11 @@ final class FrameEncoder {
     }
 
     static ByteBuf ping() {
-        return frame(Frame.REQUEST, Frame.PING_COMMAND, 0, -1, null, null);
+        return ping(0);
+    }
+
+    static ByteBuf ping(int id) {
+        return frame(Frame.REQUEST, Frame.PING_COMMAND, id, -1, null, null);
     }
 
     static ByteBuf pong(int id) {

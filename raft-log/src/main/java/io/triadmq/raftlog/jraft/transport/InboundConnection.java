@@ -63,6 +63,10 @@ final class InboundConnection extends SimpleChannelInboundHandler<ByteBuf> imple
         channel.config().setRecvByteBufAllocator(new InPlaceReads(channel, decoder));
     }
 
+    ByteBudget requestBytes() {
+        return connections.requestBytes;
+    }
+
     String remoteAddress() {
         return remoteAddress;
     }
@@ -102,7 +106,8 @@ final class InboundConnection extends SimpleChannelInboundHandler<ByteBuf> imple
             if (failed) {
                 release.run();
             } else if (frame.isPing) {
-                send(FrameEncoder.pong(frame.id), release);
+                boolean accepts = frame.id == Frame.COMPRESSION_OFFERED_ID && requests.compression != null;
+                send(FrameEncoder.pong(accepts ? Frame.COMPRESSION_ACCEPTED_ID : frame.id), release);
             } else {
                 requests.dispatch(frame, this, release);
             }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * One connection to a member, from the host name lookup until it ends. It is never reopened. Calls wait in it while it
  * connects, and all fail when it ends.
  *
- * <p>Any thread may call the methods that are not private. None of them blocks.
+ * <p>Any thread may call the methods that are not private. None of them blocks, but {@link #call} may compress.
  */
 final class OutboundConnection {
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;
@@ -60,11 +60,17 @@ final class OutboundConnection {
         /** @param problem null when the handshake has succeeded */
         void handshakeEnded(@Nullable String problem);
 
+        /** The member has accepted compressed entries on this connection. */
+        void compressing();
+
         void ended(OutboundConnection connection);
     }
 
     /** Completes when the port accepts, or with the reason why it did not. */
     final CompletableFuture<Boolean> accepted = new CompletableFuture<>();
+
+    /** Known only on the control lane. */
+    final RoundTrips roundTrips = new RoundTrips();
 
     private final Endpoint name;
     private final Endpoint address;
@@ -75,6 +81,10 @@ final class OutboundConnection {
     private final Events events;
     private final AtomicInteger lastId = new AtomicInteger();
     private final ByteBudget unsentBytes = new ByteBudget(MAX_UNSENT_BYTES);
+    private final @Nullable CompressedEntries offered;
+
+    /** Null until the member has accepted {@link #offered}. */
+    private volatile @Nullable CompressedEntries agreed;
 
     // Owned by the event loop.
     private final Map<Integer, Call> calls = new LinkedHashMap<>();
@@ -90,8 +100,19 @@ final class OutboundConnection {
     /** Ticks since a call timed out; -1 if none has since the last byte arrived. */
     private int secondsSinceTimeout = -1;
 
-    /** @param dialer may block: looks up the host name, loads the keys and computes the handshake */
-    OutboundConnection(Endpoint name, Lane lane, PeerNetwork network, EventLoop loop, Executor dialer, Events events) {
+    /**
+     * @param dialer may block: looks up the host name, loads the keys and computes the handshake
+     * @param offered null if entries on this connection are never compressed
+     */
+    OutboundConnection(
+            Endpoint name,
+            Lane lane,
+            PeerNetwork network,
+            EventLoop loop,
+            Executor dialer,
+            @Nullable CompressedEntries offered,
+            Events events) {
+        this.offered = offered;
         this.name = name;
         this.address = network.addressOf().apply(name);
         this.lane = lane;
@@ -125,7 +146,7 @@ final class OutboundConnection {
                     + " bytes does not fit the frame limit of " + Frame.MAX_BODY_BYTES);
         }
         int id = lastId.incrementAndGet();
-        ByteBuf frame = FrameEncoder.request(id, timeoutMillis, request);
+        ByteBuf frame = FrameEncoder.request(id, timeoutMillis, compressed(request));
         if (!unsentBytes.tryAcquire(frame.readableBytes())) {
             frame.release();
             throw new RemotingException(address + " has not taken " + MAX_UNSENT_BYTES + " bytes of earlier requests");
@@ -135,6 +156,12 @@ final class OutboundConnection {
             frame.release();
             throw new RemotingException("the connection to " + address + " is closed");
         }
+    }
+
+    /** The event loop serves all followers, so it sends a request as it is. */
+    private Message compressed(Message request) {
+        CompressedEntries entries = agreed;
+        return entries == null || loop.inEventLoop() ? request : entries.compress(request);
     }
 
     void close(String reason) {
@@ -299,7 +326,7 @@ final class OutboundConnection {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            var unused = context.writeAndFlush(FrameEncoder.ping());
+            var unused = context.writeAndFlush(FrameEncoder.ping(offered == null ? 0 : Frame.COMPRESSION_OFFERED_ID));
             if (!tls) {
                 becomeReady();
             }
@@ -324,8 +351,15 @@ final class OutboundConnection {
                     events.handshakeEnded(null);
                     becomeReady();
                 }
+                if (frame.isPing && frame.id == Frame.COMPRESSION_ACCEPTED_ID && offered != null) {
+                    agreed = offered;
+                    events.compressing();
+                }
                 Call call = frame.isPing ? null : calls.remove(frame.id);
                 if (call != null) {
+                    if (lane == Lane.CONTROL) {
+                        roundTrips.answeredAfter(System.nanoTime() - call.startNanos);
+                    }
                     call.answered(frame, address);
                 }
             }

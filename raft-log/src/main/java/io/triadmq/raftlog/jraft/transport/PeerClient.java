@@ -5,8 +5,10 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.netty.channel.EventLoopGroup;
+import io.triadmq.raftlog.PeerCompression;
 import io.triadmq.raftlog.PeerSecurity.Mode;
 import io.triadmq.raftlog.jraft.base.JRaftDefaults;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +39,7 @@ public final class PeerClient implements AutoCloseable {
     private record Link(Endpoint name, Lane lane) {}
 
     private final PeerNetwork network;
+    private final @Nullable CompressedEntries compressed;
     private final Consumer<Endpoint> onConnected;
     private final EventLoopGroup controlLoop = Sockets.loop("raft-client-control");
     private final EventLoopGroup dataLoop = Sockets.loop("raft-client-data");
@@ -53,12 +56,32 @@ public final class PeerClient implements AutoCloseable {
     /** @param onConnected gets the name of a member that has become reachable; it may block */
     public PeerClient(PeerNetwork network, Consumer<Endpoint> onConnected) {
         this.network = network;
+        PeerCompression compression = network.compression();
+        this.compressed = compression == null ? null : new CompressedEntries(compression);
         this.onConnected = onConnected;
     }
 
     /** The event loop of the {@link Lane#DATA} connections. A call from there wakes no thread. */
     public ScheduledExecutorService dataLoop() {
         return dataLoop;
+    }
+
+    public boolean offersCompression() {
+        return compressed != null;
+    }
+
+    /** The round trip within which half of the connected members answer; 0 while it is unknown. */
+    public long roundTripNanos() {
+        long[] each = new long[connections.size()];
+        int count = 0;
+        for (OutboundConnection connection : connections.values()) {
+            long nanos = connection.roundTrips.nanos();
+            if (nanos > 0 && count < each.length) {
+                each[count++] = nanos;
+            }
+        }
+        Arrays.sort(each, 0, count);
+        return count == 0 ? 0 : each[(count - 1) / 2];
     }
 
     public boolean isConnected(Endpoint name) {
@@ -142,7 +165,14 @@ public final class PeerClient implements AutoCloseable {
         OutboundConnection connection = connections.get(link);
         if (connection == null && !stopped) {
             EventLoopGroup loop = link.lane == Lane.DATA ? dataLoop : controlLoop;
-            connection = new OutboundConnection(link.name, link.lane, network, loop.next(), dialer, new Watch(link));
+            connection = new OutboundConnection(
+                    link.name,
+                    link.lane,
+                    network,
+                    loop.next(),
+                    dialer,
+                    link.lane == Lane.DATA ? compressed : null,
+                    new Watch(link));
             connections.put(link, connection);
             connection.open();
         }
@@ -213,6 +243,11 @@ public final class PeerClient implements AutoCloseable {
                         "the connection to the Raft port {} uses TLS now",
                         network.addressOf().apply(link.name));
             }
+        }
+
+        @Override
+        public void compressing() {
+            LOG.info("entries for {} are compressed", network.addressOf().apply(link.name));
         }
 
         @Override

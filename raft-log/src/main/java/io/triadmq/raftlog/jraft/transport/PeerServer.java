@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.triadmq.raftlog.PeerCompression;
 import io.triadmq.raftlog.PeerSecurity;
 import io.triadmq.raftlog.jraft.base.JRaftDefaults;
 import java.io.IOException;
@@ -28,13 +29,14 @@ public final class PeerServer implements RpcServer {
 
     private final Endpoint address;
     private final PeerSecurity security;
-    private final RequestDispatcher requests = new RequestDispatcher();
+    private final RequestDispatcher requests;
     private final List<ConnectionClosedEventListener> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Running running;
 
     private record Running(EventLoopGroup loop, Channel listener, ThreadPoolExecutor handshakes) {}
 
-    public PeerServer(Endpoint address, PeerSecurity security) {
+    public PeerServer(Endpoint address, PeerSecurity security, @Nullable PeerCompression compression) {
+        this.requests = new RequestDispatcher(compression);
         this.address = address;
         this.security = security;
     }

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.triadmq.raftlog.PeerCompression;
 import io.triadmq.raftlog.PeerSecurity;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Servers, clients and sockets on the loopback interface, which end with the test. */
 final class Wire implements AutoCloseable {
@@ -33,6 +35,8 @@ final class Wire implements AutoCloseable {
     final List<Long> received = new CopyOnWriteArrayList<>();
 
     final BlockingQueue<Endpoint> connected = new LinkedBlockingQueue<>();
+    volatile byte[] lastData = {};
+
     private final ExecutorService entryThread = Executors.newSingleThreadExecutor();
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
@@ -61,10 +65,15 @@ final class Wire implements AutoCloseable {
 
     /** Answers with the request's term and the size of its data. Leaves a negative term unanswered. */
     PeerServer server(PeerSecurity security) {
-        PeerServer server = new PeerServer(new Endpoint("127.0.0.1", 0), security);
+        return server(security, null);
+    }
+
+    PeerServer server(PeerSecurity security, @Nullable PeerCompression compression) {
+        PeerServer server = new PeerServer(new Endpoint("127.0.0.1", 0), security, compression);
         server.registerProcessor(new RpcProcessor<AppendEntriesRequest>() {
             @Override
             public void handleRequest(RpcContext context, AppendEntriesRequest request) {
+                lastData = request.getData().toByteArray();
                 received.add(request.getTerm());
                 if (request.getTerm() >= 0) {
                     context.sendResponse(AppendEntriesResponse.newBuilder()
