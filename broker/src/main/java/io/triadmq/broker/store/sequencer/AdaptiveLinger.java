@@ -11,6 +11,9 @@ import java.util.function.BooleanSupplier;
  * CPU, larger entries shorten the queue, so it waits for the full recent batch size. It sometimes waits for more, to
  * find producers that have never shared an entry.
  *
+ * <p>On a long link with spare CPU, nothing lingers. Entries then follow each other at a {@linkplain #spacingNanos distance},
+ * so that a send does not wait for the round trip of the entry before it.
+ *
  * <p>Owned by the thread that holds the sequencer's turn, except where noted.
  */
 final class AdaptiveLinger {
@@ -26,6 +29,12 @@ final class AdaptiveLinger {
     /** Entries after a wait in vain that hope for no more than the recent ones had: such a wait costs every sender time. */
     private static final int MODEST_ENTRIES = 16;
 
+    /** On a shorter link, a further entry costs more CPU time than it saves waiting. */
+    static final long LONG_LINK_NANOS = 500_000;
+
+    /** With 4 entries per round trip, a send takes about 1.15 round trips instead of 1.5. */
+    private static final int ENTRIES_PER_ROUND_TRIP = 4;
+
     private final long maxNanos;
     private final BooleanSupplier cpuIsScarce;
 
@@ -34,6 +43,7 @@ final class AdaptiveLinger {
 
     private int modestEntries;
     private boolean scarce;
+    private boolean spaced;
 
     /** How long the recent entries took from append to answer, the latest counting a quarter. */
     private volatile long roundTripNanos;
@@ -68,7 +78,23 @@ final class AdaptiveLinger {
         roundTripNanos = average + (nanos - average) / 4;
     }
 
+    /**
+     * The time after which a further entry may follow the one that leaves now; 0 if it waits for an answer. The time is at
+     * least what an entry spends outside the network, so entries do not queue for an fsync, a narrow link or a busy node. If
+     * that is most of an entry's latency, the linger gains more.
+     *
+     * @param linkNanos the network's round trip to a majority
+     */
+    long spacingNanos(long linkNanos) {
+        long entry = Math.max(linkNanos, roundTripNanos);
+        spaced = !scarce && linkNanos >= LONG_LINK_NANOS && 2 * linkNanos >= entry;
+        return spaced ? Math.max(entry - linkNanos, entry / ENTRIES_PER_ROUND_TRIP) : 0;
+    }
+
     int wanted() {
+        if (spaced) {
+            return 0;
+        }
         if (scarce) {
             return (int) (modestEntries > 0 ? recent : recent * MORE);
         }

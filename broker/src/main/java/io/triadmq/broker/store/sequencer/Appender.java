@@ -66,7 +66,9 @@ final class Appender {
         InFlight inFlight =
                 new InFlight(entry, nanos -> ended(payload.length, nanos), answers -> together.accept(answers));
         try {
-            Objects.requireNonNull(log).append(payload, term, inFlight);
+            CommitLog<EntryAnswer> to = Objects.requireNonNull(log);
+            window.spaceNext(linger.spacingNanos(to.roundTripNanos()));
+            to.append(payload, term, inFlight);
         } catch (RuntimeException e) {
             LOG.error("the log threw on append; the outcome of the entry's requests is unknown", e);
             inFlight.accept(new AppendOutcome.Unknown<>(term, e.toString()));

@@ -17,6 +17,7 @@ import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Gathers concurrent sends and commands into entries: one thread takes what waits, stamps it with log time and hands it
  * to the log. While few entries are in flight a waiting request goes out at once, so a lonely send never lingers; while
  * more are in flight requests gather, so that the cost of an entry (replication, disk, wake-ups) is shared by what the
- * load brings.
+ * load brings. On a long link, entries follow each other without waiting for an answer ({@link AdaptiveLinger}).
  *
  * <p>Order: sends of one thread enter the log in call order, and so do commands; a command that says so lets later sends
  * pass ({@link GroupCommand#letsSendsPass}). Log time falls only at {@link #stepTime}. What was accepted in a term enters
@@ -73,6 +74,9 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
     /** The sequencer waits for so many requests although it may append; 0: it does not. */
     private volatile int awaited;
 
+    /** The sequencer sleeps until the spacing of entries has passed, and needs no wake-up for that. */
+    private volatile boolean awaitsSpacing;
+
     private volatile @Nullable LeaderTerm leaderTerm;
     private volatile boolean closed;
     private volatile boolean diskFull;
@@ -99,6 +103,17 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
             LogClock clock,
             LongFunction<GroupCommand.StartTerm> startTerm,
             Supplier<@Nullable String> leaderHint) {
+        this(name, limits, maxRequestBytes, clock, startTerm, leaderHint, new ScarceCpu());
+    }
+
+    Sequencer(
+            String name,
+            SequencerLimits limits,
+            long maxRequestBytes,
+            LogClock clock,
+            LongFunction<GroupCommand.StartTerm> startTerm,
+            Supplier<@Nullable String> leaderHint,
+            BooleanSupplier cpuIsScarce) {
         this.limits = limits;
         this.clock = clock;
         this.maxRequestBytes = maxRequestBytes;
@@ -107,7 +122,7 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
         this.waiting = new MpscChunkedArrayQueue<>(
                 Math.min(QUEUE_CHUNK, limits.maxWaitingRequests() / 2), limits.maxWaitingRequests());
         this.window = new Window(limits);
-        this.linger = new AdaptiveLinger(limits.maxGatherNanos(), new ScarceCpu());
+        this.linger = new AdaptiveLinger(limits.maxGatherNanos(), cpuIsScarce);
         this.batchBuilder = new BatchBuilder(waiting, window, limits.maxEntryBytes(), this::refuse);
         this.appender = new Appender(clock, window, linger, this::wakeIfUseful);
         this.thread = Environment.current().newThread("sequencer-" + name, this::run);
@@ -199,9 +214,9 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
         }
     }
 
-    /** Appends an admitted request on the caller's thread, if no request waits, is in flight or is expected. */
+    /** Appends an admitted request on the caller's thread, if no request waits or is expected, and the window is clear. */
     private boolean appendInline(Pending pending) {
-        if (pending.bytes > MAX_INLINE_BYTES || window.anyInFlight() || !turn.tryAcquire()) {
+        if (pending.bytes > MAX_INLINE_BYTES || !window.isClear() || !turn.tryAcquire()) {
             return false;
         }
         try {
@@ -221,7 +236,7 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
 
     /** An earlier request of any caller is in the log by now, or {@link #batchBuilder} has it: so order is kept. */
     private boolean isIdle() {
-        return batchBuilder.isEmpty() && !window.anyInFlight() && linger.wanted() <= 1;
+        return batchBuilder.isEmpty() && window.isClear() && linger.wanted() <= 1;
     }
 
     /** Nothing may go on half-working: refuse what comes; the owner sees the log line and the refusals. */
@@ -422,14 +437,25 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
 
     private void sleep(@Nullable LeaderTerm now) {
         long nanos = now != null && now.isPausing() ? LeaderTerm.RETRY_NANOS : 0;
+        if (now != null && now.isStarted() && !batchBuilder.isEmpty()) {
+            long spacing = window.nanosUntilSpaced();
+            nanos = spacing == Window.NEVER ? 0 : Math.max(1, spacing);
+            awaitsSpacing = nanos > 0;
+        }
         doze.sleepWithout(turn, () -> !closed && leaderTerm == now && !hasWork(now), nanos);
+        awaitsSpacing = false;
+    }
+
+    /** Whether the sequencer must set its timer for a request that waits. */
+    private boolean missesSpacing() {
+        return !awaitsSpacing && window.nanosUntilSpaced() != Window.NEVER;
     }
 
     private boolean hasWork(@Nullable LeaderTerm now) {
         if (now == null) {
             return !waiting.isEmpty();
         }
-        return now.isStarted() ? mayAppend() : now.isRefused();
+        return now.isStarted() ? mayAppend() || (!batchBuilder.isEmpty() && missesSpacing()) : now.isRefused();
     }
 
     private void wakeIfUseful() {
@@ -438,8 +464,8 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
         }
         LeaderTerm now = leaderTerm;
         int enough = awaited;
-        boolean useful =
-                now == null || (now.isStarted() && (enough > 0 ? waiting.size() >= enough : window.mayBeOpen()));
+        boolean useful = now == null
+                || (now.isStarted() && (enough > 0 ? waiting.size() >= enough : window.mayBeOpen() || missesSpacing()));
         if (useful) {
             doze.wake();
         }

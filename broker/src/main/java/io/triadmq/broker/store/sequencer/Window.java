@@ -1,15 +1,25 @@
 package io.triadmq.broker.store.sequencer;
 
+import io.triadmq.protocol.env.Environment;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Counts what waits for the log and what is in flight there, and says what the limits make of it. Thread-safe. */
 final class Window {
+    /** A result of {@link #nanosUntilSpaced}. */
+    static final long NEVER = Long.MAX_VALUE;
+
+    /** Twice what the spacing puts into flight. It stops further entries when the answers stop. */
+    static final int MAX_SPACED_ENTRIES = 8;
+
     private final SequencerLimits limits;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicInteger entries = new AtomicInteger();
     private final AtomicLong inFlightBytes = new AtomicLong();
+
+    /** When a further entry may go out beside those in flight, by the environment's nanoTime. */
+    private volatile long spacedAt = NEVER;
 
     Window(SequencerLimits limits) {
         this.limits = limits;
@@ -47,6 +57,29 @@ final class Window {
         entries.decrementAndGet();
     }
 
+    /** Lets the next entry go out after this time, even if none has ended; 0: it waits as the limits say. */
+    void spaceNext(long nanos) {
+        spacedAt = nanos == 0 ? NEVER : Environment.current().nanoTime() + nanos;
+    }
+
+    /** The time until {@link #spaceNext} opens the window; {@link #NEVER} if only the end of an entry can. */
+    long nanosUntilSpaced() {
+        long at = spacedAt;
+        if (at == NEVER || entries.get() >= Math.min(MAX_SPACED_ENTRIES, limits.maxEntries()) || !hasRoom()) {
+            return NEVER;
+        }
+        return Math.max(0, at - Environment.current().nanoTime());
+    }
+
+    private boolean hasRoom() {
+        return inFlightBytes.get() + limits.maxEntryBytes() <= limits.maxInFlightBytes();
+    }
+
+    /** Whether a lone request would wait for no entry in flight. */
+    boolean isClear() {
+        return !anyInFlight() || nanosUntilSpaced() == 0;
+    }
+
     boolean anyInFlight() {
         return entries.get() > 0;
     }
@@ -62,14 +95,12 @@ final class Window {
 
     /** Whether another entry may go out, given that something waits. */
     boolean isOpen() {
-        return mayBeOpen()
-                && (entries.get() < limits.promptEntries()
-                        || inFlightBytes.get() + limits.maxEntryBytes() <= limits.maxInFlightBytes());
+        return mayBeOpen() && (entries.get() < limits.promptEntries() || hasRoom());
     }
 
     /** {@link #isOpen} but for the bytes in flight: a hint that is worth a look of the sequencer. */
     boolean mayBeOpen() {
         int now = entries.get();
-        return now < limits.promptEntries() || (isFull() && now < limits.maxEntries());
+        return now < limits.promptEntries() || (isFull() && now < limits.maxEntries()) || nanosUntilSpaced() == 0;
     }
 }

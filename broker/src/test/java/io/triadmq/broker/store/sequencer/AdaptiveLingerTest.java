@@ -62,6 +62,32 @@ class AdaptiveLingerTest {
         assertEquals(2 * MAX_NANOS, linger.patienceNanos());
     }
 
+    @Test
+    void longLink_spacesEntries_byTheirTimeOutsideTheNetwork_andNothingLingers() {
+        entries(20, 100);
+        assertEquals(500_000, spacing(2_000_000, 2_000_000), 10, "4 entries per round trip");
+        assertEquals(0, linger.wanted());
+        assertEquals(1_500_000, spacing(2_000_000, 3_500_000), 10, "an fsync of 1.5 ms");
+    }
+
+    @Test
+    void shortLinkSlowDiskOrScarceCpu_spacesNothing() {
+        entries(20, 100);
+        assertEquals(0, spacing(AdaptiveLinger.LONG_LINK_NANOS - 1, AdaptiveLinger.LONG_LINK_NANOS));
+        assertEquals(0, spacing(2_000_000, 10_000_000));
+        scarce = true;
+        entries(1, 100);
+        assertEquals(0, spacing(2_000_000, 2_500_000));
+        assertTrue(linger.wanted() > 90);
+    }
+
+    private long spacing(long linkNanos, long entryNanos) {
+        for (int i = 0; i < 100; i++) {
+            linger.answered(entryNanos);
+        }
+        return linger.spacingNanos(linkNanos);
+    }
+
     /** One entry for which all senders would come. Returns whether that was enough. */
     private boolean sendersThatComeInTime(int senders) {
         int wanted = linger.wanted();

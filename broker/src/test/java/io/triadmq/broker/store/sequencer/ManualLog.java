@@ -86,6 +86,13 @@ final class ManualLog extends UnusedCommitLog<EntryAnswer> {
 
     private final BlockingQueue<Append> appends = new LinkedBlockingQueue<>();
 
+    volatile long roundTripNanos;
+
+    @Override
+    public long roundTripNanos() {
+        return roundTripNanos;
+    }
+
     @Override
     public void append(byte[] payload, long expectedTerm, Consumer<AppendOutcome<EntryAnswer>> done) {
         appends.add(new Append(payload, expectedTerm, done, Thread.currentThread()));

@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the sequencer combines requests into entries, and in which order. */
 final class SequencerBatchingTest extends SequencerFixture {
@@ -79,8 +81,10 @@ final class SequencerBatchingTest extends SequencerFixture {
     }
 
     /** Bursts with pauses, so that callers and the sequencer thread take turns. */
-    @Test
-    void inlineAndQueuedSends_enterTheLogOnce_inTheOrderOfTheirThread() throws Exception {
+    @ParameterizedTest
+    @ValueSource(longs = {0, AdaptiveLinger.LONG_LINK_NANOS})
+    void inlineAndQueuedSends_enterTheLogOnce_inTheOrderOfTheirThread(long linkNanos) throws Exception {
+        log.roundTripNanos = linkNanos;
         lead();
         int threads = 3;
         int each = 900;
@@ -126,6 +130,27 @@ final class SequencerBatchingTest extends SequencerFixture {
         first.apply();
         assertEquals(List.of(3, 4), log.next().tags());
         second.apply();
+    }
+
+    @Test
+    void longLink_letsEntriesFollowWithoutAnAnswer_upToALimit() throws Exception {
+        long start = System.nanoTime();
+        sequencer = sequencer(new SequencerLimits(5_000, 1, 4_000, 0, 64, 200_000, 200_000, 64));
+        lead();
+        // Longer than the first entry took, however busy the machine is.
+        log.roundTripNanos = Math.max(TimeUnit.MILLISECONDS.toNanos(20), System.nanoTime() - start);
+        List<ManualLog.Append> inFlight = new ArrayList<>();
+        for (int i = 0; i < Window.MAX_SPACED_ENTRIES; i++) {
+            send(i);
+            inFlight.add(log.next());
+            assertEquals(List.of(i), inFlight.get(i).tags());
+        }
+        send(100);
+        Thread.sleep(50);
+        assertEquals(0, log.waiting());
+
+        inFlight.get(0).apply();
+        assertEquals(List.of(100), log.next().tags());
     }
 
     @Test

@@ -34,7 +34,8 @@ abstract class SequencerFixture {
                 10_000,
                 new LogClock(() -> clock.get() + setForward.get(), () -> TimeUnit.MILLISECONDS.toNanos(clock.get())),
                 term -> new GroupCommand.StartTerm(term, "n0", "h:1", 1),
-                () -> "n7");
+                () -> "n7",
+                () -> false);
     }
 
     @AfterEach
