@@ -87,9 +87,12 @@ final class Logins implements StepMenu.Source {
         process.after(Duration.ofMillis(1500), () -> tryLogin(process, rpc, revocation));
     }
 
-    /** A change that was only stored binds a broker group that started later and could ask a holder all the time. */
+    /**
+     * A change that was only stored binds a broker group that started later and could ask a holder all the time. So does any change
+     * bind one that the operator has given up.
+     */
     private boolean binds(Revocation revocation, Node node) {
-        if (revocation.confirmed()) {
+        if (revocation.confirmed() && !node.group.removed) {
             return !revocation.holders().isEmpty();
         }
         return cluster.networkFaultUntil < revocation.at()

@@ -2,6 +2,7 @@ package io.triadmq.broker.cluster.catalog;
 
 import io.triadmq.broker.service.catalog.Standing;
 import io.triadmq.broker.store.catalog.Catalog;
+import io.triadmq.broker.store.catalog.Member;
 import io.triadmq.protocol.env.Environment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,11 @@ public final class LoginGuard {
     public @Nullable String refusal() {
         if (!hasOwnChanges.getAsBoolean()) {
             return "this node has just started, and checks no password before it has caught up with its leader";
+        }
+        if (standing.hasState(standing.group(), Member.State.FORGOTTEN)) {
+            return "the cluster has forgotten broker group " + standing.group()
+                    + ", which therefore gets no change of a user; stop it, or run triad broker add "
+                    + standing.group();
         }
         if (catalog.isStarted() && !standing.isVerified()) {
             return "broker group " + standing.group()
