@@ -3,6 +3,7 @@ package io.triadmq.nameserver.route;
 import io.triadmq.protocol.cluster.ClusterClaim;
 import io.triadmq.protocol.cluster.RouteRules;
 import io.triadmq.protocol.cluster.UserTopics;
+import io.triadmq.protocol.identity.GroupIdentity;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -90,6 +91,12 @@ final class KnownClusters {
         GroupMembers holder = groups.get(claim.group());
         if (holder != null && holder.identity().equals(claim.identity())) {
             others.remove(claim.group()); // the same store, which has changed its cluster
+        }
+        boolean restored =
+                cluster.tentative() || GroupIdentity.replaces(claim.identity().groupId());
+        if (restored
+                && others.stream().map(groups::get).noneMatch(other -> other != null && other.hasDataBeside(claim))) {
+            return; // Nodes that were started empty before the restore have founded that cluster, and have stopped.
         }
         if (holder != null && others.contains(claim.group())) {
             throw new ClaimRefusedException(

@@ -70,6 +70,20 @@ final class KnownClustersTest {
     }
 
     @Test
+    void restoredStore_replacesAnotherClusterOfItsName_onlyWhenThatHasStopped() {
+        ClusterClaim restored = new ClusterClaim("before the wipe", 0, true);
+        assertThrows(ClaimRefusedException.class, () -> register("C", "b", restored));
+
+        registry.disconnected("a");
+        now += Duration.ofHours(1).toNanos();
+        registry.expire();
+        register("C", "a", restored);
+        registry.expire();
+        assertTrue(isWritable("a"));
+        assertNull(registry.problem("a"));
+    }
+
+    @Test
     void forgottenBrokerGroup_isAGuest_butAnEmptyStoreMayHaveItsName() {
         assertTrue(assertThrows(ClaimRefusedException.class, () -> register("C", "gone", PRODUCTION))
                 .isGuest());
