@@ -124,7 +124,7 @@ public final class KeyMoves {
             List<String> groups = holders(topic);
             List<Long> held = keysOf(pendingKeys(groups, new PeerCall.PendingKeys(name, topic.id(), 0)));
             if (held.size() < topic.move().heldKeys().size()) {
-                Topic.Move move = new Topic.Move(topic.move().epoch() + 1, newId(), groups, 0, held);
+                Topic.Move move = new Topic.Move(topic.move().epoch() + 1, newId(), withMessages(topic), 0, held);
                 decide(draft -> draft.put(same(draft, topic).with(QueueLayout.parse(topic.layout()), move)));
             }
         });
@@ -185,9 +185,11 @@ public final class KeyMoves {
             // Tools create a topic in one broker group after the other, which needs no barrier.
             boolean barrier = order == TopicUpdate.KeyOrder.ALWAYS
                     || before.move().epoch() > 0
+                    || !sealed.containsAll(withMessages(before))
                     || found.stream().anyMatch(PeerCall.PendingKeys.Found::hasMessages);
             Topic.Move move = barrier
-                    ? new Topic.Move(before.move().epoch() + 1, seal.id(), groups, pauseMillis, keysOf(found))
+                    ? new Topic.Move(
+                            before.move().epoch() + 1, seal.id(), withMessages(after), pauseMillis, keysOf(found))
                     : null;
             decide(subscribed.andThen(draft -> {
                 if (!seal.equals(same(draft, before).seal())) {
@@ -255,6 +257,11 @@ public final class KeyMoves {
         return topic.parts().keySet().stream()
                 .filter(group -> catalog.cluster().is(group, Member::active))
                 .toList();
+    }
+
+    /** The broker groups of a barrier. A drained one takes no sends, but its messages count again if the drain is undone. */
+    private List<String> withMessages(Topic topic) {
+        return topic.parts().keySet().stream().filter(catalog.cluster()::has).toList();
     }
 
     private static Topic same(Draft draft, Topic expected) {
