@@ -221,7 +221,10 @@ final class AdminCalls implements AutoCloseable {
 
     static Command require(Command answer, String what) {
         if (answer.code() != ResponseCode.SUCCESS) {
-            throw new RequestFailedException(answer.code(), what + ": code " + answer.code() + " " + answer.remark());
+            boolean codeSaysNothing = answer.code() == ResponseCode.SYSTEM_ERROR && answer.remark() != null;
+            throw new RequestFailedException(
+                    answer.code(),
+                    what + ": " + (codeSaysNothing ? "" : "code " + answer.code() + " ") + answer.remark());
         }
         return answer;
     }

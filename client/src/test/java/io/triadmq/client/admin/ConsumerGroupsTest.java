@@ -139,7 +139,7 @@ final class ConsumerGroupsTest {
         RequestFailedException failure = assertThrows(RequestFailedException.class, this::resetGroup);
         assertEquals(ResponseCode.SYSTEM_ERROR, failure.code());
         String message = String.valueOf(failure.getMessage());
-        assertTrue(message.contains("broker-b: code 1 as told"), message);
+        assertTrue(message.contains("broker-b: as told"), message);
         assertTrue(message.contains("already reset in [broker-a]"), message);
     }
 

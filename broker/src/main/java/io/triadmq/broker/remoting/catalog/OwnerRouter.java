@@ -151,7 +151,7 @@ public final class OwnerRouter {
                                 .thenApply(delivery::addTo));
             case RequestCode.DELETE_SUBSCRIPTIONGROUP -> reported().thenCompose(before -> thenReported(here.get()));
             case TriadCode.DRAIN_GROUP ->
-                parts.access().reach(PATIENT_MILLIS).thenCompose(owner -> thenReported(here.get()));
+                parts.access().reach(patienceFor(request)).thenCompose(owner -> thenReported(here.get()));
             case ClusterCode.FORGET_CATALOG_MEMBER -> forget(request);
             case ClusterCode.MOVE_OWNER ->
                 request.fields().booleanOr("force", false)
