@@ -9,8 +9,8 @@ final class Changes {
     /** A cluster that has been whole for so long has ended every change. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
-    /** A start, and two rounds with the other members. */
-    private static final Duration RETURN = Duration.ofSeconds(4);
+    /** A start, and the rounds after which a member notes that it knows all subscriptions. */
+    private static final Duration NEAR = Duration.ofSeconds(4);
 
     enum Kind {
         CREATION,
@@ -29,15 +29,15 @@ final class Changes {
     /** After a restore, a consumer group that starts at the end starts at the restore point, which may precede a barrier. */
     boolean mayHaveRestored;
 
-    /** The same holds for a barrier that was made before a returning broker group had heard from all members. */
-    boolean changedQueuesAtAReturn;
+    /** The same holds for a barrier near an outage, because a member starts it where it last knew all subscriptions. */
+    boolean changedQueuesNearAnOutage;
 
     private final Cluster cluster;
     private final Set<Kind> unsettled = EnumSet.noneOf(Kind.class);
     private long wholeSince = Oracle.NEVER;
 
-    /** Until when a broker group may count as returning. */
-    private long returningUntil;
+    private long nearOutageUntil;
+    private long nearChangeUntil;
 
     Changes(Cluster cluster) {
         this.cluster = cluster;
@@ -47,9 +47,10 @@ final class Changes {
         return text -> {
             boolean wasWhole = cluster.isWhole();
             int failed = cluster.failedCommands;
-            changedQueuesAtAReturn |= kind == Kind.QUEUES && cluster.sim.nanos() < returningUntil;
+            changedQueuesNearAnOutage |= kind == Kind.QUEUES && cluster.sim.nanos() < nearOutageUntil;
             change.run(text);
             last = cluster.sim.nanos();
+            nearChangeUntil = kind == Kind.QUEUES ? last + NEAR.toNanos() : nearChangeUntil;
             mayHaveMovedKeys |= kind != Kind.CREATION;
             if (!wasWhole || !cluster.isWhole() || cluster.failedCommands > failed) {
                 unsettled.add(kind);
@@ -61,7 +62,10 @@ final class Changes {
     /** Call it between steps. */
     void look() {
         long now = cluster.sim.nanos();
-        returningUntil = cluster.isWhole() ? returningUntil : now + RETURN.toNanos();
+        if (!cluster.isWhole()) {
+            nearOutageUntil = now + NEAR.toNanos();
+            changedQueuesNearAnOutage |= now < nearChangeUntil;
+        }
         wholeSince = cluster.isWhole() ? Math.min(wholeSince, now) : Oracle.NEVER;
         if (now - wholeSince >= SETTLING.toNanos()) {
             unsettled.clear();

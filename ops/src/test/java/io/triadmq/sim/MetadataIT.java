@@ -154,6 +154,63 @@ final class MetadataIT {
     }
 
     @Test
+    void forgottenBrokerGroup_refusesThePasswordsThatItHasCopied() {
+        play(TWO + ", authentication", ORDERS + """
+                crash broker-b
+                wait 8 s
+                triad broker forget broker-b
+                triad user create alice --type super
+                start broker-b
+                wait 4 s
+                triad user delete alice
+                wait 4 s
+                triad broker add broker-b
+                """);
+    }
+
+    @Test
+    void emptyBrokerGroup_inheritsNoKeysFromAForgottenOneOfItsName() {
+        assertFlows(THREE, """
+                triad catalog own broker-a
+                triad topic create Orders --queues 2 --ordered
+                start a keyed producer of Orders
+                crash broker-b
+                wait 8 s
+                crash broker-c
+                triad broker forget broker-b
+                wipe broker-b and start it empty
+                wait 8 s
+                """);
+    }
+
+    @Test
+    void changeOfQueuesInADrainedBrokerGroup_keepsOrderAfterTheDrainIsUndone() {
+        assertFlows(TWO, """
+                triad catalog own broker-a
+                triad topic create Orders --queues 2 -g broker-b
+                start consumer group orderly-Orders-from-first
+                start a keyed producer of Orders
+                wait 4 s
+                stop broker-a
+                wait 8 s
+                drain broker-b, and stop it if that succeeds
+                start broker-a
+                wait 20 s
+                triad topic expand Orders -q 5
+                """);
+    }
+
+    @Test
+    void orderEntryWithQueuesThatDoNotExist_failsTheStatus() {
+        String put = "triad kv put ORDER_TOPIC_CONFIG Orders broker-a:2;broker-b:9";
+        Run run = Run.replay(
+                History.parse("seed 1\n" + TWO + "\n" + ORDERS + put + "\n"),
+                cluster -> menu -> menu.offer(StepMenu.Family.QUEUE_CHANGES, cluster::triad, "%s", put));
+
+        assertTrue(run.status.contains("names queues that broker-b does not have"), run.describe("status"));
+    }
+
+    @Test
     void writeBan_keepsOrder() {
         assertFlows(TWO, ORDERS + "triad broker writes broker-b off\nwait 4 s\ntriad broker writes broker-b on\n");
     }

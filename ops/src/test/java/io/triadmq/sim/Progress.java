@@ -126,7 +126,7 @@ final class Progress implements StepMenu.Source {
             readers.removeIf(it -> !it.topic.equals(topic) || !consumers.hasMember(it) || mayWaitForOrder(it));
             Style unordered = sim.random("check " + checks).nextBoolean() ? Style.CONCURRENT : Style.SHARED;
             Reader orderly = consumers.add(new Reader("new-orderly-" + checks, topic, Style.ORDERLY, true));
-            boolean mayStartEarlier = operator.changes.mayHaveRestored || operator.changes.changedQueuesAtAReturn;
+            boolean mayStartEarlier = operator.changes.mayHaveRestored || operator.changes.changedQueuesNearAnOutage;
             if (!(mayStartEarlier && mayWaitForOrder(orderly))) {
                 readers.add(orderly);
             }

@@ -14,6 +14,7 @@ import io.triadmq.broker.store.catalog.Member;
 import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.catalog.Version;
 import io.triadmq.broker.store.model.GroupSettings;
+import io.triadmq.protocol.layout.QueueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +51,7 @@ public final class MemberChanges {
             }
             Member known = cluster.has(group) ? cluster.members().get(group) : null;
             if (known == null) {
+                requireKeysMoved(draft, group);
                 LOG.info("event=member-joined group={}", group);
             }
             draft.put(cluster.with(group, report.member().with(known == null ? Member.Ban.NONE : known.ban())));
@@ -75,6 +77,20 @@ public final class MemberChanges {
                             Topic.empty(CatalogRecord.derivedId(topic.name()), topic.name())
                                     .with(group, new Topic.Part(topic))));
         });
+    }
+
+    /** While an order entry still sends keys to a forgotten broker group, a member of that name would keep them without queues. */
+    private static void requireKeysMoved(Draft draft, String group) {
+        if (draft.cluster().is(group, member -> member.state() == Member.State.FORGOTTEN)) {
+            draft.all(Topic.PREFIX, Topic.class)
+                    .filter(topic -> draft.orderEntry(topic.name()) != null
+                            && QueueLayout.parse(topic.layout()).queuesIn(group) > 0)
+                    .findFirst()
+                    .ifPresent(topic -> {
+                        throw CatalogFailure.notNow("the keys of topic " + topic.name()
+                                + " have not left the forgotten broker group " + group + " yet; see triad status");
+                    });
+        }
     }
 
     private static void putNew(Draft draft, Topic topic) {
@@ -150,6 +166,7 @@ public final class MemberChanges {
                 new PeerCall.Invite(cluster.id(), cluster.members().containsKey(group))));
         List<String> trashed = new ArrayList<>();
         decide(draft -> {
+            requireKeysMoved(draft, group);
             if (!draft.cluster().has(group)) {
                 draft.all(Topic.PREFIX, Topic.class)
                         .toList()

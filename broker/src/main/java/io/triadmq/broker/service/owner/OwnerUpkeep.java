@@ -49,6 +49,9 @@ public final class OwnerUpkeep {
     /** By topic: why its keys are not where they should be. */
     private volatile Map<String, String> obstacles = Map.of();
 
+    /** The topics whose order entries name queues that their members lack. */
+    private volatile List<String> wrongEntries = List.of();
+
     /** @param pool its threads may block */
     public OwnerUpkeep(
             Catalog catalog,
@@ -90,6 +93,10 @@ public final class OwnerUpkeep {
                     found);
         }
         obstacles = found;
+        wrongEntries = catalog.all(CatalogRecord.OrderEntry.PREFIX, CatalogRecord.OrderEntry.class)
+                .map(CatalogRecord.OrderEntry::topic)
+                .filter(name -> lacksQueues(name).isPresent())
+                .toList();
         boolean done = open.isEmpty();
         for (Map.Entry<String, Member> each : cluster.members().entrySet()) {
             Member.Ban ban = each.getValue().ban();
@@ -113,6 +120,21 @@ public final class OwnerUpkeep {
     private boolean isMisplaced(Topic topic) {
         return topic.layout().isEmpty()
                 || !KeyMoves.wanted(catalog, topic).toString().equals(topic.layout());
+    }
+
+    /** A member that gets keys of the topic for queues that it does not have. */
+    private Optional<String> lacksQueues(String name) {
+        Topic topic = catalog.topic(name);
+        if (topic == null) {
+            return Optional.empty();
+        }
+        QueueLayout layout = QueueLayout.parse(topic.layout());
+        return catalog.cluster().active().stream()
+                .filter(group -> layout.queuesIn(group)
+                        > Optional.ofNullable(topic.parts().get(group))
+                                .map(part -> part.settings().queueCount())
+                                .orElse(0))
+                .findFirst();
     }
 
     private void tidy(Draft draft, String name) {
@@ -200,6 +222,16 @@ public final class OwnerUpkeep {
                                 + " --queues N --group GROUP"));
             }
         });
+        for (String name : standing.isOwner() ? wrongEntries : List.<String>of()) {
+            lacksQueues(name)
+                    .ifPresent(group -> conditions.add(NodeCondition.error(
+                            "order-entry",
+                            name,
+                            "the order entry of topic " + name + " names queues that " + group
+                                    + " does not have, so the sends of their keys fail",
+                            "run triad topic create " + name + " --ordered --group " + group
+                                    + ", or correct the entry with triad kv put")));
+        }
         return conditions;
     }
 }
