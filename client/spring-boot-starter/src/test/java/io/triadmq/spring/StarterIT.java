@@ -269,11 +269,25 @@ class StarterIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jdbc", "jpa"})
-    void workThatAStatementHasCommitted_keepsItsMessagesThroughARollback(String manager) throws Exception {
+    void statementThatWouldCommitAfterASend_isRefused(String manager) throws Exception {
+        in(manager, status -> {
+            database.execute("COMMIT");
+            send("sent");
+            for (String sql : List.of("COMMIT", "CREATE TABLE late (id INT)")) {
+                DataAccessException refusal = assertThrows(DataAccessException.class, () -> database.execute(sql));
+                assertTrue(refusal.getMostSpecificCause().getMessage().contains("would commit transaction"), sql);
+            }
+        });
+
+        assertEquals(List.of("sent"), delivered());
+    }
+
+    @Test
+    void workThatANativeQueryHasCommitted_keepsItsMessagesThroughARollback() throws Exception {
         try (Logs logs = new Logs()) {
-            in(manager, status -> {
+            in("jpa", status -> {
                 send("committed");
-                database.execute("COMMIT"); // as DDL does in MySQL
+                entityManager().createNativeQuery("COMMIT").executeUpdate();
                 send("rolled back");
                 status.setRollbackOnly();
             });

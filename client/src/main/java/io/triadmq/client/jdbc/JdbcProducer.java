@@ -71,7 +71,8 @@ public final class JdbcProducer implements AutoCloseable {
         this.reader = new OutcomeReader(table, checks);
         this.halves = new HalfProducer(group, config.producerSettings, config.firstCheckAfter, this::check);
         this.cleaner = new TableCleaner(database, table, group, new OldestMessages(halves.runtime()), config.retention);
-        this.shared = new JdbcTransaction.Shared(schema.dialect(), table, reader, active, this::marksOf, this::run);
+        this.shared = new JdbcTransaction.Shared(
+                schema.dialect(), table, reader, active, this::marksOf, this::run, new JoinHabits());
         config.cleanedStores.forEach(cleaner::add);
         reader.start();
         cleaner.start();

@@ -42,7 +42,8 @@ public final class JdbcTransaction implements AutoCloseable {
             OutcomeReader reader,
             ActiveTransactions active,
             Function<String, JdbcDedupStore> dedupStores,
-            Runner runner) {}
+            Runner runner,
+            JoinHabits habits) {}
 
     /** Runs work in a new transaction of the producer. */
     interface Runner {
@@ -82,7 +83,8 @@ public final class JdbcTransaction implements AutoCloseable {
         this.connection = connection;
         this.halves = halves;
         this.managed = managed;
-        this.buffer = new MessageBuffer(shared.table, shared.reader, connection, id);
+        this.buffer =
+                new MessageBuffer(shared.table, shared.reader, connection, id, managed || !shared.habits.needsRows());
         this.marks = new TransactionMarks(connection);
         this.guarded = GuardedConnection.of(connection, shared.dialect, this::before);
     }
@@ -192,6 +194,9 @@ public final class JdbcTransaction implements AutoCloseable {
             throw new IllegalStateException("the producer commits this transaction when the callback returns");
         }
         phase = Phase.PREPARED;
+        if (!managed) {
+            shared.habits.sawPrepare();
+        }
         shared.active.add(id, this::mayCommit);
         try {
             marks.verify(buffer.mayBeUndone());
@@ -377,18 +382,33 @@ public final class JdbcTransaction implements AutoCloseable {
 
     private Resolution outcomeInSession(SessionCounter session) {
         OptionalInt committed = session.committed();
-        if (committed.isEmpty()) {
+        committedInSession = committed.orElse(0);
+        if (committed.isEmpty() && !managed) {
+            shared.habits.sawUnknownEnd();
+            lookInPooledSession();
+        }
+        if (committed.isEmpty() && committedInSession == 0) {
             LOG.warn(
                     "transaction {} ended without prepare(), and its connection cannot tell whether it was committed. Its messages"
                             + " were not sent. After a rollback, call closeAfterRollback()",
                     id);
         }
-        committedInSession = committed.orElse(0);
         return committedInSession > 0 ? Resolution.COMMIT : Resolution.ROLLBACK;
+    }
+
+    /** A pool usually gives a thread the session that it has just returned. */
+    private void lookInPooledSession() {
+        try {
+            shared.runner.run(other -> committedInSession =
+                    new SessionCounter(other.connection, id).committed().orElse(0));
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("no other connection can tell the outcome of transaction {}", id, e);
+        }
     }
 
     /** Returns the error for the application, which would lose messages at a crash between its commit and this call. */
     private IllegalStateException sendAfterCommit() {
+        shared.habits.sawUnpreparedCommit();
         String misuse = "transaction " + id + " was committed without prepare(); call prepare() before the commit. ";
         try {
             shared.runner.run(late -> {

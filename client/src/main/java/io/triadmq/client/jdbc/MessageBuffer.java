@@ -25,6 +25,7 @@ final class MessageBuffer {
     private final Connection connection;
     private final String id;
     private final boolean postgres;
+    private final boolean mayUseSession;
     private final List<Message> messages = new ArrayList<>();
     private boolean deferred;
 
@@ -41,7 +42,8 @@ final class MessageBuffer {
 
     private boolean lost;
 
-    MessageBuffer(OutcomeTable table, OutcomeReader reader, Connection connection, String id) {
+    MessageBuffer(OutcomeTable table, OutcomeReader reader, Connection connection, String id, boolean mayUseSession) {
+        this.mayUseSession = mayUseSession;
         this.table = table;
         this.reader = reader;
         this.connection = connection;
@@ -103,7 +105,12 @@ final class MessageBuffer {
     }
 
     private int count(int added) throws SQLException {
-        if (session == null && origin == null && postgres && !started && Postgres.hasOneSnapshot(connection)) {
+        if (session == null
+                && origin == null
+                && postgres
+                && mayUseSession
+                && !started
+                && Postgres.hasOneSnapshot(connection)) {
             session = new SessionCounter(connection, id);
         }
         return session != null ? session.add(added) : write(State.OPEN, added);

@@ -47,7 +47,7 @@ final class SessionCounter {
             boolean idle = Postgres.isIdle(connection);
             try {
                 String value = show();
-                return OptionalInt.of(value.endsWith(":open") ? 0 : finish());
+                return OptionalInt.of(value.endsWith(":open") || countIn(value) == 0 ? 0 : finish());
             } finally {
                 if (idle) {
                     connection.commit();

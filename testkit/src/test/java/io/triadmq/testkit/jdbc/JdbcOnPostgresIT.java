@@ -67,6 +67,36 @@ final class JdbcOnPostgresIT extends JdbcServerContract {
     }
 
     @Test
+    void rawCommitUnderRepeatableRead_losesNothing_ifTheConnectionIsClosedFirst() throws Exception {
+        endAndCloseFirst("rolled back", false, false).close();
+        expectError("sent afterwards", endAndCloseFirst("a", true, true)::close);
+        producer.close();
+        producer = builder(topic, pool).build();
+        expectError("sent afterwards", endAndCloseFirst("b", true, false)::close);
+        expectError("sent afterwards", endAndCloseFirst("c", true, true)::close);
+
+        expectDelivered("a", "b", "c");
+    }
+
+    /** @param evicts whether the session ends, as without a pool */
+    private JdbcTransaction endAndCloseFirst(String body, boolean commits, boolean evicts) throws SQLException {
+        try (Connection connection = begin()) {
+            connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            JdbcTransaction tx = producer.join(connection);
+            tx.send(message(body));
+            if (commits) {
+                connection.commit();
+            } else {
+                connection.rollback();
+            }
+            if (evicts) {
+                pool.getHikariPoolMXBean().softEvictConnections();
+            }
+            return tx;
+        }
+    }
+
+    @Test
     void transactionsWithMessagesOrMarks_commitDurably() throws Exception {
         for (boolean sends : List.of(true, false)) {
             try (Connection connection = begin();

@@ -22,6 +22,7 @@ final class JoinedConnection {
     private final ConnectionHolder holder;
     private final Connection connection;
     private final JdbcTransaction transaction;
+    private final HolderGuard guard;
 
     JoinedConnection(JdbcProducer producer, DataSource dataSource) {
         if (!(TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder bound)) {
@@ -36,6 +37,7 @@ final class JoinedConnection {
         } catch (SQLException e) {
             throw translate("joining the transaction", e);
         }
+        guard = new HolderGuard(holder, connection, transaction.connection());
     }
 
     /** Whether a transaction that begins now on this data source would find this connection. */
@@ -61,6 +63,7 @@ final class JoinedConnection {
     }
 
     void prepare() {
+        guard.remove();
         try {
             transaction.prepare();
         } catch (SQLException e) {
@@ -69,6 +72,7 @@ final class JoinedConnection {
     }
 
     void rollBack() {
+        guard.remove();
         try {
             connection.rollback();
             transaction.closeAfterRollback();
@@ -79,6 +83,7 @@ final class JoinedConnection {
 
     /** Rolls the connection back, which Spring omits after some failures. It would then commit by restoring auto-commit. */
     void closeWithoutCommit() {
+        guard.remove();
         try {
             connection.rollback();
         } catch (SQLException e) {
@@ -88,6 +93,7 @@ final class JoinedConnection {
     }
 
     void close() {
+        guard.remove();
         transaction.close();
     }
 
