@@ -36,7 +36,7 @@ final class Declarations {
     /** Numbers that every replica must share. */
     private static final List<String> CONSTANTS = List.of(
             "apply.Failures.MEMORY_MILLIS",
-            "apply.BroadcastTable.MAX_ROWS",
+            "broadcast.BroadcastTable.MAX_ROWS",
             "apply.HalfApplier.REOPENED_MILLIS",
             "apply.LockRow.MAX_FORMER_OWNERS",
             "apply.LossTable.MAX_LOSSES",

@@ -1,5 +1,6 @@
 package io.triadmq.broker.store.apply;
 
+import io.triadmq.broker.store.broadcast.BroadcastTable;
 import io.triadmq.broker.store.bytes.BigEndian;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.kv.QueueGroupKey;

@@ -1,4 +1,4 @@
-package io.triadmq.broker.store.apply;
+package io.triadmq.broker.store.broadcast;
 
 import io.triadmq.broker.store.bytes.BigEndian;
 import io.triadmq.broker.store.bytes.ByteCursor;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * META  "BROADCAST/", reader 8 -> number of the write 8, topic 8, last stale offset 8, highest stale offset 8
  * </pre>
  */
-final class BroadcastTable {
+public final class BroadcastTable {
     private static final byte[] PREFIX = "BROADCAST/".getBytes(StandardCharsets.US_ASCII);
 
     /** About 170 bytes of heap each. */
@@ -34,7 +34,7 @@ final class BroadcastTable {
     private volatile Map<Long, Row> rows = new ConcurrentHashMap<>();
     private final TreeMap<Long, Long> readersByNumber = new TreeMap<>();
 
-    void load(StateStore store) {
+    public void load(StateStore store) {
         Map<Long, Row> loaded = new ConcurrentHashMap<>();
         readersByNumber.clear();
         try (StoreCursor cursor = store.cursor(Table.META)) {
@@ -56,13 +56,12 @@ final class BroadcastTable {
                 && Arrays.equals(cursor.key(), 0, PREFIX.length, PREFIX, 0, PREFIX.length);
     }
 
-    @Nullable
-    BroadcastPosition get(long reader) {
+    public @Nullable BroadcastPosition get(long reader) {
         Row row = rows.get(reader);
         return row == null ? null : row.position;
     }
 
-    void put(long reader, BroadcastPosition position, StoreBatch batch) {
+    public void put(long reader, BroadcastPosition position, StoreBatch batch) {
         long number = readersByNumber.isEmpty() ? 0 : readersByNumber.lastKey() + 1;
         Row before = rows.put(reader, new Row(number, position));
         readersByNumber.put(number, reader);
