@@ -393,6 +393,9 @@ public final class JdbcTransaction implements AutoCloseable {
                             + " were not sent. After a rollback, call closeAfterRollback()",
                     id);
         }
+        if (committedInSession > 0 && !managed) {
+            shared.habits.sawUnpreparedCommit();
+        }
         return committedInSession > 0 ? Resolution.COMMIT : Resolution.ROLLBACK;
     }
 
@@ -408,7 +411,6 @@ public final class JdbcTransaction implements AutoCloseable {
 
     /** Returns the error for the application, which would lose messages at a crash between its commit and this call. */
     private IllegalStateException sendAfterCommit() {
-        shared.habits.sawUnpreparedCommit();
         String misuse = "transaction " + id + " was committed without prepare(); call prepare() before the commit. ";
         try {
             shared.runner.run(late -> {

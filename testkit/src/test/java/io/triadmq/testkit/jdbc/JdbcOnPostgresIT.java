@@ -3,6 +3,7 @@ package io.triadmq.testkit.jdbc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
 import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.DatabaseServer;
@@ -68,21 +69,24 @@ final class JdbcOnPostgresIT extends JdbcServerContract {
 
     @Test
     void rawCommitUnderRepeatableRead_losesNothing_ifTheConnectionIsClosedFirst() throws Exception {
-        endAndCloseFirst("rolled back", false, false).close();
-        expectError("sent afterwards", endAndCloseFirst("a", true, true)::close);
-        producer.close();
-        producer = builder(topic, pool).build();
-        expectError("sent afterwards", endAndCloseFirst("b", true, false)::close);
-        expectError("sent afterwards", endAndCloseFirst("c", true, true)::close);
+        try (JdbcProducer sender = builder(topic, pool).build()) {
+            endAndCloseFirst(sender, "rolled back", false, false).close();
+            expectError("sent afterwards", endAndCloseFirst(sender, "a", true, true)::close);
+        }
+        try (JdbcProducer sender = builder(topic, pool).build()) {
+            expectError("sent afterwards", endAndCloseFirst(sender, "b", true, false)::close);
+            expectError("sent afterwards", endAndCloseFirst(sender, "c", true, true)::close);
+        }
 
         expectDelivered("a", "b", "c");
     }
 
     /** @param evicts whether the session ends, as without a pool */
-    private JdbcTransaction endAndCloseFirst(String body, boolean commits, boolean evicts) throws SQLException {
+    private JdbcTransaction endAndCloseFirst(JdbcProducer sender, String body, boolean commits, boolean evicts)
+            throws SQLException {
         try (Connection connection = begin()) {
             connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-            JdbcTransaction tx = producer.join(connection);
+            JdbcTransaction tx = sender.join(connection);
             tx.send(message(body));
             if (commits) {
                 connection.commit();
