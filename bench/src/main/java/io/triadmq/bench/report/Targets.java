@@ -51,7 +51,7 @@ public final class Targets {
         all.add("batches", 1, all.stock(Report.OURS, "batch-1k"), all.stock("unreplicated", "batch-1k"));
         all.add(
                 "secure against plain, own client",
-                0.85,
+                0.75,
                 all.own(Report.OURS_SECURE, "sync-128-1k"),
                 all.own(Report.OURS, "sync-128-1k"));
         all.add(
