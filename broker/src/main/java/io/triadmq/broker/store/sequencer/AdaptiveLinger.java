@@ -29,8 +29,8 @@ final class AdaptiveLinger {
     /** Entries after a wait in vain that hope for no more than the recent ones had: such a wait costs every sender time. */
     private static final int MODEST_ENTRIES = 16;
 
-    /** On a shorter link, a further entry costs more CPU time than it saves waiting. */
-    static final long LONG_LINK_NANOS = 500_000;
+    /** A shorter link may be none: heartbeats on the loopback of a busy machine often take 0.5 ms. */
+    static final long LONG_LINK_NANOS = 1_000_000;
 
     /** With 4 entries per round trip, a send takes about 1.15 round trips instead of 1.5. */
     private static final int ENTRIES_PER_ROUND_TRIP = 4;
