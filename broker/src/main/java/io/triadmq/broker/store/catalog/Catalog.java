@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
@@ -41,7 +43,11 @@ public final class Catalog implements CatalogView {
 
     // Guarded by this. By key, oldest first: a sequence number that is not below that of the key's last change.
     private final Map<String, Long> recent = new LinkedHashMap<>();
-    private long recentFrom;
+    /**
+     * The sequence numbers that this copy has had, as far back as {@link #recent} is complete. A member that jumps over versions
+     * sees no key that has changed and changed back, so it cannot tell what differs from those.
+     */
+    private final NavigableSet<Long> held = new TreeSet<>();
 
     public synchronized void load(StateStore store) {
         Catalog loaded = new Catalog();
@@ -69,7 +75,17 @@ public final class Catalog implements CatalogView {
 
     private void forgetRecent() {
         recent.clear();
-        recentFrom = isStarted() ? cluster().sequence() : 0;
+        held.clear();
+        noteVersion();
+    }
+
+    private void noteVersion() {
+        if (isStarted() && local(LocalRecord.Transfer.class) == null) {
+            held.add(cluster().sequence());
+        }
+        if (held.size() > MAX_RECENT) {
+            held.pollFirst();
+        }
     }
 
     /**
@@ -103,6 +119,7 @@ public final class Catalog implements CatalogView {
                         || !cluster().follows(before.version()))) {
             forgetRecent();
         }
+        noteVersion();
         revision = command.revision() + 1;
         batch.put(Table.SETTINGS, row(""), Long.toString(revision).getBytes(StandardCharsets.UTF_8));
         return true;
@@ -135,7 +152,7 @@ public final class Catalog implements CatalogView {
                         : isStarted() ? cluster().sequence() : 0);
         if (recent.size() > MAX_RECENT) {
             Map.Entry<String, Long> oldest = recent.entrySet().iterator().next();
-            recentFrom = Math.max(recentFrom, oldest.getValue());
+            held.headSet(oldest.getValue()).clear();
             recent.remove(oldest.getKey());
         }
     }
@@ -152,7 +169,7 @@ public final class Catalog implements CatalogView {
     /** The keys that may have changed since a version; null if this copy cannot tell. */
     public synchronized @Nullable List<String> changedSince(Version version) {
         if (version.equals(Version.NONE)
-                || version.sequence() < recentFrom
+                || !held.contains(version.sequence())
                 || !cluster().follows(version)) {
             return null;
         }
