@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Names what keeps this broker group from the cluster's catalog. For the leader. Thread-safe; never blocks. */
@@ -65,9 +66,9 @@ public final class CatalogConditions {
         }
         Cluster cluster = state.catalog().cluster();
         String own = standing.group();
-        cluster.active().stream()
-                .filter(group -> !group.equals(own))
-                .forEach(group -> addOfMember(found, cluster, group));
+        Set<String> needed = cluster.active();
+        needed.add(cluster.owner()); // The last member to be drained stays the owner.
+        needed.stream().filter(group -> !group.equals(own)).forEach(group -> addOfMember(found, cluster, group));
         List<String> awaited = takeover.awaited();
         if (!awaited.isEmpty()) {
             found.add(NodeCondition.error(
