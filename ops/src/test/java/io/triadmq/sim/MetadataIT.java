@@ -38,6 +38,19 @@ final class MetadataIT {
         assertEquals("", play(setup, steps).status);
     }
 
+    /** The steps may have commands that the simulated operator does not offer. */
+    private static void assertStatusSays(String error, String steps) {
+        String all = steps + "triad status\n";
+        Run run = Run.replay(
+                History.parse("seed 1\n" + TWO + "\n" + all),
+                cluster -> menu -> all.lines()
+                        .filter(step -> step.matches("triad (status|kv|broker drain).*"))
+                        .forEach(step -> menu.offer(StepMenu.Family.QUEUE_CHANGES, cluster::triad, "%s", step)));
+
+        String status = run.steps.get(run.steps.size() - 2).output();
+        assertTrue(status.contains("exit code 1") && status.contains(error), run.describe("status"));
+    }
+
     @Test
     void deletionInARehearsal_staysThere() {
         assertFlows(TWO, ORDERS + """
@@ -202,12 +215,49 @@ final class MetadataIT {
 
     @Test
     void orderEntryWithQueuesThatDoNotExist_failsTheStatus() {
-        String put = "triad kv put ORDER_TOPIC_CONFIG Orders broker-a:2;broker-b:9";
-        Run run = Run.replay(
-                History.parse("seed 1\n" + TWO + "\n" + ORDERS + put + "\n"),
-                cluster -> menu -> menu.offer(StepMenu.Family.QUEUE_CHANGES, cluster::triad, "%s", put));
+        assertStatusSays(
+                "names queues that broker-b does not have",
+                ORDERS + "triad kv put ORDER_TOPIC_CONFIG Orders broker-a:2;broker-b:9\nwait 2 s\n");
+    }
 
-        assertTrue(run.status.contains("names queues that broker-b does not have"), run.describe("status"));
+    @Test
+    void memberThatMissedACreationAndItsDeletion_relaysTheDeletion() {
+        assertFlows(THREE, """
+                triad catalog own broker-a
+                triad topic create Events --queues 2 -g broker-a
+                stop broker-c
+                triad topic create Orders --queues 2
+                start a keyed producer of Orders
+                wait 4 s
+                stop broker-b
+                triad topic delete Orders
+                start broker-c
+                wait 4 s
+                stop broker-a, and start broker-b
+                wait 4 s
+                """);
+    }
+
+    @Test
+    void drainedOwnerThatIsSwitchedOff_failsTheStatusOfAMemberThatNeedsIt() {
+        assertStatusSays("cannot reach broker-a, which owns the catalog", """
+                triad catalog own broker-a
+                triad topic create Orders --queues 2 -g broker-b
+                triad broker drain broker-b --grace 1 --wait 15
+                drain broker-a, and stop it if that succeeds
+                wait 20 s
+                """);
+    }
+
+    @Test
+    void drainedBrokerGroup_thatStartsAgainAlone_refusesADeletedUser() {
+        play(TWO + ", authentication", ORDERS + """
+                triad user create alice --type super
+                drain broker-a, and stop it if that succeeds
+                triad user delete alice
+                stop broker-b, and start broker-a
+                wait 4 s
+                """);
     }
 
     @Test

@@ -45,7 +45,8 @@ final class CatalogGates {
                 services.layouts.standing(),
                 catchUp,
                 this::hasOwnChanges,
-                access.loginsWaitForCatalog() ? this::reachOwner : null);
+                access.loginsWaitForCatalog(),
+                this::reachOwner);
         cluster.requestForwarder.refuseWhile(this::mayKnowDeletedUsers);
     }
 

@@ -23,7 +23,8 @@ public final class LoginGuard {
     private final Standing standing;
     private final CatchUp catchUp;
     private final BooleanSupplier hasOwnChanges;
-    private final @Nullable Supplier<CompletableFuture<?>> reachOwner;
+    private final boolean waitsForOwner;
+    private final Supplier<CompletableFuture<?>> reachOwner;
     private final AtomicLong askedNanos = new AtomicLong(Environment.current().nanoTime() - RETRY_NANOS);
 
     /** The time of the absence after which this node has reached the owner. */
@@ -31,18 +32,20 @@ public final class LoginGuard {
 
     /**
      * @param hasOwnChanges whether this node has applied all that it had applied before its restart, or the loss of its disk
-     * @param reachOwner null unless logins must wait for the owner after each absence
+     * @param waitsForOwner whether logins must wait for the owner after each absence
      */
     public LoginGuard(
             Catalog catalog,
             Standing standing,
             CatchUp catchUp,
             BooleanSupplier hasOwnChanges,
-            @Nullable Supplier<CompletableFuture<?>> reachOwner) {
+            boolean waitsForOwner,
+            Supplier<CompletableFuture<?>> reachOwner) {
         this.catalog = catalog;
         this.standing = standing;
         this.catchUp = catchUp;
         this.hasOwnChanges = hasOwnChanges;
+        this.waitsForOwner = waitsForOwner;
         this.reachOwner = reachOwner;
     }
 
@@ -62,7 +65,9 @@ public final class LoginGuard {
                     + " if none is left, run triad broker forget with the node credentials";
         }
         Long absence = catchUp.sinceNanos();
-        if (reachOwner == null || !catalog.isStarted() || absence.equals(reachedAfter)) {
+        // A revocation does not wait for a drained broker group that is switched off.
+        boolean drained = standing.hasState(standing.group(), Member.State.DRAINED);
+        if (!(waitsForOwner || drained) || !catalog.isStarted() || absence.equals(reachedAfter)) {
             return null;
         }
         long asked = askedNanos.get();
@@ -71,6 +76,7 @@ public final class LoginGuard {
             var unused = reachOwner.get().thenRun(() -> reachedAfter = absence);
         }
         return "this node checks no password before it has reached "
-                + catalog.cluster().owner() + ", which owns the catalog (loginsWaitForCatalog=true)";
+                + catalog.cluster().owner() + ", which owns the catalog ("
+                + (drained ? standing.group() + " is drained" : "loginsWaitForCatalog=true") + ")";
     }
 }

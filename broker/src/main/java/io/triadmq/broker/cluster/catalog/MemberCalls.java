@@ -233,6 +233,7 @@ public final class MemberCalls implements Peers {
                     SortedSet<String> reached =
                             new TreeSet<>(depth == Hello.Depth.EVERY_NODE ? Set.of() : Set.of(standing.group()));
                     SortedSet<String> pending = cluster.active();
+                    otherMembers().stream().filter(this::isRegistered).forEach(pending::add); // also if drained
                     answers.forEach((group, hello) -> {
                         Hello.Head head = hello.headOf(cluster.id());
                         if (head != null
