@@ -44,6 +44,8 @@ broker:
     subscription.rejectConflicts: true
   # s3://BUCKET/PREFIX for the continuous archive; see docs/operate/archive.md. Empty: no archive.
   archiveUrl: ""
+  # With an archive: the hours of messages that stay on the volumes. Consumers read older ones from the archive. 0: all stay.
+  archiveLocalHours: 0
   # An existing ServiceAccount, such as one with a role for the archive's bucket.
   serviceAccountName: ""
   # A Secret whose entries become environment variables, such as TRIAD_CONF_initAuthenticationUser or AWS_ACCESS_KEY_ID.

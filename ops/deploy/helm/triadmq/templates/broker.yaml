@@ -141,6 +141,11 @@ metadata:
             - name: TRIAD_CONF_archiveUrl
               value: {{ . | quote }}
             {{- end }}
+            {{- with $.Values.broker.archiveLocalHours }}
+            {{- $_ := required "broker.archiveLocalHours needs broker.archiveUrl" $.Values.broker.archiveUrl }}
+            - name: TRIAD_CONF_archiveLocalTime
+              value: {{ int . | quote }}
+            {{- end }}
             - name: TRIAD_CONF_grpcPort
               value: {{ if $.Values.broker.grpc }}"8081"{{ else }}"0"{{ end }}
             - name: TRIAD_CONF_metricsExporterType

@@ -4,8 +4,10 @@ import io.triadmq.broker.Broker;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.ops.cli.Triad;
+import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.raftlog.jraft.base.Directories;
 import io.triadmq.sim.kernel.Servers;
+import io.triadmq.sim.kernel.SimBucket;
 import io.triadmq.sim.kernel.SimProcess;
 import io.triadmq.sim.kernel.Simulation;
 import io.triadmq.sim.log.SimLogs;
@@ -89,6 +91,11 @@ final class Cluster {
 
     boolean isNetworkWhole() {
         return networkFaultUntil != Long.MAX_VALUE;
+    }
+
+    /** Whether a consumer that is behind has to wait for the bucket. */
+    boolean lacksOlderMessages() {
+        return setup.archive() == History.Archive.SMALL_DISKS && sim.bucket().fault != SimBucket.Fault.NONE;
     }
 
     /** The broker groups that a command can reach now. */
@@ -232,6 +239,12 @@ final class Cluster {
                     broker.thenAcceptAsync(it -> it.setNameServers(List.of(group.nameServers.split(";"))), process);
         }
 
+        /** Null unless it has started. */
+        @Nullable
+        NodeStatus status() {
+            return runs() && broker.isDone() ? process.call(broker.join()::status) : null;
+        }
+
         boolean isStopping() {
             return stopping;
         }
@@ -241,7 +254,7 @@ final class Cluster {
         }
 
         /** Moves the store away and runs {@code triad backup restore}. Puts the store back if that is refused. */
-        boolean restore(Path backup, String options) throws IOException {
+        boolean restore(Object backup, String options) throws IOException {
             Path aside =
                     Files.move(Files.createDirectories(store), sim.directory().resolve("aside"));
             Path file = Files.write(
@@ -279,6 +292,12 @@ final class Cluster {
                                 .map(node -> node.id + "-" + node.host + ":40911")
                                 .collect(Collectors.joining(";")));
             }
+            if (setup.archive() != History.Archive.NONE && groups.contains(group)) {
+                settings.put("archiveUrl", group.archiveUrl());
+                settings.putIfAbsent("archiveCheckpointInterval", "40000");
+                settings.putIfAbsent(
+                        "archiveLocalBytes", setup.archive() == History.Archive.SMALL_DISKS ? "65536" : "0");
+            }
             if (setup.authentication()) {
                 settings.put("authenticationEnabled", "true");
                 settings.put(
@@ -306,12 +325,19 @@ final class Cluster {
         /** Whether a restored store may have started without reaching a NameServer. */
         boolean restoredUnwitnessed;
 
+        /** A wiped or restored broker group needs a new archive. */
+        int archives;
+
         Group(String name, int subnet, int size, String nameServers) {
             this.name = name;
             this.nameServers = nameServers;
             this.nodes = IntStream.range(0, size)
                     .mapToObj(n -> new Node(this, "n" + n, "127.1." + subnet + "." + (n + 1)))
                     .toList();
+        }
+
+        String archiveUrl() {
+            return "s3://bucket/" + name + "-" + archives;
         }
 
         boolean isDown() {

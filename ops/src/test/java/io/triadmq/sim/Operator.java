@@ -35,7 +35,8 @@ final class Operator implements StepMenu.Source {
     static final List<String> TOPICS = List.of("Orders", "Events");
     private static final String LAB_NAME_SERVER = "127.1.9.1:9876";
 
-    private record Backup(Path directory, long began) {}
+    /** @param source a directory or a URL, which holds all that was acknowledged before {@code began} */
+    record Backup(Object source, long began) {}
 
     /** The topics that the operator has tried to create, and not deleted since. */
     final Set<String> topics = new TreeSet<>();
@@ -249,6 +250,7 @@ final class Operator implements StepMenu.Source {
                 node.wipe();
             }
             storeLost(group, 0);
+            group.archives++;
             group.start();
         };
         menu.offer(RESTORES, changes.of(CONTENTS, wipe), "wipe %s and start it empty", group);
@@ -270,18 +272,23 @@ final class Operator implements StepMenu.Source {
     }
 
     /** The first node's restore may be refused. Once it has succeeded, the operator repeats the others' until they do too. */
-    private void restore(Group group, Backup backup, String options) throws IOException {
+    boolean restore(Group group, Backup backup, String options) throws IOException {
         group.stop();
-        if (group.nodes.get(0).restore(backup.directory(), options)) {
+        group.archives++;
+        boolean restored = group.nodes.get(0).restore(backup.source(), options);
+        if (restored) {
             changes.mayHaveRestored = true;
             storeLost(group, backup.began());
             for (Node node : group.nodes.subList(1, group.nodes.size())) {
-                if (!node.restore(backup.directory(), options)) {
+                if (!node.restore(backup.source(), options)) {
                     node.wipe();
                 }
             }
+        } else {
+            group.archives--;
         }
         group.start();
+        return restored;
     }
 
     private void offerLab(StepMenu menu) {
@@ -332,7 +339,7 @@ final class Operator implements StepMenu.Source {
         labNameServer.start();
         Group broker = cluster.new Group(name, 8, 1, LAB_NAME_SERVER);
         broker.nodes.get(0).wipe();
-        if (backup == null || broker.nodes.get(0).restore(backup.directory(), options)) {
+        if (backup == null || broker.nodes.get(0).restore(backup.source(), options)) {
             lab = broker;
             labIsRestored = backup != null;
             labHoldsData = labIsRestored;

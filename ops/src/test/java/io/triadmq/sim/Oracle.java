@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class Oracle {
     static final long NEVER = Long.MAX_VALUE;
 
-    /** One message. Its id is its body. */
+    /** One message. Its body starts with its id. */
     static final class Sent {
         final int id;
+        final String body;
         final String sentTo;
         final @Nullable String key;
         final long began;
@@ -47,7 +48,8 @@ final class Oracle {
         @Nullable
         MessageQueue queue;
 
-        private Sent(int id, String topic, @Nullable String key, long began) {
+        private Sent(int id, String padding, String topic, @Nullable String key, long began) {
+            this.body = id + padding;
             this.id = id;
             this.sentTo = topic;
             this.topic = topic;
@@ -135,6 +137,9 @@ final class Oracle {
     final List<Reader> readers = new ArrayList<>();
     final List<Violation> violations = new ArrayList<>();
 
+    /** Spaces after the id in each body. */
+    String padding = "";
+
     private final Simulation sim;
     private final List<BiPredicate<Reader, Sent>> givenUp = new ArrayList<>();
 
@@ -150,7 +155,7 @@ final class Oracle {
     }
 
     Sent send(String topic, @Nullable String key) {
-        Sent message = new Sent(messages.size(), topic, key, sim.nanos());
+        Sent message = new Sent(messages.size(), padding, topic, key, sim.nanos());
 
         messages.add(message);
         return message;

@@ -116,12 +116,12 @@ final class Producers implements StepMenu.Source {
     }
 
     static Message messageOf(Sent sent, @Nullable String key) {
-        Message message = new Message(sent.sentTo, Integer.toString(sent.id).getBytes(UTF_8));
+        Message message = new Message(sent.sentTo, sent.body.getBytes(UTF_8));
         return key == null ? message : message.withShardingKey(key);
     }
 
     static int idOf(byte[] body) {
-        return Integer.parseInt(new String(body, UTF_8));
+        return Integer.parseInt(new String(body, UTF_8).strip());
     }
 
     private final class Application {

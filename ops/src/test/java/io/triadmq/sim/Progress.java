@@ -54,6 +54,7 @@ final class Progress implements StepMenu.Source {
     public void offer(StepMenu menu) {
         if (checks == MAX_CHECKS
                 || !cluster.isNetworkWhole()
+                || cluster.lacksOlderMessages()
                 || cluster.nameServers.stream().noneMatch(Machine::runs)
                 || operator.changes.isUnsettled(Changes.Kind.CONTENTS)) {
             return;

@@ -1,5 +1,6 @@
 package io.triadmq.sim;
 
+import io.triadmq.client.RequestFailedException;
 import io.triadmq.sim.Consumers.Style;
 import io.triadmq.sim.Oracle.Reader;
 import io.triadmq.sim.StepMenu.Family;
@@ -51,6 +52,7 @@ final class Run {
     final long seed;
     final History.Setup setup;
     long nanos;
+    boolean readArchive;
 
     /** What {@code triad status} said if messages did not flow again; else empty. */
     String status = "";
@@ -88,9 +90,17 @@ final class Run {
 
     /** The families of steps that a seed enables. */
     static List<Family> familiesOf(long seed) {
+        List<Family> families = new ArrayList<>(drawFamilies(seed));
+        if (History.Archive.of(seed) != History.Archive.NONE) {
+            families.add(Family.ARCHIVE);
+        }
+        return families;
+    }
+
+    private static List<Family> drawFamilies(long seed) {
         Random random = new Random(new SplittableRandom(~seed).nextLong());
         List<Family> optional = new ArrayList<>(Arrays.asList(Family.values()));
-        optional.removeAll(List.of(Family.WAITS, Family.CHECKS, Family.NEW_TOPICS, Family.PRODUCERS));
+        optional.removeAll(List.of(Family.WAITS, Family.CHECKS, Family.NEW_TOPICS, Family.PRODUCERS, Family.ARCHIVE));
         Collections.shuffle(optional, random);
         // A broker group that is away makes most other steps harder, so that family has an extra chance.
         if (isFocused(seed)) {
@@ -113,7 +123,7 @@ final class Run {
         Random random = new Random(new SplittableRandom(seed).nextLong());
         List<Family> families = familiesOf(seed);
         boolean focused = isFocused(seed);
-        History.Setup setup = History.Setup.random(random, families);
+        History.Setup setup = History.Setup.random(random, families, History.Archive.of(seed));
         return new Run(seed, setup, cluster -> menu -> {}, (sources, taker) -> {
             Function<List<Family>, Optional<StepMenu.Step>> draw = allowed -> {
                 StepMenu menu = new StepMenu(sources);
@@ -168,6 +178,7 @@ final class Run {
         sim.setResources(Greed.HEAP_BYTES, Greed.OPEN_FILES);
         Cluster cluster = new Cluster(sim, setup);
         Oracle oracle = new Oracle(sim);
+        oracle.padding = setup.archive() == History.Archive.SMALL_DISKS ? Archives.PADDING : "";
         Logins logins = new Logins(cluster, oracle);
         Faults faults = new Faults(cluster);
         Trash trash = new Trash(cluster, oracle);
@@ -176,7 +187,15 @@ final class Run {
         Consumers consumers = new Consumers(cluster, oracle, operator.topics);
         Progress progress = new Progress(cluster, oracle, operator, producers, consumers);
         List<StepMenu.Source> sources = List.of(
-                faults, operator, logins, producers, consumers, progress, new Greed(cluster), further.apply(cluster));
+                new Archives(cluster, oracle, operator, consumers),
+                faults,
+                operator,
+                logins,
+                producers,
+                consumers,
+                progress,
+                new Greed(cluster),
+                further.apply(cluster));
 
         faults.repair();
         sim.sleep(Duration.ofSeconds(5));
@@ -194,6 +213,7 @@ final class Run {
         oracle.violations.removeIf(faults::excuses);
         violations.addAll(oracle.violations);
         nanos = sim.nanos();
+        readArchive = sim.bucket().rangeReads > 0;
     }
 
     static final String END = "end the faults";
@@ -265,9 +285,19 @@ final class Run {
 
     /** A topic may have gone with a deletion or with its only broker group. */
     private static Set<String> writableTopics(Cluster cluster) {
-        return cluster.ask(admin -> Operator.TOPICS.stream()
-                .filter(topic -> admin.route(topic).isPresent())
-                .collect(Collectors.toSet()));
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return cluster.ask(admin -> Operator.TOPICS.stream()
+                        .filter(topic -> admin.route(topic).isPresent())
+                        .collect(Collectors.toSet()));
+            } catch (RequestFailedException e) {
+                // A NameServer that had lost all broker groups has a new grace period.
+                if (attempt == 30 || !String.valueOf(e.getMessage()).contains("has just started")) {
+                    throw e;
+                }
+                cluster.sim.sleep(Duration.ofSeconds(1));
+            }
+        }
     }
 
     /** Checks the condition once a second, and returns whether it holds. */

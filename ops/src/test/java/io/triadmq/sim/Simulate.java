@@ -63,6 +63,8 @@ public final class Simulate {
         int jvms = Integer.getInteger("sim.jvms", 1);
         int runs = 0;
         long simulatedNanos = 0;
+        int withArchive = 0;
+        int readArchive = 0;
         long start = System.nanoTime();
         Duration cpuBefore = cpu();
         long last = first;
@@ -77,6 +79,8 @@ public final class Simulate {
             last = seed;
             Run run = Run.random(seed);
             simulatedNanos += run.nanos;
+            withArchive += run.setup.archive() == History.Archive.NONE ? 0 : 1;
+            readArchive += run.readArchive ? 1 : 0;
             printTrace(run, out);
             List<String> causes = new ArrayList<>(run.findings().keySet());
             causes.forEach(cause -> out.println(shrink(run, cause).describe(cause)));
@@ -95,6 +99,7 @@ public final class Simulate {
         }
         seedsByCause.forEach((cause, seeds) -> out.printf(
                 "%5d x %s, first in seeds %s%n", seeds.size(), cause, seeds.subList(0, Math.min(8, seeds.size()))));
+        out.printf("%d seeds had an archive, and in %d consumers read from it%n", withArchive, readArchive);
         out.printf(
                 "%d of %d seeds failed, up to seed %d; %d s simulated in %d s, with %d s of CPU%n",
                 failing.size(),

@@ -32,7 +32,9 @@ final class StepMenu {
         LAB,
         USERS,
         TRASH,
-        OWNERSHIP;
+        OWNERSHIP,
+        /** Exactly the seeds with an archive have it. */
+        ARCHIVE;
 
         boolean isFault() {
             return compareTo(CLIENT_FAULTS) >= 0 && compareTo(CLOCKS) <= 0;

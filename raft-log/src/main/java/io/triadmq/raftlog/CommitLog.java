@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  *
  * @param <R> what the state machine answers per entry
  */
-public interface CommitLog<R> extends AutoCloseable {
+public interface CommitLog<R> extends ReadableLog, AutoCloseable {
     /**
      * Proposes an entry; only the leader can. Never blocks for long: above the in-flight limit it is refused as BUSY.
      *
@@ -27,42 +27,6 @@ public interface CommitLog<R> extends AutoCloseable {
      *     thread
      */
     void append(byte[] payload, long expectedTerm, Consumer<AppendOutcome<R>> done);
-
-    /**
-     * Linearizable read point: completes on the apply thread or another internal one, once this node has applied
-     * everything that was committed when the call was made. Works on leader and followers; fails with
-     * {@link java.util.concurrent.TimeoutException} when no leader confirms in time.
-     */
-    CompletableFuture<Void> readBarrier(Duration timeout);
-
-    /**
-     * Copies {@code length} bytes from {@code position} of the log. Only positions of applied entries may be asked
-     * for. Any thread; one positional read, no lock.
-     *
-     * @throws PositionGoneException below {@link #minPosition()} (retention)
-     */
-    void read(long position, byte[] target, int offset, int length) throws IOException, PositionGoneException;
-
-    /**
-     * As {@link #read}, for a caller that does not know the length. It stops at the end of the segment, even if
-     * {@code target} has more room.
-     *
-     * @return the number of bytes copied
-     */
-    int readUpTo(long position, byte[] target) throws IOException, PositionGoneException;
-
-    /**
-     * Repairs an entry. Call it when {@link #read} returned other bytes than were appended. It checks the entry at that
-     * position and, if it is corrupt on disk, fetches it from another member. Blocks for at most a few seconds.
-     *
-     * @throws IOException if the entry is corrupt, and no member could supply it
-     */
-    default void mend(long position) throws IOException {
-        throw new IOException("the log is corrupt at position " + position + " and has no other copy");
-    }
-
-    /** First byte position that can still be read. */
-    long minPosition();
 
     /** False for a moment after a snapshot installation: the state is the new one then, and the log still the old one. */
     default boolean fitsState() {
@@ -102,9 +66,6 @@ public interface CommitLog<R> extends AutoCloseable {
     default ElectionJournal elections() {
         return new ElectionJournal(Clock.systemUTC());
     }
-
-    /** All segments, oldest first. */
-    List<SegmentInfo> segments();
 
     /**
      * Deletes whole segments that end at or below {@code position}, as far as the Raft prefix allows (it is moved when

@@ -4,6 +4,7 @@ import io.triadmq.broker.archive.LogChain.Link;
 import io.triadmq.broker.archive.Manifest.LogPiece;
 import io.triadmq.broker.archive.Manifest.StoredFile;
 import io.triadmq.broker.archive.objects.ObjectStore;
+import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.raftlog.SegmentInfo;
 import io.triadmq.raftlog.segment.RangeCheck;
@@ -11,15 +12,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the archive during one term of the leader. One thread appends tails, and another one adds restore points, so that a long
- * checkpoint does not delay the tails. The archive itself records how far it is; nothing about it is in the log.
+ * Writes the archive during one term of the leader. One thread appends tails, one adds restore points, and one stores sealed
+ * segments, so that none delays another. The archive itself records how far its tails and restore points are.
  *
  * <p>Invariant: every file holds applied entries of this timeline with verified checksums. A file is stored only after a majority
  * has confirmed this term, which was after its bytes were read.
@@ -46,6 +50,8 @@ final class ArchiveWriter {
     final BackupDirectory points;
 
     private final BackupDirectory tails;
+    private final BackupDirectory segments;
+    private final ArchiveLocations locations;
     private final Replica replica;
     private final LocalLog log;
     private final long segmentBytes;
@@ -62,22 +68,28 @@ final class ArchiveWriter {
     /** A file of the newest restore point that the next checkpoint must store again; null if none is known. */
     private volatile @Nullable String corruptFile;
 
+    /** The archived log files of which the last checkpoint has found no intact copy. */
+    private volatile Set<String> lost = Set.of();
+
     /** @throws BackupException the timeline holds another log */
     ArchiveWriter(
             long term,
             ObjectStore timeline,
+            ArchiveLocations locations,
             Replica replica,
             long segmentBytes,
             Path staging,
             BackupDirectory.Fence fence)
             throws IOException, InterruptedException {
         this.term = term;
+        this.locations = locations;
         this.replica = replica;
         this.log = new LocalLog(replica.log());
         this.segmentBytes = segmentBytes;
         Files.createDirectories(staging);
         this.tails = new BackupDirectory(timeline, staging.resolve("tail"), null, fence);
         this.points = new BackupDirectory(timeline, staging.resolve("checkpoint"), null, fence);
+        this.segments = new BackupDirectory(timeline, staging.resolve("segment"), null, fence);
         Point newest = Point.newest(tails);
         if (newest == null) {
             restart();
@@ -169,12 +181,48 @@ final class ArchiveWriter {
         return true;
     }
 
+    /**
+     * Stores the next sealed segment as log files. It comes after its tails, which are read from this node's disk. For the segment thread.
+     *
+     * @return null if there is none
+     */
+    @Nullable
+    ArchivedSegment storeSegment(Progress progress) throws IOException, InterruptedException {
+        long end = replica.wholeLog().archived().end();
+        SegmentInfo next = replica.log().segments().stream()
+                .filter(it -> it.basePosition() >= end)
+                .findFirst()
+                .orElse(null);
+        if (next == null || !next.sealed() || next.endPosition() > cursor) {
+            return null;
+        }
+        long base = next.basePosition();
+        // The last entry of a sealed segment is applied, but its successor may still be replaced by one that fits in.
+        if (replica.appliedPosition() <= base + segmentBytes) {
+            return null;
+        }
+        List<LogPiece> pieces = new LogCopy(
+                        log,
+                        segments,
+                        segmentBytes,
+                        BackupDirectory.piecesFrom(segments.store(), base).stream(),
+                        progress)
+                .segment(base, next.endPosition(), piece -> false);
+        return LogPiece.segmentOf(pieces, log.start(base), next.lastModified().toEpochMilli());
+    }
+
+    /** Null if the last checkpoint has found every archived log file. */
+    @Nullable
+    String firstLost() {
+        return lost.stream().min(Comparator.naturalOrder()).orElse(null);
+    }
+
     /** The newest restore point, after a check by listing that a restore finds all its files. For the checkpoint thread. */
     @Nullable
     Point inspect() throws IOException {
         long wanted = cursor;
         Point newest = Point.newest(points);
-        long reached = newest != null && corruptFile == null && points.hasFilesOf(newest.manifest())
+        long reached = newest != null && corruptFile == null && points.hasFilesOf(newest.manifest(), lost)
                 ? lastLink(points, newest).to()
                 : 0;
         connectedTo = reached >= wanted ? reached : 0;
@@ -204,14 +252,68 @@ final class ArchiveWriter {
                     .collect(Collectors.toSet()));
             trusted.remove(previous.manifest().log().get(0).path()); // it may start with a gap
         }
-        Manifest manifest = new SnapshotCopy(
-                        snapshot,
-                        points,
-                        file -> trusted.contains(file.path()) && !file.path().equals(corruptFile),
-                        progress)
-                .run(replica.clock().millis(), groupId, List.copyOf(all), true);
-        points.publish(manifest);
+        Set<String> held = points.files();
+        Predicate<StoredFile> isTrusted =
+                file -> trusted.contains(file.path()) && !file.path().equals(corruptFile);
+        Set<String> nowLost = new HashSet<>();
+        SnapshotCopy.Archived archived = range -> {
+            ArchivedSegment segment = replica.wholeLog().archived().get(range.base());
+            List<LogPiece> pieces = segment == null ? List.of() : LogPiece.of(segment);
+            for (LogPiece piece : pieces) {
+                boolean known = held.contains(piece.path()) && isTrusted.test(piece) && !lost.contains(piece.path());
+                if (!known && !secure(piece, previous != null, progress)) {
+                    nowLost.add(piece.path());
+                }
+            }
+            return pieces;
+        };
+        Manifest manifest = new SnapshotCopy(snapshot, points, isTrusted, archived, progress)
+                .run(
+                        replica.clock().millis(),
+                        groupId,
+                        List.copyOf(all),
+                        true,
+                        replica.wholeLog().connectedFrom());
+        points.publish(manifest, nowLost);
+        lost = Set.copyOf(nowLost);
         corruptFile = null;
         return manifest;
+    }
+
+    /**
+     * Makes sure that this timeline has an archived log file intact. Returns false if no copy of it is left.
+     *
+     * @param adopted whether the timeline has had a restore point, and so no longer depends on other places
+     */
+    private boolean secure(LogPiece piece, boolean adopted, Progress progress)
+            throws IOException, InterruptedException {
+        try {
+            new CheckedReader(points, bytes -> {}).copy(piece, OutputStream.nullOutputStream());
+            return true;
+        } catch (BackupException corrupt) {
+            if (adopted) {
+                progress.warn(LogCopy.repairWarning(corrupt, points));
+            }
+        }
+        if (piece.from() < log.start()
+                || !log.copy(piece.from(), piece.to(), piece.to(), segmentBytes, points.incoming())
+                        .piece()
+                        .equals(piece)) {
+            try {
+                locations.find(piece, store -> {
+                    try (OutputStream out = new BlockFile.Writer(points.incoming())) {
+                        new CheckedReader(BackupDirectory.forReading(store), bytes -> {}).copy(piece, out);
+                    }
+                    return true;
+                });
+            } catch (BackupException | IOException noCopy) {
+                if (noCopy instanceof IOException && !adopted) {
+                    throw noCopy;
+                }
+                return false;
+            }
+        }
+        points.keep(piece.path());
+        return true;
     }
 }

@@ -6,16 +6,21 @@ import io.triadmq.broker.config.ArchiveConfig;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.service.backup.BackupService;
 import io.triadmq.broker.state.Leadership;
+import io.triadmq.broker.store.archived.ArchivedSegment;
+import io.triadmq.broker.store.entry.ArchiveCommand;
+import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.broker.threads.BackgroundLoop;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.env.Environment;
+import io.triadmq.raftlog.AppendOutcome;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -26,13 +31,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the archive on one node. The leader writes it through an {@link ArchiveWriter}. A follower only reads how far it is, to keep
- * the rest of the log for the next leader. Only this class's two threads wait for the archive's storage. Thread-safe.
+ * the rest of the log for the next leader. Every node reads archived segments through a {@link BlockCache}. Thread-safe.
  */
 public final class Archiver {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
 
     /** The archive counts as late after so many intervals, and a failed checkpoint is retried after as many. */
     private static final int LATE_INTERVALS = 12;
+
+    private static final int CACHE_PART_OF_HEAP = 32;
 
     private static final Duration INSPECT_INTERVAL = Duration.ofMinutes(10);
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
@@ -54,13 +61,18 @@ public final class Archiver {
     private final Environment environment = Environment.current();
     private final BackgroundLoop tailLoop = new BackgroundLoop();
     private final BackgroundLoop checkpointLoop = new BackgroundLoop();
+    private final BackgroundLoop segmentLoop = new BackgroundLoop();
+    private final ArchiveLocations locations;
+    private final BlockCache cache;
 
-    private volatile @Nullable ObjectStore root;
+    private volatile @Nullable Failure segmentFailure;
+    private volatile long storedUpTo;
     private volatile @Nullable ArchiveWriter writer;
     private volatile @Nullable Failure tailFailure;
     private volatile @Nullable Failure checkpointFailure;
     private volatile @Nullable String pruneFailure;
     private volatile @Nullable String repaired;
+    private volatile @Nullable String lacking;
     private volatile long neededFrom;
     private volatile boolean finishing;
 
@@ -92,6 +104,10 @@ public final class Archiver {
         this.snapshots = snapshots;
         this.addresses = addresses;
         this.expiryMillis = expiryMillis;
+        this.locations = new ArchiveLocations(
+                archive.url(), config.identity().group(), replica.wholeLog().archived());
+        this.cache = new BlockCache(locations, environment.maxHeapBytes() / CACHE_PART_OF_HEAP);
+        replica.wholeLog().readArchiveFrom(cache);
     }
 
     public void start() {
@@ -102,6 +118,11 @@ public final class Archiver {
             } while (tailLoop.rest(archive.interval()));
             if (finishing) {
                 tailFailure = attempt(this::copyTails);
+            }
+        });
+        segmentLoop.start("archive-segment", () -> {
+            while (segmentLoop.rest(archive.interval())) {
+                segmentFailure = attempt(this::storeSegments);
             }
         });
         checkpointLoop.start("archive-checkpoint", () -> {
@@ -154,6 +175,7 @@ public final class Archiver {
             current = new ArchiveWriter(
                     view.term(),
                     timeline(),
+                    locations,
                     replica,
                     config.store().segmentBytes(),
                     config.store().stateDirectory().resolve("archive-staging"),
@@ -172,8 +194,43 @@ public final class Archiver {
                 completeNanos = now;
             }
             checkpointLoop.wake();
+            segmentLoop.wake();
             more = environment.nanoTime() - now > archive.interval().toNanos() && !tailLoop.isStopped();
         }
+    }
+
+    /** On a leader with a small disk, stores the sealed segments and lists them in the log. Every node then looks for their files. */
+    private void storeSegments() throws IOException, InterruptedException {
+        findStored();
+        ArchiveWriter current = writer;
+        if (current == null || archive.local() == null) {
+            return;
+        }
+        if (!replica.state().featureLevel().allows(Feature.ARCHIVED_SEGMENTS)) {
+            if (replica.log().segments().size() > 1) {
+                throw new IOException("small disks need feature level " + Feature.ARCHIVED_SEGMENTS.level()
+                        + "; run triad upgrade finalize");
+            }
+            return;
+        }
+        for (ArchivedSegment segment;
+                !segmentLoop.isStopped() && (segment = current.storeSegment(line -> repaired = line)) != null; ) {
+            CompletableFuture<AppendOutcome<CommandResult>> outcome = new CompletableFuture<>();
+            replica.proposals().propose(new ArchiveCommand.AddSegment(segment), outcome::complete);
+            if (!(environment.join(outcome) instanceof AppendOutcome.Applied)) {
+                return;
+            }
+            findStored();
+        }
+    }
+
+    /** A node trusts only its own URL, because a directory may not be shared after all. */
+    private void findStored() throws IOException {
+        List<String> missing = new ArrayList<>();
+        long from = Math.max(storedUpTo, replica.log().minPosition());
+        long end = locations.storedUpTo(from, missing::add);
+        storedUpTo = end > from ? end : storedUpTo;
+        lacking = missing.isEmpty() ? null : missing.get(0);
     }
 
     private boolean recordsLosses() {
@@ -185,13 +242,8 @@ public final class Archiver {
             throw new IOException("the broker group is below feature level " + Feature.LOSS_RECORD.level()
                     + "; run triad upgrade finalize");
         }
-        ObjectStore opened = root;
-        if (opened == null) {
-            opened = archive.url().open();
-            root = opened;
-        }
         return ArchiveLayout.own(
-                opened,
+                locations.root(),
                 config.identity().group(),
                 replica.state().terms().founded(),
                 replica.state().losses().last());
@@ -235,7 +287,7 @@ public final class Archiver {
         List<String> nodes = addresses.get();
         long needed = neededFrom;
         neededFrom = 0; // the checkpoint may read any of the log
-        try (LocalSnapshot snapshot = new LocalSnapshot(replica.log(), snapshots)) {
+        try (LocalSnapshot snapshot = new LocalSnapshot(replica.wholeLog().waiting(), snapshots)) {
             Manifest manifest = current.checkpoint(
                     snapshot, newest, replica.log().roster().groupId(), nodes, line -> repaired = line);
             needed = manifest.endPosition();
@@ -251,7 +303,9 @@ public final class Archiver {
         tailLoop.wake();
         if (!archive.keep().isZero()) {
             long oldest = expiryMillis.getAsLong() - archive.keep().toMillis();
-            Failure failure = attempt(() -> current.points.prune((manifest, count) -> manifest.logTime() <= oldest));
+            Failure failure = attempt(() -> current.points.prune(
+                    (manifest, count) -> manifest.logTime() <= oldest,
+                    replica.wholeLog().minPosition()));
             pruneFailure = failure == null ? null : failure.text();
         }
     }
@@ -259,6 +313,16 @@ public final class Archiver {
     /** The log from this position on is in no restore point yet, as far as this node knows. */
     public long neededFrom() {
         return neededFrom;
+    }
+
+    /** This node has seen the files of the archived segments on its disk up to this position. */
+    public long storedUpTo() {
+        return storedUpTo;
+    }
+
+    /** For readers of archived segments, since the start. */
+    public long fetchedBytes() {
+        return cache.fetchedBytes();
     }
 
     /** How long the oldest entry that a restore would miss has waited, counted from this node's election at most; 0 on a follower. */
@@ -274,7 +338,8 @@ public final class Archiver {
         String node = config.identity().nodeId();
         String name = "the archive " + archive.url();
         Failure tails = tailFailure;
-        Failure failure = tails != null ? tails : checkpointFailure;
+        Failure other = checkpointFailure;
+        Failure failure = tails != null ? tails : other != null ? other : segmentFailure;
         long lag = lagMillis();
         List<NodeCondition> found = new ArrayList<>();
         if (lag > TimeUnit.NANOSECONDS.toMillis(lateNanos())) {
@@ -290,7 +355,8 @@ public final class Archiver {
                     "a restore would lose the messages since; "
                             + (onlyCheckpoint
                                     ? "wait for the checkpoint"
-                                    : "sends go on, and the archive catches up after the repair")));
+                                    : "sends go on" + (archive.local() == null ? "" : " until the disk is full")
+                                            + ", and the archive catches up after the repair")));
         } else if (failure != null && failure.atLevel()) { // a new broker group reaches the level within seconds
             found.add(new NodeCondition(
                     "archive-failing",
@@ -298,6 +364,31 @@ public final class Archiver {
                     failure.needsOperator() ? NodeCondition.ERROR : NodeCondition.WARNING,
                     node + " cannot use " + name + ": " + failure.text(),
                     "check archiveUrl, the credentials and the storage"));
+        }
+        String unreadable = cache.failure();
+        if (unreadable != null) {
+            found.add(
+                    NodeCondition.error(
+                            "archive-unreadable",
+                            node,
+                            node + " cannot read older messages from " + name + ": " + unreadable,
+                            "their consumers wait and skip nothing; repair the storage or the file, or skip the messages with triad group reset"));
+        }
+        if (lacking != null) {
+            found.add(NodeCondition.error(
+                    "archive-incomplete",
+                    node,
+                    node + " keeps its segments, because it does not find " + lacking + " in " + name,
+                    "give all nodes the same archiveUrl and the same storage behind it"));
+        }
+        ArchiveWriter current = writer;
+        String lost = current == null ? null : current.firstLost();
+        if (lost != null) {
+            found.add(NodeCondition.error(
+                    "archive-lost",
+                    node,
+                    name + " has no intact copy of " + lost + ", and neither has " + node,
+                    "put an earlier version of the file back; its messages cannot be read until then"));
         }
         if (pruneFailure != null) {
             found.add(NodeCondition.warning(
@@ -323,9 +414,8 @@ public final class Archiver {
     public void stop() {
         checkpointLoop.stop(STOP_TIMEOUT);
         tailLoop.stop(STOP_TIMEOUT.dividedBy(4));
-        ObjectStore opened = root;
-        if (opened != null) {
-            opened.close();
-        }
+        segmentLoop.stop(STOP_TIMEOUT.dividedBy(4));
+        cache.close();
+        locations.close();
     }
 }

@@ -32,6 +32,7 @@ import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,7 +151,7 @@ public final class BackupDirectory implements Closeable {
                 .toList();
     }
 
-    ObjectStore store() {
+    public ObjectStore store() {
         return store;
     }
 
@@ -220,12 +221,19 @@ public final class BackupDirectory implements Closeable {
     }
 
     /** The paths of all state and log files, also of those that an interrupted run has left and no manifest lists. */
-    Set<String> files() throws IOException {
+    public Set<String> files() throws IOException {
         Set<String> paths = new HashSet<>();
         for (String part : List.of(STATE, LOG)) {
             items(store, part).forEach(item -> paths.add(part + "/" + item.name()));
         }
         return paths;
+    }
+
+    /** The log files that start at or after a position. */
+    static List<LogPiece> piecesFrom(ObjectStore store, long position) throws IOException {
+        return store.list(LOG, LogPiece.padded(position)).stream()
+                .flatMap(item -> Stream.ofNullable(pieceAt(item.name())))
+                .toList();
     }
 
     /** Null if the path is not that of a log file. */
@@ -251,14 +259,22 @@ public final class BackupDirectory implements Closeable {
         store.put(path, incoming());
     }
 
-    /** Whether every file of the manifest exists. Reads none of them. */
-    boolean hasFilesOf(Manifest manifest) throws IOException {
-        return manifest.files().map(StoredFile::path).allMatch(files()::contains);
+    /** Whether every file of the manifest exists, except the lost ones. Reads none of them. */
+    boolean hasFilesOf(Manifest manifest, Set<String> lost) throws IOException {
+        return manifest.files()
+                .map(StoredFile::path)
+                .filter(path -> !lost.contains(path))
+                .allMatch(files()::contains);
     }
 
     /** Adds a restore point, durable when this returns, and returns its number. */
     public int publish(Manifest manifest) throws IOException {
-        if (!hasFilesOf(manifest)) {
+        return publish(manifest, Set.of());
+    }
+
+    /** @param lost archived log files without an intact copy, which must not keep newer messages from being restored */
+    int publish(Manifest manifest, Set<String> lost) throws IOException {
+        if (!hasFilesOf(manifest, lost)) {
             throw new BackupException("files in " + store + " were deleted while a restore point was written");
         }
         List<Integer> points = points();
@@ -272,8 +288,9 @@ public final class BackupDirectory implements Closeable {
      * Deletes the older restore points, the corrupt manifests, and the files that the others do not need.
      *
      * @param isOldest gets the manifests to keep, newest first and with their count so far, until it returns true
+     * @param readFrom the log files from this position on stay, because nodes may read them
      */
-    public void prune(BiPredicate<Manifest, Integer> isOldest) throws IOException {
+    public void prune(BiPredicate<Manifest, Integer> isOldest, long readFrom) throws IOException {
         // Listed first, so that nothing is deleted that a later writer has stored.
         long youngest = lock == null ? Environment.current().currentTimeMillis() - GRACE.toMillis() : Long.MAX_VALUE;
         List<String> unused = new ArrayList<>();
@@ -301,7 +318,10 @@ public final class BackupDirectory implements Closeable {
                 complete = isOldest.test(manifest, ++kept);
             }
         }
-        unused.removeIf(path -> used.contains(path) || isNeededTail(path, startByEnd));
+        unused.removeIf(path -> {
+            LogPiece piece = path.startsWith(LOG) ? pieceAt(path) : null;
+            return used.contains(path) || isNeededTail(path, startByEnd) || (piece != null && piece.from() >= readFrom);
+        });
         unused.addAll(0, manifests);
         for (String path : startByEnd.isEmpty() ? List.<String>of() : unused) {
             fence.check();

@@ -1,7 +1,5 @@
 package io.triadmq.broker.archive;
 
-import com.github.luben.zstd.ZstdIOException;
-import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.triadmq.broker.archive.Manifest.StoredFile;
 import io.triadmq.raftlog.jraft.storage.SegmentedLogStorage;
 import io.triadmq.raftlog.segment.DamageException;
@@ -10,6 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class CheckedReader {
     private final BackupDirectory directory;
     private final LongConsumer progress;
-    private final byte[] buffer = new byte[1 << 18];
 
     /** @param progress gets the number of bytes of each read */
     public CheckedReader(BackupDirectory directory, LongConsumer progress) {
@@ -48,11 +47,17 @@ public final class CheckedReader {
     private void read(StoredFile file, OutputStream target, @Nullable RangeCheck entries) throws IOException {
         Sha256 sum = new Sha256();
         long total = 0;
-        try (InputStream stored = open(file);
-                InputStream in = file.path().endsWith(BackupDirectory.COMPRESSED)
-                        ? new ZstdInputStreamNoFinalizer(stored)
-                        : stored) {
-            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        boolean compressed = file.path().endsWith(BackupDirectory.COMPRESSED);
+        List<Integer> sizes = new ArrayList<>();
+        try (InputStream in = open(file)) {
+            while (!compressed || total < file.bytes()) {
+                byte[] buffer = compressed
+                        ? BlockFile.readBlock(in, file, sizes.size(), sizes)
+                        : in.readNBytes(BlockFile.BLOCK_BYTES);
+                int count = buffer.length;
+                if (count == 0) {
+                    break;
+                }
                 total += count;
                 if (total > file.bytes()) {
                     throw new BackupException(file.path() + " has more than the expected " + file.bytes() + " bytes");
@@ -64,6 +69,9 @@ public final class CheckedReader {
                 target.write(buffer, 0, count);
                 progress.accept(count);
             }
+            if (compressed) {
+                BlockFile.readTable(in, file, sizes);
+            }
             if (total != file.bytes()) {
                 throw new BackupException(file.path() + " has " + total + " bytes, expected " + file.bytes());
             }
@@ -73,7 +81,7 @@ public final class CheckedReader {
             if (entries != null) {
                 entries.finish();
             }
-        } catch (ZstdIOException | DamageException e) {
+        } catch (DamageException e) {
             throw new BackupException(file.path() + " is corrupt: " + e.getMessage(), e);
         }
     }

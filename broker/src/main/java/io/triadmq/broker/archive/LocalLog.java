@@ -1,15 +1,15 @@
 package io.triadmq.broker.archive;
 
-import io.triadmq.raftlog.CommitLog;
 import io.triadmq.raftlog.PositionGoneException;
+import io.triadmq.raftlog.ReadableLog;
 import io.triadmq.raftlog.segment.RangeCheck;
 import java.io.IOException;
 
 /** This node's log. Only applied entries may be read. */
 class LocalLog implements LogSource {
-    private final CommitLog<?> log;
+    private final ReadableLog log;
 
-    LocalLog(CommitLog<?> log) {
+    LocalLog(ReadableLog log) {
         this.log = log;
     }
 
@@ -32,7 +32,11 @@ class LocalLog implements LogSource {
 
     /** The first position that this node holds. */
     long start() throws IOException {
-        long base = log.minPosition();
+        return start(log.minPosition());
+    }
+
+    /** The first position that this node holds of a segment. */
+    long start(long base) throws IOException {
         return base + RangeCheck.gapEnd(readLog(base, RangeCheck.HEAD_BYTES));
     }
 }

@@ -2,7 +2,7 @@ package io.triadmq.broker.archive;
 
 import io.triadmq.broker.service.backup.BackupService;
 import io.triadmq.protocol.body.BackupSnapshot;
-import io.triadmq.raftlog.CommitLog;
+import io.triadmq.raftlog.ReadableLog;
 import java.io.IOException;
 
 /** A new snapshot of this node. */
@@ -10,7 +10,7 @@ final class LocalSnapshot extends LocalLog implements SnapshotSource, AutoClosea
     private final BackupService snapshots;
     private final BackupSnapshot content;
 
-    LocalSnapshot(CommitLog<?> log, BackupService snapshots) throws IOException {
+    LocalSnapshot(ReadableLog log, BackupService snapshots) throws IOException {
         super(log);
         this.snapshots = snapshots;
         this.content = snapshots.open();

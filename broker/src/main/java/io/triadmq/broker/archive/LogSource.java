@@ -1,13 +1,11 @@
 package io.triadmq.broker.archive;
 
-import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import io.triadmq.broker.archive.Manifest.LogPiece;
 import io.triadmq.protocol.body.BackupSnapshot;
 import io.triadmq.raftlog.segment.DamageException;
 import io.triadmq.raftlog.segment.RangeCheck;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
@@ -36,8 +34,7 @@ public interface LogSource {
         RangeCheck entries = CheckedReader.rangeCheck(from, segmentBytes);
         Sha256 sum = new Sha256();
         long at = from;
-        try (OutputStream stored = Files.newOutputStream(file);
-                OutputStream out = new ZstdOutputStreamNoFinalizer(stored, 1).setChecksum(true)) {
+        try (OutputStream out = new BlockFile.Writer(file)) {
             while (at < segmentEnd && (at < target || !entries.endsWithEntry())) {
                 long wanted = at < target ? target - at : entries.wanted();
                 byte[] bytes = readLog(at, (int) Math.min(readBytes(), Math.min(wanted, segmentEnd - at)));

@@ -1,11 +1,13 @@
 package io.triadmq.broker.archive;
 
+import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.protocol.identity.GroupIdentity;
 import io.triadmq.raftlog.segment.SegmentedLogConfig;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
  * @param groupId the id of the broker group; empty in a backup of 0.2.0
  * @param addresses the client addresses of its nodes, where a restore looks for it; empty in a backup of 0.2.0
  * @param continuous whether this is a checkpoint of an archive, whose log continues after it
+ * @param connectedFrom the base of the segment after the last hole, which only a salvaged broker group with small disks has; else 0
  */
 public record Manifest(
         long created,
@@ -36,7 +39,8 @@ public record Manifest(
         List<LogPiece> log,
         String groupId,
         List<String> addresses,
-        boolean continuous) {
+        boolean continuous,
+        long connectedFrom) {
 
     /** @throws IllegalArgumentException the parts do not describe a restore point */
     public Manifest {
@@ -56,7 +60,10 @@ public record Manifest(
         long end = log.get(0).from() - log.get(0).from() % segmentBytes;
         for (LogPiece piece : log) {
             long nextBase = (end + segmentBytes - 1) / segmentBytes * segmentBytes;
-            require(piece.from() == end || piece.from() == nextBase, "its log has a hole at position " + end);
+            boolean afterHole = piece.from() > end && piece.from() <= connectedFrom && piece.from() % segmentBytes == 0;
+            require(
+                    piece.from() == end || piece.from() == nextBase || afterHole,
+                    "its log has a hole at position " + end);
             require(piece.from() / segmentBytes == (piece.to() - 1) / segmentBytes, "a log file spans two segments");
             end = piece.to();
         }
@@ -96,6 +103,28 @@ public record Manifest(
                     "the log file at position " + from + " has no size or SHA-256");
         }
 
+        static LogPiece of(ArchivedSegment segment, int part) {
+            ArchivedSegment.Part file = segment.parts().get(part);
+            return new LogPiece(segment.from(part), file.to(), file.sha256(), true);
+        }
+
+        static List<LogPiece> of(ArchivedSegment segment) {
+            return IntStream.range(0, segment.parts().size())
+                    .mapToObj(part -> of(segment, part))
+                    .toList();
+        }
+
+        /** The segment that these files make up. */
+        public static ArchivedSegment segmentOf(List<LogPiece> pieces, long start, long lastMillis) {
+            return new ArchivedSegment(
+                    pieces.get(0).from(),
+                    start,
+                    lastMillis,
+                    pieces.stream()
+                            .map(it -> new ArchivedSegment.Part(it.to(), it.sha256()))
+                            .toList());
+        }
+
         @Override
         public String path() {
             return BackupDirectory.LOG + "/" + padded(from) + "-" + padded(to) + "-" + sha256
@@ -118,6 +147,30 @@ public record Manifest(
         return new GroupIdentity(groupId, founded, 0, false).origin();
     }
 
+    /** The same restore point without the log before a segment. */
+    public Manifest from(long base) {
+        return new Manifest(
+                created,
+                cluster,
+                group,
+                node,
+                version,
+                founded,
+                logTime,
+                logIndex,
+                term,
+                segmentBytes,
+                featureLevel,
+                stateFormat,
+                sealedKeys,
+                state,
+                log.stream().filter(piece -> piece.from() >= base).toList(),
+                groupId,
+                addresses,
+                continuous,
+                connectedFrom);
+    }
+
     public Stream<StoredFile> files() {
         return Stream.concat(state.stream(), log.stream());
     }
@@ -127,7 +180,7 @@ public record Manifest(
         return files().mapToLong(StoredFile::bytes).sum();
     }
 
-    long startPosition() {
+    public long startPosition() {
         return log.get(0).from();
     }
 

@@ -66,6 +66,7 @@ public final class ManifestFormat {
             fields.putIfAbsent("addresses", fields.arrayNode());
             // Format 1 has no archives and no compression.
             fields.putIfAbsent("continuous", fields.booleanNode(false));
+            fields.putIfAbsent("connectedFrom", fields.numberNode(0));
             for (JsonNode piece : fields.path("log")) {
                 if (piece instanceof ObjectNode object) {
                     object.putIfAbsent("compressed", fields.booleanNode(false));

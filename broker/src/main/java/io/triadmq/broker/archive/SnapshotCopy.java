@@ -6,17 +6,13 @@ import io.triadmq.broker.archive.Manifest.StoredFile;
 import io.triadmq.broker.store.kv.StateFiles;
 import io.triadmq.broker.store.kv.StoreException;
 import io.triadmq.protocol.body.BackupSnapshot;
-import io.triadmq.raftlog.segment.RangeCheck;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,18 +21,30 @@ import java.util.stream.Stream;
  * checksums. Not thread-safe.
  */
 public final class SnapshotCopy {
+    /** Supplies the segments that the broker group lists as archived. */
+    public interface Archived {
+        /** The segment's files, which are then in the directory. Empty if it has to be copied from the node. */
+        List<LogPiece> filesOf(BackupSnapshot.Segment segment) throws IOException, InterruptedException;
+    }
+
     private final SnapshotSource source;
+    private final Archived archived;
     private final BackupSnapshot content;
     private final BackupDirectory directory;
     private final Predicate<StoredFile> trusted;
     private final Progress progress;
     private final CheckedReader reader;
     private final List<LogPiece> log = new ArrayList<>();
-    private LogContinuity continuity = new LogContinuity();
+
     private long fetchedBytes;
 
     public SnapshotCopy(
-            SnapshotSource source, BackupDirectory directory, Predicate<StoredFile> trusted, Progress progress) {
+            SnapshotSource source,
+            BackupDirectory directory,
+            Predicate<StoredFile> trusted,
+            Archived archived,
+            Progress progress) {
+        this.archived = archived;
         this.source = source;
         this.content = source.content();
         this.directory = directory;
@@ -54,7 +62,8 @@ public final class SnapshotCopy {
      * The log comes oldest first, ahead of retention. A backup starts with the state, which holds disk space on the node. An
      * archive has most of the log already, so it starts with that.
      */
-    public Manifest run(long createdMillis, String groupId, List<String> addresses, boolean continuous)
+    public Manifest run(
+            long createdMillis, String groupId, List<String> addresses, boolean continuous, long connectedFrom)
             throws IOException, InterruptedException {
         progress.begin(
                 "copying",
@@ -100,7 +109,8 @@ public final class SnapshotCopy {
                     log,
                     groupId,
                     addresses,
-                    continuous);
+                    continuous,
+                    connectedFrom);
         } catch (IllegalArgumentException e) {
             throw new SourceException("its snapshot is invalid: " + e.getMessage(), true);
         }
@@ -113,7 +123,7 @@ public final class SnapshotCopy {
             }
             return true;
         } catch (BackupException corrupt) {
-            warnOfRepair(corrupt);
+            progress.warn(LogCopy.repairWarning(corrupt, directory));
             return false;
         }
     }
@@ -142,65 +152,34 @@ public final class SnapshotCopy {
     }
 
     private void copyLog(Set<String> paths) throws IOException, InterruptedException {
-        Map<Long, List<LogPiece>> held = paths.stream()
-                .flatMap(path -> Stream.ofNullable(BackupDirectory.pieceAt(path)))
-                .sorted(Comparator.comparingLong(LogPiece::to)
-                        .thenComparing(LogPiece::path)
-                        .reversed())
-                .collect(Collectors.groupingBy(LogPiece::from));
-        for (BackupSnapshot.Segment segment : content.segments()) {
-            long at = segment.base();
-            while (at < segment.end()) {
-                LogPiece piece = nextPiece(at, segment.end(), held.getOrDefault(at, List.of()));
-                progress.advance(piece.bytes());
-                log.add(piece);
-                at = piece.to();
+        LogCopy copy = new LogCopy(
+                source,
+                directory,
+                content.segmentBytes(),
+                paths.stream().flatMap(path -> Stream.ofNullable(BackupDirectory.pieceAt(path))),
+                progress);
+        long logStart = content.segments().get(0).base();
+        long logEnd = content.segments().get(content.segments().size() - 1).end();
+        try {
+            // A first segment may start with a gap on one node only. The last file must end where the state does.
+            for (BackupSnapshot.Segment segment : content.segments()) {
+                List<LogPiece> pieces = segment.end() < logEnd ? archived.filesOf(segment) : List.of();
+                if (pieces.isEmpty()) {
+                    pieces = copy.segment(
+                            segment.base(),
+                            segment.end(),
+                            it -> it.from() > logStart && it.to() < logEnd && trusted.test(it));
+                } else {
+                    copy.skip();
+                }
+                log.addAll(pieces);
             }
+        } finally {
+            fetchedBytes += copy.fetchedBytes();
         }
-        String problem = continuity.problem(content.logIndex(), content.term());
+        String problem = copy.continuity().problem(content.logIndex(), content.term());
         if (problem != null) {
             throw new SourceException(problem, true);
         }
-    }
-
-    /** @param candidates the files that start at {@code from}, longest first */
-    private LogPiece nextPiece(long from, long segmentEnd, List<LogPiece> candidates)
-            throws IOException, InterruptedException {
-        long logEnd = content.segments().get(content.segments().size() - 1).end();
-        for (LogPiece candidate : candidates) {
-            if (candidate.to() > segmentEnd) {
-                continue;
-            }
-            // A first segment may start with a gap on one node only. The last file must end where the state does.
-            if (!log.isEmpty() && candidate.to() < logEnd && trusted.test(candidate)) {
-                continuity = new LogContinuity();
-                return candidate;
-            }
-            RangeCheck entries;
-            try {
-                entries = reader.copyEntries(candidate, from, content.segmentBytes(), OutputStream.nullOutputStream());
-            } catch (BackupException corrupt) {
-                warnOfRepair(corrupt);
-                // The same range gives the same name, which repairs the older restore points too.
-                return fetch(from, candidate.to(), segmentEnd);
-            }
-            if (source.matches(entries, 0)) {
-                continuity.add(entries);
-                return candidate;
-            }
-        }
-        return fetch(from, from + LogSource.PIECE_BYTES, segmentEnd);
-    }
-
-    private LogPiece fetch(long from, long target, long segmentEnd) throws IOException, InterruptedException {
-        LogSource.Copy copy = source.copy(from, target, segmentEnd, content.segmentBytes(), directory.incoming());
-        fetchedBytes += copy.piece().bytes();
-        directory.keep(copy.piece().path());
-        continuity.add(copy.entries());
-        return copy.piece();
-    }
-
-    private void warnOfRepair(BackupException corrupt) {
-        progress.warn(corrupt.getMessage() + "; it is fetched again. Check the storage of " + directory);
     }
 }

@@ -10,12 +10,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param interval between two uploads of the log
  * @param keep how far back a restore can go; zero: nothing is ever deleted
+ * @param local null if the node keeps the whole log on its disk
  */
-public record ArchiveConfig(StoreUrl url, Duration interval, Duration checkpointInterval, Duration keep) {
+public record ArchiveConfig(
+        StoreUrl url,
+        Duration interval,
+        Duration checkpointInterval,
+        Duration keep,
+        @Nullable LocalLimits local) {
     public static final String URL = "archiveUrl";
     public static final String KEEP = "archiveReservedTime";
     static final String INTERVAL = "archiveInterval";
     static final String CHECKPOINT_INTERVAL = "archiveCheckpointInterval";
+    public static final String LOCAL_TIME = "archiveLocalTime";
+    static final String LOCAL_BYTES = "archiveLocalBytes";
+
+    /** How much of the log a node with a small disk keeps. Zero is no limit. */
+    public record LocalLimits(Duration time, long bytes) {
+        public boolean areExceeded(Duration age, long size) {
+            return (!time.isZero() && age.compareTo(time) > 0) || (bytes > 0 && size > bytes);
+        }
+    }
 
     /** Null for a node without an archive. */
     public static @Nullable ArchiveConfig of(BrokerConfig config) {
@@ -26,8 +41,15 @@ public record ArchiveConfig(StoreUrl url, Duration interval, Duration checkpoint
         Duration interval = Duration.ofMillis(values.number(INTERVAL, 5_000, 50, 3_600_000));
         Duration checkpoints = Duration.ofMillis(values.number(CHECKPOINT_INTERVAL, 14_400_000, 1_000, 86_400_000));
         Duration keep = Duration.ofHours(values.number(KEEP, 168, 0, 24 * 3650));
+        Duration localTime = Duration.ofHours(values.number(LOCAL_TIME, 0, 0, 24 * 3650));
+        long localBytes = values.number(LOCAL_BYTES, 0, 0, Long.MAX_VALUE);
+        LocalLimits local = localTime.isZero() && localBytes == 0 ? null : new LocalLimits(localTime, localBytes);
         String text = values.text(URL);
         if (text == null) {
+            if (local != null) {
+                throw new ConfigException(values.name(localBytes == 0 ? LOCAL_TIME : LOCAL_BYTES) + " needs " + URL
+                        + ", which holds the older messages");
+            }
             return null;
         }
         try {
@@ -35,10 +57,7 @@ public record ArchiveConfig(StoreUrl url, Duration interval, Duration checkpoint
                 throw new IllegalArgumentException(
                         "it must be s3://BUCKET/PREFIX, or the absolute path of a directory");
             }
-            StoreUrl url = StoreUrl.isBucket(text)
-                    ? StoreUrl.ofBucket(text)
-                    : StoreUrl.of(Path.of(text).normalize());
-            return new ArchiveConfig(url, interval, checkpoints, keep);
+            return new ArchiveConfig(StoreUrl.parse(text), interval, checkpoints, keep, local);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(values.name(URL) + " is invalid: " + e.getMessage());
         }

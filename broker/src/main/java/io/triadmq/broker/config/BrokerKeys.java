@@ -165,6 +165,11 @@ final class BrokerKeys {
                         Milliseconds between two checkpoints. A restore replays the log since the last one."""),
                 used(Section.ARCHIVE, ArchiveConfig.KEEP, "168", false, """
                         Hours that a restore can go back. With 0 the broker never deletes from the archive."""),
+                used(Section.ARCHIVE, ArchiveConfig.LOCAL_TIME, "0", false, """
+                        Hours of the log that a node keeps on a [small disk](../operate/archive.md#small-disks).
+                        Consumers read older messages from the archive. 0 is no limit."""),
+                used(Section.ARCHIVE, ArchiveConfig.LOCAL_BYTES, "0", false, """
+                        The same limit in bytes. The lower of the two applies."""),
                 used(Section.TOPICS, "autoCreateTopicEnable", "true", true, """
                         Create a topic at its first use. Use `false` in production: a mistyped name is then
                         refused, with the command that would create it."""),

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.StoreConfig;
 import io.triadmq.broker.store.apply.RestoredState;
+import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.entry.CommandCodec;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.kv.StateFiles;
@@ -129,8 +130,11 @@ public final class StoreRestore implements Closeable {
      * @param logIndex the last entry, of both state and log
      * @param endPosition the position after that entry
      * @param logTime the newest time in the log
+     * @param archived the segments before the written ones, which stay in the timeline at {@code url}
      */
-    public void finish(long logIndex, long endPosition, long logTime, String groupId) throws IOException {
+    public void finish(
+            long logIndex, long endPosition, long logTime, String groupId, List<ArchivedSegment> archived, String url)
+            throws IOException {
         StoreConfig store = config.store();
         for (Path file : contents(state, store)) {
             try (FileChannel channel = FileChannel.open(file, WRITE)) {
@@ -138,7 +142,7 @@ public final class StoreRestore implements Closeable {
             }
         }
         syncNames(state);
-        RestoredState.prepare(store.stateDirectory(), logIndex);
+        RestoredState.prepare(store.stateDirectory(), logIndex, archived, url);
         Roster roster =
                 new Roster(groupId, Roster.founding(config.identity().peers()).members(), false);
         log.finish(logIndex, endPosition, refounding(groupId, logTime), roster);

@@ -6,8 +6,10 @@ import io.triadmq.broker.config.ArchiveConfig;
 import io.triadmq.broker.config.StoreConfig;
 import io.triadmq.broker.service.backup.BackupService;
 import io.triadmq.broker.service.backup.OpenSnapshots;
+import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.env.Environment;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -21,13 +23,21 @@ final class ArchiveAssembly {
             NodeBase node, ServiceLayer services, FollowerStates followers, Supplier<NodeStatus> status) {
         ArchiveConfig config = ArchiveConfig.of(node.config());
         if (config == null) {
+            services.conditions.watch(() -> node.replica().wholeLog().archived().end() == 0
+                    ? List.of()
+                    : List.of(NodeCondition.error(
+                            "archive-unreadable",
+                            node.identity().nodeId(),
+                            node.identity().nodeId()
+                                    + " has no archiveUrl, but its broker group keeps older messages in an archive",
+                            "set archiveUrl as on the other nodes, and restart this node")));
             return Optional.empty();
         }
         StoreConfig store = node.config().store();
         // Not those of the backups, which expire when they are idle, as during a slow upload.
         OpenSnapshots snapshots = new OpenSnapshots(
                 store.stateDirectory().resolve("archive-staging"),
-                node.replica().log()::snapshot,
+                node.replica().wholeLog()::snapshot,
                 Environment.current()::nanoTime);
         Archiver archiver = new Archiver(
                 config,

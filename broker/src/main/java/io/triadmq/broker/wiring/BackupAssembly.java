@@ -4,8 +4,11 @@ import io.triadmq.broker.config.StoreConfig;
 import io.triadmq.broker.remoting.backup.BackupHandlers;
 import io.triadmq.broker.service.backup.BackupService;
 import io.triadmq.broker.service.backup.OpenSnapshots;
+import io.triadmq.broker.store.archived.WholeLog;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.env.Environment;
+import io.triadmq.raftlog.jraft.base.Directories;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -19,7 +22,15 @@ final class BackupAssembly {
         StoreConfig store = node.config().store();
         OpenSnapshots snapshots = new OpenSnapshots(
                 store.stateDirectory().resolve("backup-snapshots"),
-                node.replica().log()::snapshot,
+                directory -> {
+                    WholeLog log = node.replica().wholeLog();
+                    if (log.connectedFrom() > 0) {
+                        Directories.delete(directory);
+                        throw new IOException(
+                                "its log has a hole behind the archived segments, which a backup cannot hold; rely on the archive until they expire");
+                    }
+                    return log.snapshot(directory);
+                },
                 Environment.current()::nanoTime);
         var unused = node.threads()
                 .retention()

@@ -101,8 +101,7 @@ public final class BrokerNode implements AutoCloseable {
         this.cluster = new ClusterLayer(node, tls.client(), consumers);
         this.services = new ServiceLayer(node, consumers, cluster);
         this.archiver = ArchiveAssembly.of(node, services, cluster.followers, this::status);
-        this.retention = new RetentionTasks(node, services, cluster.followers, () -> archiver.map(Archiver::neededFrom)
-                .orElse(Long.MAX_VALUE));
+        this.retention = new RetentionTasks(node, services, cluster.followers, archiver);
         this.rosterWatch = new RosterWatch(
                 node.config(), node.roster(), node.threads().timer(), gate, cluster.own, services.consuming.waiters);
     }
@@ -283,6 +282,14 @@ public final class BrokerNode implements AutoCloseable {
                             "triad_archive_lag_seconds",
                             "How far the archive is behind this node while it leads.",
                             archive.lagMillis() / 1e3));
+                    archiver.ifPresent(archive -> readings.gauge(
+                            "triad_archive_only_bytes",
+                            "Bytes of the log that this node reads from the archive.",
+                            replica.wholeLog().archivedOnlyBytes()));
+                    archiver.ifPresent(archive -> readings.counter(
+                                    "triad_archive_read_bytes_total",
+                                    "Compressed bytes that this node has fetched from the archive for readers.")
+                            .add(archive.fetchedBytes()));
                     ConditionReadings.read(services.conditions.current(), readings);
                 },
                 new NodeReadiness(replica.log()));

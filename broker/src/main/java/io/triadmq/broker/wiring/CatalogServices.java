@@ -71,14 +71,14 @@ final class CatalogServices implements Effects.Node {
                 layouts.fence(),
                 layoutReports,
                 writer,
-                node.replica().reader(),
+                node.replica().waitingReader(),
                 node::logEnd);
         trash = new TrashService(
                 standing.group(),
                 state,
                 layouts.placements(),
                 shared.proposer(),
-                node.replica().log()::minPosition);
+                node.replica().wholeLog()::minPosition);
     }
 
     @Override

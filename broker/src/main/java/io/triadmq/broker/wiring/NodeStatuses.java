@@ -95,6 +95,7 @@ final class NodeStatuses {
                         .withStoreId(own.storeId())
                         .withStoppedCleanly(stoppedCleanly)
                         .withArchiveLagMillis(archiveLagMillis)
+                        .withArchivedOnlyBytes(replica.wholeLog().archivedOnlyBytes())
                         .withTimeMillis(replica.clock().millis()));
     }
 

@@ -74,7 +74,7 @@ final class ProducerServices {
                 shared.layouts().fence());
         DelayedSends delays = new DelayedSends(node.clock(), node::delayLevels, brokerName);
         MessageIds ids = new MessageIds(node.storeHost(), replica.reader(), pool);
-        ReusedHalfPositions halfPositions = new ReusedHalfPositions(state, replica.reader(), pool::tryExecute);
+        ReusedHalfPositions halfPositions = new ReusedHalfPositions(state, replica.waitingReader(), pool::tryExecute);
         halves = new HalfSends(config.transactions(), state, clock::millis);
         produce = new ProduceService(
                 topics,
@@ -86,7 +86,7 @@ final class ProducerServices {
                 shared.limiter(),
                 shared.layouts().fence());
         retries = new RetryService(
-                replica.reader(),
+                replica.waitingReader(),
                 new RetryPolicy(state.groups(), node.live()::topics, delays, shared.oldRecords()),
                 shared.topicMaker(),
                 proposer,
@@ -101,7 +101,7 @@ final class ProducerServices {
                 replica.reader(),
                 replica.proposals(),
                 shared.oldRecords(),
-                new TimerShift(node.clock()::steps, state.timers(), replica.reader()),
+                new TimerShift(node.clock()::steps, state.timers(), replica.waitingReader()),
                 node.threads().delayedDelivery());
 
         transactions =
@@ -129,7 +129,7 @@ final class ProducerServices {
                 replica.proposals(),
                 node.threads().timer());
 
-        operations = new TransactionOperations(state, replica.reader(), proposer, checks, brokerName);
+        operations = new TransactionOperations(state, replica.waitingReader(), proposer, checks, brokerName);
         overdue = new TransactionConditions(
                 state.halves(), replica.reader(), state.topics(), node.leadership(), clock::millis);
     }

@@ -157,7 +157,7 @@ final class RemotingLayer implements ConnectionListener {
         on.register(router, MemberHandlers.TYPES, new MemberHandlers(services.members));
         on.register(router, QuotaHandlers.TYPES, new QuotaHandlers(services.quotas));
         OldestMessageTimes oldest =
-                new OldestMessageTimes(node.state(), node.replica().reader());
+                new OldestMessageTimes(node.state(), node.replica().waitingReader());
         on.register(router, OldestMessageHandlers.TYPES, new OldestMessageHandlers(oldest, node.clock()));
         on.register(
                 router,
@@ -249,7 +249,7 @@ final class RemotingLayer implements ConnectionListener {
                 BrowseHandlers.TYPES,
                 new BrowseHandlers(
                         state,
-                        node.replica().reader(),
+                        node.replica().waitingReader(),
                         directory,
                         services.consuming.filters,
                         services.barrier,
@@ -280,7 +280,7 @@ final class RemotingLayer implements ConnectionListener {
                 InspectionHandlers.TYPES,
                 new InspectionHandlers(
                         state,
-                        node.replica().reader(),
+                        node.replica().waitingReader(),
                         consumers.clients(),
                         directory,
                         services.consuming.filters,

@@ -1,7 +1,9 @@
 package io.triadmq.broker.wiring;
 
+import io.triadmq.broker.archive.Archiver;
 import io.triadmq.broker.cluster.peer.DiskPressure;
 import io.triadmq.broker.cluster.peer.FollowerStates;
+import io.triadmq.broker.config.ArchiveConfig;
 import io.triadmq.broker.config.StoreConfig;
 import io.triadmq.broker.service.members.LeaderTransfer;
 import io.triadmq.broker.service.retention.DiskSpace;
@@ -9,6 +11,7 @@ import io.triadmq.broker.service.retention.DiskUse;
 import io.triadmq.broker.service.retention.DiskWatch;
 import io.triadmq.broker.service.retention.FollowerDisks;
 import io.triadmq.broker.service.retention.LiveRecords;
+import io.triadmq.broker.service.retention.LocalRetention;
 import io.triadmq.broker.service.retention.LogCompactor;
 import io.triadmq.broker.service.retention.LogDiskUse;
 import io.triadmq.broker.service.retention.RetentionService;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -58,12 +62,12 @@ final class RetentionTasks {
     private final DiskWatch diskWatch;
     private final Map<Path, FileStore> fileStores = new ConcurrentHashMap<>();
     private final RetentionService log;
+    private final LocalRetention local;
     private final TopicRetention topics;
     private final TrashUpkeep trash;
     private final FollowerDisks followerDisks;
 
-    /** @param unarchived the position from which the archive still needs the log */
-    RetentionTasks(NodeBase node, ServiceLayer services, FollowerStates followers, LongSupplier unarchived) {
+    RetentionTasks(NodeBase node, ServiceLayer services, FollowerStates followers, Optional<Archiver> archiver) {
         this.node = node;
         this.replica = node.replica();
         this.leaderTransfer = services.leaderTransfer;
@@ -74,13 +78,13 @@ final class RetentionTasks {
         Clock clock = node.clock().withZone(ZoneId.systemDefault());
         LongSupplier now = () -> Math.min(replica.appliedTime(), services.clocks.expiryMillis());
         LongSupplier expiredBefore = () -> now.getAsLong() - node.live().keep().toMillis();
-        trash = new TrashUpkeep(state, services.proposer, replica.log()::minPosition, expiredBefore);
+        trash = new TrashUpkeep(state, services.proposer, replica.wholeLog()::minPosition, expiredBefore);
         services.conditions.watch(trash::conditions);
-        UnreadMessages unread = new UnreadMessages(state, replica.reader(), expiredBefore);
+        UnreadMessages unread = new UnreadMessages(state, replica.waitingReader(), expiredBefore);
         LiveRecords live = new LiveRecords(
                 replica, unread, services.producing.timers, services.consuming.deadLetters, node.live()::keep);
         compactor = new LogCompactor(
-                replica.log(),
+                replica.wholeLog(),
                 live,
                 node.leadership(),
                 node.live()::retention,
@@ -95,23 +99,42 @@ final class RetentionTasks {
                 replica.log()::lastSegmentUse);
         diskWatch = new DiskWatch(stopWrites, disk, clock, disks::setRoom, this::transferLeadership);
 
+        ArchiveConfig archive = ArchiveConfig.of(node.config());
+        local = new LocalRetention(
+                replica,
+                archive == null ? null : archive.local(),
+                () -> archiver.map(Archiver::storedUpTo).orElse(0L),
+                new LiveRecords(
+                        replica,
+                        unread,
+                        services.producing.timers,
+                        services.consuming.deadLetters,
+                        node.live()::keep,
+                        replica.log()::minPosition),
+                disk,
+                node.live()::retention,
+                services.clocks::ageOf);
         log = new RetentionService(
                 node.live()::retention,
-                replica.log(),
-                replica::deleteLogBefore,
-                () -> Math.min(live.neededFrom(), unlessFull(disk, unarchived.getAsLong())),
+                replica.wholeLog(),
+                local::expireBefore,
+                () -> Math.min(
+                        live.neededFrom(),
+                        unlessFull(
+                                local::ratioForExpiry,
+                                archiver.map(Archiver::neededFrom).orElse(Long.MAX_VALUE))),
                 compactor::release,
                 (end, from) -> state.keys()
-                        .movedRecord(end, from, at -> !replica.reader().movedIntoDeletedTopic(at)),
+                        .movedRecord(end, from, at -> !replica.waitingReader().movedIntoDeletedTopic(at)),
                 unread::firstBefore,
                 unreadTally,
-                disk,
+                local::ratioForExpiry,
                 clock,
                 services.clocks::ageOf);
         topics = new TopicRetention(state.topics(), state.index(), state.shared(), now, replica::dropIndexBefore);
     }
 
-    /** Sends must not stop for the archive. It continues after a gap, with a new checkpoint. */
+    /** Unless the disk is a small one, sends must not stop for the archive. It continues after a gap, with a new checkpoint. */
     private long unlessFull(DiskUse disk, long position) {
         try {
             return position == Long.MAX_VALUE
@@ -129,7 +152,14 @@ final class RetentionTasks {
         repeat(threads.retention(), topics::check, 0, TOPICS_MILLIS);
         repeat(threads.retention(), log::check, 0, RETENTION_MILLIS);
         repeat(threads.retention(), trash::expire, RETENTION_MILLIS, RETENTION_MILLIS);
-        repeat(threads.retention(), log::checkRoom, ROOM_MILLIS, ROOM_MILLIS);
+        repeat(
+                threads.retention(),
+                () -> {
+                    local.check();
+                    log.checkRoom();
+                },
+                ROOM_MILLIS,
+                ROOM_MILLIS);
         repeat(
                 threads.retention(),
                 () -> compactor.compact(followerDisks.wantedBefore(), true),

@@ -140,7 +140,7 @@ final class ServiceLayer {
                 state.topics(), state.groups(), consumers.directory(), live::topics, replica.proposals());
         topics = new TopicService(
                 state, maker, proposer, new RouteAnnouncer(others::announceTopics), node.config(), live::keep);
-        OldRecords old = new OldRecords(replica.log(), live::keep, node.clock());
+        OldRecords old = new OldRecords(replica.wholeLog(), live::keep, node.clock());
         AccessConfig access = node.config().access();
         accounts = new Accounts(state.settings(), new KeyRing(ClusterKeyFile.read(access.keyFile())));
         sessionUsers = new SessionUsers(access, accounts);
@@ -200,7 +200,12 @@ final class ServiceLayer {
                 () -> new SearchPace(producing.deadlines::isSending, Environment.current()::park),
                 Environment.current()::nanoTime);
         queries = new QueryService(
-                state.keys(), replica.reader(), () -> replica.log().status().endPosition(), turns, node.clock());
+                state.keys(),
+                replica.reader(),
+                replica.waitingReader(),
+                () -> replica.log().status().endPosition(),
+                turns,
+                node.clock());
         clocks = new ClockService(replica, node.identity(), live::keep, () -> {
             var unused = leaderTransfer.start("");
         });

@@ -72,6 +72,7 @@ final class ArchiveFormatTest {
         point(piece(SEGMENT, SEGMENT + 200), piece(SEGMENT + 200, SEGMENT + 300), piece(SEGMENT + 300, SEGMENT + 400));
         List<String> unneeded = List.of(piece(0, 50).path(), tail(50, 100), tail(SEGMENT + 200, SEGMENT + 300));
         List<String> needed = List.of(
+                store(piece(SEGMENT + 410, SEGMENT + 420).path()), // no manifest lists it yet, but nodes read it
                 piece(0, 100).path(),
                 tail(100, 900),
                 tail(SEGMENT + 300, SEGMENT + 400),
@@ -84,10 +85,10 @@ final class ArchiveFormatTest {
         String inFlight = store(piece(SEGMENT + 400, SEGMENT + 450).path());
 
         deposed = true;
-        assertThrows(IOException.class, () -> directory.prune((manifest, count) -> count == 4));
+        assertThrows(IOException.class, () -> directory.prune((manifest, count) -> count == 4, Long.MAX_VALUE));
         assertEquals(5, directory.points().size());
         deposed = false;
-        directory.prune((manifest, count) -> count == 4);
+        directory.prune((manifest, count) -> count == 4, SEGMENT + 410);
 
         assertEquals(List.of(2, 3, 4, 5), directory.points());
         unneeded.forEach(path -> assertFalse(Files.exists(root.resolve(path)), path));
@@ -140,7 +141,8 @@ final class ArchiveFormatTest {
                 List.of(log),
                 "id",
                 List.of(),
-                true);
+                true,
+                0);
         for (Manifest.StoredFile file : manifest.files().toList()) {
             store(file.path());
         }

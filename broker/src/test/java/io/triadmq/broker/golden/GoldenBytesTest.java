@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.compat.format.CatalogEntry;
 import io.triadmq.broker.compat.format.CatalogEntry.Origin;
+import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.catalog.CatalogCodec;
 import io.triadmq.broker.store.catalog.CatalogRecord;
 import io.triadmq.broker.store.catalog.Cluster;
@@ -12,6 +13,7 @@ import io.triadmq.broker.store.catalog.LocalRecord;
 import io.triadmq.broker.store.catalog.Member;
 import io.triadmq.broker.store.catalog.StoreId;
 import io.triadmq.broker.store.catalog.Topic;
+import io.triadmq.broker.store.entry.ArchiveCommand;
 import io.triadmq.broker.store.entry.AuditCommand;
 import io.triadmq.broker.store.entry.CommandRecords;
 import io.triadmq.broker.store.entry.ConsumerCommand;
@@ -121,6 +123,13 @@ final class GoldenBytesTest {
                                 .build()),
                         0));
         log.commands("audit", new AuditCommand(0, 7, "{}"), new AuditCommand(0, 8, "{}"), new AuditCommand(3, 7, "{}"));
+        List<ArchivedSegment.Part> parts = List.of(new ArchivedSegment.Part(90, "ab".repeat(32)));
+        log.commands(
+                "archive segments",
+                new ArchiveCommand.AddSegment(new ArchivedSegment(0, 0, 7, parts)),
+                new ArchiveCommand.AddSegment(
+                        new ArchivedSegment(128, 130, 8, List.of(new ArchivedSegment.Part(200, "cd".repeat(32))))),
+                new ArchiveCommand.DropSegments(90));
     }
 
     private static void timeSteps(Transcript log) {

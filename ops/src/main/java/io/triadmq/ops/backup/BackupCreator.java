@@ -67,7 +67,7 @@ public final class BackupCreator {
             Manifest previous = previous(directory);
             Manifest manifest = copy(directory, previous, nodes);
             int point = directory.publish(manifest);
-            directory.prune((kept, count) -> count >= request.keep());
+            directory.prune((kept, count) -> count >= request.keep(), Long.MAX_VALUE);
             return new Result(point, manifest, fetchedBytes);
         }
     }
@@ -130,9 +130,9 @@ public final class BackupCreator {
         long created = Environment.current().currentTimeMillis();
         try (RemoteSnapshot snapshot = RemoteSnapshot.open(rpc, address, request.bytesPerSecond())) {
             requireSameGroup(snapshot.content(), previous);
-            SnapshotCopy copy = new SnapshotCopy(snapshot, directory, file -> false, progress);
+            SnapshotCopy copy = new SnapshotCopy(snapshot, directory, file -> false, segment -> List.of(), progress);
             try {
-                return copy.run(created, Objects.requireNonNullElse(groupId, ""), List.copyOf(addresses), false);
+                return copy.run(created, Objects.requireNonNullElse(groupId, ""), List.copyOf(addresses), false, 0);
             } finally {
                 fetchedBytes += copy.fetchedBytes();
             }

@@ -76,6 +76,7 @@ public final class BackupRestorer {
     public static List<Result> restore(Request request, Progress progress) throws IOException {
         Source source = request.source();
         Map<String, RestorePlan> byName = new TreeMap<>();
+        Map<String, Boolean> smallByName = new TreeMap<>();
         try (ObjectStore root = source.url().open()) {
             SortedMap<String, List<Timeline>> groups = ArchiveLayout.find(root);
             List<RestorePlan> plans = new ArrayList<>();
@@ -89,10 +90,21 @@ public final class BackupRestorer {
                             root + " has no broker group " + own + ", only " + Texts.list(groups.keySet())
                                     + "; for another name, add the old name to the location and give --rename");
                 }
+                ArchiveConfig archive = ArchiveConfig.of(node);
+                boolean smallDisk = archive != null && archive.local() != null;
+                if (smallByName.computeIfAbsent(name, first -> smallDisk) != smallDisk) {
+                    throw new BackupException("only some nodes of " + own + " have a small disk; set "
+                            + ArchiveConfig.LOCAL_TIME + " on all of them or on none. Nothing was written");
+                }
                 RestorePlan plan = byName.get(name);
                 if (plan == null) {
-                    plan = RestorePlan.open(timelines, source.point(), source.time(), progress);
+                    plan = RestorePlan.open(timelines, source.point(), source.time(), smallDisk, progress);
                     byName.put(name, plan);
+                }
+                if (plan.leavesLogBehind() && !smallDisk) {
+                    throw new BackupException(
+                            "the log of " + name + " has a hole, so its older part must stay in an archive; set "
+                                    + ArchiveConfig.URL + " and " + ArchiveConfig.LOCAL_TIME + ". Nothing was written");
                 }
                 RestoreChecks.require(plan.manifest, node, request.rename());
                 RestoreChecks.requireSpace(plan.manifest, 0, node.store());
@@ -108,8 +120,14 @@ public final class BackupRestorer {
                 results.add(Result.of(node, plan, groupId(plan, node, request.replace(), progress)));
             }
             for (int i = 0; i < results.size(); i++) {
-                write(plans.get(i), results.get(i), progress);
+                write(plans.get(i), source.url(), results.get(i), progress);
             }
+            byName.values().stream()
+                    .filter(RestorePlan::leavesLogBehind)
+                    .forEach(
+                            plan -> progress.warn(
+                                    "the older messages of " + plan.manifest.group() + " stay in " + plan.location()
+                                            + ", and the new leader copies them from there; keep it until triad backup verify passes for the new archiveUrl"));
             groups.keySet().removeAll(byName.keySet());
             if (!groups.isEmpty()) {
                 progress.warn(
@@ -123,9 +141,9 @@ public final class BackupRestorer {
         }
     }
 
-    private static void write(RestorePlan plan, Result result, Progress progress) throws IOException {
+    private static void write(RestorePlan plan, StoreUrl source, Result result, Progress progress) throws IOException {
         BrokerConfig node = result.node();
-        plan.write(node, result.groupId(), progress);
+        plan.write(node, source, result.groupId(), progress);
         RestoreChecks.warnings(
                         plan.manifest,
                         result.logTime(),
@@ -149,8 +167,8 @@ public final class BackupRestorer {
             for (List<Timeline> timelines : ArchiveLayout.find(root).values()) {
                 DirectoryStore.create(scratch);
                 Path store = Files.createTempDirectory(scratch.toAbsolutePath(), "rehearsal-");
-                try (RestorePlan plan = RestorePlan.open(timelines, source.point(), source.time(), progress)) {
-                    results.add(rehearse(plan, store, progress));
+                try (RestorePlan plan = RestorePlan.open(timelines, source.point(), source.time(), false, progress)) {
+                    results.add(rehearse(plan, source.url(), store, progress));
                 } finally {
                     Directories.delete(store);
                 }
@@ -159,7 +177,8 @@ public final class BackupRestorer {
         return results;
     }
 
-    private static Rehearsal rehearse(RestorePlan plan, Path store, Progress progress) throws IOException {
+    private static Rehearsal rehearse(RestorePlan plan, StoreUrl source, Path store, Progress progress)
+            throws IOException {
         BrokerConfig node = BrokerConfig.of(
                 Map.of(
                         "brokerName",
@@ -172,10 +191,14 @@ public final class BackupRestorer {
                         Long.toString(plan.manifest.segmentBytes())),
                 store);
         RestoreChecks.require(plan.manifest, node, false);
+        if (plan.leavesLogBehind()) {
+            progress.warn("the log of " + plan.manifest.group()
+                    + " has a hole; the rehearsal reads only the messages after it");
+        }
         plan.verify(progress);
         RestoreChecks.requireSpace(plan.manifest, plan.log.bytes(), node.store());
         String groupId = GroupIdentity.copyId(hash(plan, node), plan.manifest.origin());
-        plan.write(node, groupId, progress);
+        plan.write(node, source, groupId, progress);
         long messages = 0;
         try (StoreInspection inspection = StoreInspection.open(node.store())) {
             for (StorePart part : inspection.checkIndex()) {

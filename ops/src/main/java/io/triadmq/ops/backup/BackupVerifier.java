@@ -135,6 +135,7 @@ public final class BackupVerifier {
                             piece, piece.from(), manifest.segmentBytes(), OutputStream.nullOutputStream());
                     intactLog.put(piece, entries);
                 }
+                log = piece.from() <= manifest.connectedFrom() ? new LogContinuity() : log;
                 log.add(entries);
             }
             return log.problem(manifest.logIndex(), manifest.term());

@@ -13,9 +13,12 @@ import io.triadmq.broker.archive.Manifest.LogPiece;
 import io.triadmq.broker.archive.Manifest.StateFile;
 import io.triadmq.broker.archive.Progress;
 import io.triadmq.broker.archive.Sha256;
+import io.triadmq.broker.archive.objects.StoreUrl;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.lifecycle.StoreRestore;
+import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.kv.StoreException;
+import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.replica.StateReplay;
 import io.triadmq.raftlog.CommittedEntry;
 import java.io.BufferedOutputStream;
@@ -25,6 +28,9 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What one broker group is restored from: a restore point, and the archived log after it up to one entry. Not thread-safe. */
@@ -36,17 +42,28 @@ final class RestorePlan implements Closeable {
     private final BackupDirectory directory;
     private final String manifestHash;
 
+    /** The log files that a node with a small disk leaves in the archive: all but those of the last segment. No disk holds a hole. */
+    private final List<LogPiece> remote;
+
     /** Null for exactly the restore point. */
     private final @Nullable Long untilMillis;
 
-    private RestorePlan(BackupDirectory directory, @Nullable Integer only, @Nullable Long time) throws IOException {
+    private RestorePlan(BackupDirectory directory, @Nullable Integer only, @Nullable Long time, boolean smallDisk)
+            throws IOException {
         this.directory = directory;
         this.point = choose(directory, directory.requirePoints(only), time == null ? Long.MAX_VALUE : time);
+        Manifest whole;
         try {
-            this.manifest = directory.manifest(point);
+            whole = directory.manifest(point);
         } catch (BackupException e) {
             throw refusal(String.valueOf(e.getMessage()), false);
         }
+        long firstLocal = smallDisk && whole.continuous() && whole.featureLevel() >= Feature.ARCHIVED_SEGMENTS.level()
+                ? (whole.endPosition() - 1) / whole.segmentBytes() * whole.segmentBytes()
+                : whole.connectedFrom();
+        this.manifest = whole.from(firstLocal);
+        this.remote =
+                whole.log().stream().filter(piece -> piece.from() < firstLocal).toList();
         if (time != null && !manifest.continuous()) {
             throw new BackupException(
                     directory + " is a backup, not an archive; choose one of its restore points with --point");
@@ -62,7 +79,8 @@ final class RestorePlan implements Closeable {
      * @param only the restore point to start from; null for the last one before the time
      * @param time null for exactly restore point {@code only}, or else for the newest entry
      */
-    static RestorePlan open(List<Timeline> timelines, @Nullable Integer only, @Nullable Long time, Progress progress)
+    static RestorePlan open(
+            List<Timeline> timelines, @Nullable Integer only, @Nullable Long time, boolean smallDisk, Progress progress)
             throws IOException {
         for (int i = timelines.size() - 1; ; i--) {
             if (i > 0 && time != null && timelines.get(i).sinceMillis() > time) {
@@ -72,7 +90,7 @@ final class RestorePlan implements Closeable {
                     BackupDirectory.forReading(timelines.get(i).store());
             try {
                 if (i == 0 || !directory.points().isEmpty()) {
-                    return new RestorePlan(directory, only, time);
+                    return new RestorePlan(directory, only, time, smallDisk);
                 }
             } catch (IOException | RuntimeException e) {
                 directory.close();
@@ -110,6 +128,12 @@ final class RestorePlan implements Closeable {
         if (problem != null) {
             throw refusal(problem, manifest.continuous());
         }
+        Set<String> held = remote.isEmpty() ? Set.of() : directory.files();
+        remote.stream()
+                .map(LogPiece::path)
+                .filter(path -> !held.contains(path))
+                .forEach(path -> progress.warn(
+                        "in " + directory + ", " + path + " is missing; consumers will wait at its messages"));
         if (untilMillis == null) {
             return;
         }
@@ -136,7 +160,11 @@ final class RestorePlan implements Closeable {
 
     /** Differs between any two contents. */
     String identity() {
-        return manifestHash + (log.bytes() == 0 ? "" : "+" + log.end().logIndex());
+        return manifestHash + (log.bytes() == 0 ? "" : "+" + log.end().logIndex()) + (remote.isEmpty() ? "" : " small");
+    }
+
+    boolean leavesLogBehind() {
+        return !remote.isEmpty();
     }
 
     String location() {
@@ -144,7 +172,7 @@ final class RestorePlan implements Closeable {
     }
 
     /** Call after {@link #verify}. */
-    void write(BrokerConfig config, String groupId, Progress progress) throws IOException {
+    void write(BrokerConfig config, StoreUrl source, String groupId, Progress progress) throws IOException {
         progress.begin("restoring", manifest.bytes() + log.bytes());
         CheckedReader reader = new CheckedReader(directory, progress::advance);
         try (StoreRestore store = StoreRestore.begin(config)) {
@@ -168,7 +196,12 @@ final class RestorePlan implements Closeable {
                     }
                 }
                 store.finish(
-                        log.end().logIndex(), log.end().position(), log.end().logTime(), groupId);
+                        log.end().logIndex(),
+                        log.end().position(),
+                        log.end().logTime(),
+                        groupId,
+                        remoteSegments(),
+                        source.textOf(directory.store()));
             } catch (IOException | StoreException | BackupException e) {
                 throw new BackupException(
                         "the restore failed: " + e.getMessage()
@@ -176,6 +209,16 @@ final class RestorePlan implements Closeable {
                         e);
             }
         }
+    }
+
+    private List<ArchivedSegment> remoteSegments() {
+        return remote.stream()
+                .collect(Collectors.groupingBy(
+                        piece -> piece.from() / manifest.segmentBytes(), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(pieces -> LogPiece.segmentOf(pieces, pieces.get(0).from(), manifest.logTime()))
+                .toList();
     }
 
     private OutputStream segment(StoreRestore store, long position) throws IOException {

@@ -9,7 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.Broker;
+import io.triadmq.broker.store.salvage.StoreSalvage;
 import io.triadmq.broker.wiring.StoppedNode;
+import io.triadmq.client.OrderlyListener;
+import io.triadmq.client.StartPosition;
+import io.triadmq.client.admin.Admin;
+import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.ops.cli.MonitoredGroup;
 import io.triadmq.ops.cluster.DirectoryTree;
 import io.triadmq.ops.console.Console;
@@ -17,8 +22,13 @@ import io.triadmq.ops.console.ConsoleConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -203,6 +213,122 @@ final class ArchiveFaultsIT {
         assertEquals(1, bucket.keys("backups/" + GROUP + "/points/").size());
         assertEquals(3, rehearse());
         assertRestoreIsRefused("is a backup, not an archive", "--time", "1m");
+    }
+
+    /** -Darchive.hangSeconds=N lengthens the hang. */
+    @Test
+    void smallDisk_servesTenTimesItsLimit_throughAHangAndACorruptBlock() throws Exception {
+        Broker broker = startSmall("node");
+        int count = fillSmall(broker);
+        bucket.answering = new CompletableFuture<>();
+        Set<String> received = ConcurrentHashMap.newKeySet();
+        try (PushConsumer consumer = PushConsumer.builder("billing")
+                .nameServers(fixture.nameServers())
+                .subscribe("Orders", "*")
+                .startPosition(StartPosition.first())
+                .startOrderly(messages -> {
+                    messages.forEach(it -> received.add(it.msgId()));
+                    return OrderlyListener.Result.SUCCESS;
+                })) {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Integer.getInteger("archive.hangSeconds", 0));
+            do {
+                fixture.send(1);
+                count++;
+                awaitStatus(1, "cannot read older messages");
+                Thread.sleep(Math.min(20_000, Math.max(0, (end - System.nanoTime()) / 1_000_000)));
+            } while (System.nanoTime() - end < 0);
+            assertEquals(Set.of(), received);
+
+            byte[] file = bucket.objects.get(bucket.keys("/log/" + "%020d".formatted(2 * SEGMENT_BYTES)).stream()
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow());
+            file[600_000] ^= 1;
+            bucket.answering.complete(true);
+            awaitStatus(1, "block 2 fails its checksum");
+            assertTrue(received.size() < count);
+            file[600_000] ^= 1;
+            int all = count;
+            await(() -> received.size() == all);
+        }
+        assertEquals(count, fixture.readAll());
+        broker.close();
+        startSmall("node"); // with an empty cache
+        try (Admin admin = new Admin(fixture.nameServers(), Duration.ofSeconds(30))) {
+            for (String id : received.stream().sorted().limit(20).toList()) {
+                assertEquals(
+                        id, admin.messages().byId(id, "Orders").orElseThrow().msgId()); // a search by key
+            }
+        }
+    }
+
+    @Test
+    void smallDisk_isWholeInABackup_afterARecovery_andAfterARestore() throws Exception {
+        Broker broker = startSmall("node");
+        int count = fillSmall(broker);
+        Path backup = directory.resolve("backup");
+        assertEquals(
+                0,
+                fixture.run("backup", "create", GROUP, "--to", backup, "--rate", 0, "-n", fixture.nameServers()),
+                fixture::output);
+        broker.close();
+
+        StoppedNode stopped = new StoppedNode(fixture.load(configureSmall("node")));
+        for (Path file : files(fixture.load(configureSmall("node")).store().logDirectory())) {
+            if (file.getFileName().toString().matches("\\d{20}.*")) {
+                Files.delete(file);
+            }
+        }
+        StoreSalvage salvage = stopped.salvage();
+        int left = count
+                - Integer.parseInt(salvage.losses().get(0).replaceFirst(" messages of topic Orders are lost.", ""));
+        assertTrue(left >= 110, salvage.losses()::toString);
+        salvage.run(0);
+        stopped.makeOnlyMember(); // as triad node recover does
+        broker = startSmall("node");
+        assertEquals(left, fixture.readAll());
+        send(broker, 1);
+        assertEquals(
+                1,
+                fixture.run(
+                        "backup", "create", GROUP, "--to", directory.resolve("later"), "-n", fixture.nameServers()));
+        assertTrue(fixture.output().contains("has a hole"), fixture::output);
+        broker.close();
+        bucket.keys("-000000000000000000/").forEach(bucket.objects::remove); // the timeline before the recovery
+        assertEquals(0, fixture.run("backup", "verify", url), fixture::output);
+        assertRestoreIsRefused("has a hole");
+
+        String archive = url;
+        url = bucket.url("second");
+        assertEquals(
+                0,
+                fixture.run("backup", "restore", archive, "-c", configureSmall("small"), "--replace"),
+                fixture::output);
+        broker = startSmall("small");
+        assertTrue(broker.status().extensions().getArchivedOnlyBytes() >= 10 * SEGMENT_BYTES);
+        assertEquals(left + 1, fixture.readAll());
+        broker.close();
+
+        bucket.objects.clear();
+        assertEquals(
+                0,
+                fixture.run("backup", "restore", backup, "-c", fixture.configure("whole"), "--replace"),
+                fixture::output);
+        fixture.start(fixture.configure("whole"));
+        assertEquals(count, fixture.readAll());
+    }
+
+    private Path configureSmall(String name) throws IOException {
+        return configure(name, "archiveLocalBytes=" + SEGMENT_BYTES);
+    }
+
+    private Broker startSmall(String name) throws Exception {
+        return fixture.start(configureSmall(name));
+    }
+
+    private int fillSmall(Broker broker) throws Exception {
+        send(broker, 125);
+        await(() -> broker.status().extensions().getArchivedOnlyBytes() >= 11 * SEGMENT_BYTES);
+        return 125;
     }
 
     private Path configure(String name, String... more) throws IOException {

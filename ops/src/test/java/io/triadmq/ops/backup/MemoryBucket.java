@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
@@ -96,11 +97,13 @@ final class MemoryBucket implements AutoCloseable {
         } else if (stored == null) {
             send(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>");
         } else {
-            int from = headers.containsKey("Range")
-                    ? Integer.parseInt(headers.getFirst("Range").replaceAll("\\D", ""))
-                    : 0;
-            int length = stored.length - from;
-            exchange.sendResponseHeaders(from == 0 ? 200 : 206, length == 0 ? -1 : length);
+            String[] range = Objects.requireNonNullElse(headers.getFirst("Range"), "bytes=0-")
+                    .substring("bytes=".length())
+                    .split("-", -1);
+            int from = range[0].isEmpty() ? stored.length - Integer.parseInt(range[1]) : Integer.parseInt(range[0]);
+            int length =
+                    (range[0].isEmpty() || range[1].isEmpty() ? stored.length : Integer.parseInt(range[1]) + 1) - from;
+            exchange.sendResponseHeaders(length == stored.length ? 200 : 206, length == 0 ? -1 : length);
             boolean cut = length > 10_000 && cutNextDownload.getAndSet(false);
             exchange.getResponseBody().write(stored, from, cut ? length / 2 : length);
             if (cut) {

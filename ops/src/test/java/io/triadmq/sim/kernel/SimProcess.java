@@ -1,5 +1,7 @@
 package io.triadmq.sim.kernel;
 
+import io.triadmq.broker.archive.objects.ObjectStore;
+import io.triadmq.broker.archive.objects.StoreUrl;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.tls.ClientEngines;
 import io.triadmq.protocol.tls.ServerEngines;
@@ -36,7 +38,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One process on a simulated host, and the environment of all code that runs in it. A restart is a new process. */
-public final class SimProcess implements Environment, Executor {
+public final class SimProcess implements Environment, Executor, ObjectStore.Buckets {
     final Simulation simulation;
     final List<Scheduler.Carrier> blocked = new ArrayList<>();
     long pausedUntil;
@@ -79,6 +81,11 @@ public final class SimProcess implements Environment, Executor {
 
     public String host() {
         return host;
+    }
+
+    @Override
+    public ObjectStore open(StoreUrl url) {
+        return simulation.bucket().open(url);
     }
 
     public boolean isAlive() {

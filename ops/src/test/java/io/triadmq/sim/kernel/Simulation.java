@@ -37,6 +37,7 @@ public final class Simulation {
     private final Trace trace;
     private final Path directory;
     private final Network network;
+    private final SimBucket bucket;
     private final List<SimProcess> processes = new ArrayList<>();
     private final Map<String, Duration> clockOffsets = new HashMap<>();
     private final Map<String, Boot> boots = new HashMap<>();
@@ -61,6 +62,7 @@ public final class Simulation {
         this.directory = directory;
         this.scheduler = new Scheduler(trace, this::fail);
         this.network = new Network(this);
+        this.bucket = new SimBucket(this);
         this.kernel = new SimProcess(this, "kernel", "127.0.0.1", 1, random("kernel"));
         this.script = newProcess("script", "127.0.0.1");
     }
@@ -122,6 +124,10 @@ public final class Simulation {
 
     private void end() {
         List.copyOf(processes).forEach(SimProcess::kill);
+    }
+
+    public SimBucket bucket() {
+        return bucket;
     }
 
     public long seed() {

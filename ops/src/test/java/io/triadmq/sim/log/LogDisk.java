@@ -59,12 +59,14 @@ final class LogDisk {
         this.groupId = groupId;
     }
 
-    /** Loads the segment files that the product's restore has written. Their log must start at its first entry. */
+    /** Loads the segment files that the product's restore has written. */
     void loadRestored(CommitLogConfig config) throws IOException {
         groupId = JRaftCommitLog.storedIdentity(config).lineage().groupId();
         try (StoppedLog log = JRaftCommitLog.stopped(config.directory())) {
-            if (log.minPosition() > 0) {
-                throw new IOException("the simulated log cannot load a backup from after retention");
+            minPosition = log.minPosition();
+            // Entries without bytes stand for those before the log.
+            while (lastIndex() + 1 < log.firstIndex()) {
+                entries.add(new Entry(lastIndex() + 1, 0, false, new byte[0], minPosition, new byte[0]));
             }
             for (SegmentInfo segment : log.segments()) {
                 long from = segment.basePosition() + SEGMENT_HEADER_BYTES;

@@ -256,8 +256,9 @@ final class SimRaftNode<R> {
         }
         follow(from);
         restartTimer();
-        if (from.appliedData - disk.lastIndex() > SNAPSHOT_LAG
-                && (from.disk.minPosition > disk.endPosition() || logs.random.nextBoolean())) {
+        if (from.disk.minPosition > disk.endPosition()
+                ? from.appliedData > disk.lastIndex()
+                : from.appliedData - disk.lastIndex() > SNAPSHOT_LAG && logs.random.nextBoolean()) {
             install(from);
         }
         disk.copyFrom(from.disk, last);

@@ -18,9 +18,10 @@ public final class NodeStatusExtensions {
     private final long timeMillis;
     private final @Nullable Boolean stoppedCleanly;
     private final @Nullable Long archiveLagMillis;
+    private final long archivedOnlyBytes;
 
     private NodeStatusExtensions() {
-        this(null, 0, 0, null, null);
+        this(null, 0, 0, null, null, 0);
     }
 
     @JsonCreator
@@ -29,7 +30,9 @@ public final class NodeStatusExtensions {
             @JsonProperty("storeId") long storeId,
             @JsonProperty("timeMillis") long timeMillis,
             @JsonProperty("stoppedCleanly") @Nullable Boolean stoppedCleanly,
-            @JsonProperty("archiveLagMillis") @Nullable Long archiveLagMillis) {
+            @JsonProperty("archiveLagMillis") @Nullable Long archiveLagMillis,
+            @JsonProperty("archivedOnlyBytes") long archivedOnlyBytes) {
+        this.archivedOnlyBytes = archivedOnlyBytes;
         this.archiveLagMillis = archiveLagMillis;
         this.stoppedCleanly = stoppedCleanly;
         this.timeMillis = timeMillis;
@@ -43,7 +46,8 @@ public final class NodeStatusExtensions {
     }
 
     public NodeStatusExtensions withIdentity(@Nullable GroupIdentity identity) {
-        return new NodeStatusExtensions(identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis);
+        return new NodeStatusExtensions(
+                identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis, archivedOnlyBytes);
     }
 
     public long getStoreId() {
@@ -51,7 +55,8 @@ public final class NodeStatusExtensions {
     }
 
     public NodeStatusExtensions withStoreId(long storeId) {
-        return new NodeStatusExtensions(identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis);
+        return new NodeStatusExtensions(
+                identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis, archivedOnlyBytes);
     }
 
     /** The broker group's time on that node; 0 when the node does not say. */
@@ -61,7 +66,8 @@ public final class NodeStatusExtensions {
     }
 
     public NodeStatusExtensions withTimeMillis(long timeMillis) {
-        return new NodeStatusExtensions(identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis);
+        return new NodeStatusExtensions(
+                identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis, archivedOnlyBytes);
     }
 
     /** False if the node's previous process crashed; null for a new store, or when the node does not say. */
@@ -71,7 +77,8 @@ public final class NodeStatusExtensions {
     }
 
     public NodeStatusExtensions withStoppedCleanly(@Nullable Boolean stoppedCleanly) {
-        return new NodeStatusExtensions(identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis);
+        return new NodeStatusExtensions(
+                identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis, archivedOnlyBytes);
     }
 
     /** How far the archive is behind a leader; 0 on another node, and null on a node without an archive. */
@@ -81,7 +88,19 @@ public final class NodeStatusExtensions {
     }
 
     public NodeStatusExtensions withArchiveLagMillis(@Nullable Long archiveLagMillis) {
-        return new NodeStatusExtensions(identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis);
+        return new NodeStatusExtensions(
+                identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis, archivedOnlyBytes);
+    }
+
+    /** The size of the log that the node reads from the archive, because its disk no longer holds it. */
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    public long getArchivedOnlyBytes() {
+        return archivedOnlyBytes;
+    }
+
+    public NodeStatusExtensions withArchivedOnlyBytes(long archivedOnlyBytes) {
+        return new NodeStatusExtensions(
+                identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis, archivedOnlyBytes);
     }
 
     @Override
@@ -90,18 +109,20 @@ public final class NodeStatusExtensions {
                 && Objects.equals(identity, that.identity)
                 && storeId == that.storeId
                 && timeMillis == that.timeMillis
+                && archivedOnlyBytes == that.archivedOnlyBytes
                 && Objects.equals(stoppedCleanly, that.stoppedCleanly)
                 && Objects.equals(archiveLagMillis, that.archiveLagMillis);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis);
+        return Objects.hash(identity, storeId, timeMillis, stoppedCleanly, archiveLagMillis, archivedOnlyBytes);
     }
 
     @Override
     public String toString() {
         return "[identity=" + identity + ", storeId=" + storeId + ", timeMillis=" + timeMillis + ", stoppedCleanly="
-                + stoppedCleanly + ", archiveLagMillis=" + archiveLagMillis + "]";
+                + stoppedCleanly + ", archiveLagMillis=" + archiveLagMillis + ", archivedOnlyBytes=" + archivedOnlyBytes
+                + "]";
     }
 }

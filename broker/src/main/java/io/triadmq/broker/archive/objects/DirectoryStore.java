@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.triadmq.raftlog.jraft.base.Directories;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
@@ -52,6 +53,14 @@ public record DirectoryStore(Path localDirectory) implements ObjectStore {
     @Override
     public InputStream get(String name) throws IOException {
         return Files.newInputStream(localDirectory.resolve(name));
+    }
+
+    @Override
+    public byte[] get(String name, long offset, int length) throws IOException {
+        try (FileChannel file = FileChannel.open(localDirectory.resolve(name))) {
+            file.position(offset < 0 ? Math.max(0, file.size() + offset) : offset);
+            return Channels.newInputStream(file).readNBytes(length);
+        }
     }
 
     @Override

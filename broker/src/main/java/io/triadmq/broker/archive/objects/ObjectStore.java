@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ObjectStore extends Closeable {
 
+    /** An {@code Environment} that implements this replaces S3, as a simulation does. */
+    interface Buckets {
+        ObjectStore open(StoreUrl url);
+    }
+
     /** A direct child of a directory. */
     record Item(String name, boolean directory, long modifiedMillis) {}
 
@@ -21,6 +26,13 @@ public interface ObjectStore extends Closeable {
 
     /** @throws java.nio.file.NoSuchFileException there is no such object */
     InputStream get(String name) throws IOException;
+
+    /**
+     * Up to {@code length} bytes; fewer if the object ends before.
+     *
+     * @param offset negative: counted from the end
+     */
+    byte[] get(String name, long offset, int length) throws IOException;
 
     /** Stores a file's content, durable when this returns, in place of any object of that name. May move the file away. */
     void put(String name, Path file) throws IOException;

@@ -148,6 +148,25 @@ final class S3Store implements ObjectStore {
         return new Download(url.prefix() + name);
     }
 
+    @Override
+    public byte[] get(String name, long offset, int length) throws IOException {
+        String key = url.prefix() + name;
+        String range = "bytes=" + (offset < 0 ? Long.toString(offset) : offset + "-" + (offset + length - 1));
+        try (ResponseInputStream<GetObjectResponse> in = call(
+                key,
+                () -> client.getObject(get -> get.bucket(url.bucket()).key(key).range(range)))) {
+            byte[] bytes = new byte
+                    [(int) Math.min(
+                            length, Objects.requireNonNullElse(in.response().contentLength(), (long) length))];
+            if (in.readNBytes(bytes, 0, bytes.length) < bytes.length) {
+                throw new EOFException("the download of " + key + " ended early");
+            }
+            return bytes;
+        } catch (SdkException e) {
+            throw new IOException("the download of " + key + " failed: " + e.getMessage(), e);
+        }
+    }
+
     /** Continues after a broken connection, so that one does not end a restore of hours, or look like a truncated object. */
     private final class Download extends InputStream {
         private final String key;

@@ -1,11 +1,13 @@
 package io.triadmq.broker.archive.objects;
 
+import io.triadmq.protocol.env.Environment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,10 @@ public record StoreUrl(@Nullable Path directory, String bucket, String prefix, M
 
     public static StoreUrl of(Path directory) {
         return new StoreUrl(directory, "", "", Map.of());
+    }
+
+    public static StoreUrl parse(String text) {
+        return isBucket(text) ? ofBucket(text) : of(Path.of(text).normalize());
     }
 
     public static boolean isBucket(String text) {
@@ -65,7 +71,23 @@ public record StoreUrl(@Nullable Path directory, String bucket, String prefix, M
 
     /** Creates nothing. */
     public ObjectStore open() throws IOException {
-        return directory == null ? S3Store.open(this) : new DirectoryStore(directory);
+        if (directory != null) {
+            return new DirectoryStore(directory);
+        }
+        return Environment.current() instanceof ObjectStore.Buckets simulated
+                ? simulated.open(this)
+                : S3Store.open(this);
+    }
+
+    /** The whole URL of a store that {@link #open} has returned, or of one of its children. */
+    public String textOf(ObjectStore store) {
+        Path local = store.localDirectory();
+        return local != null
+                ? local.toAbsolutePath().toString()
+                : store
+                        + options.entrySet().stream()
+                                .map(Object::toString)
+                                .collect(Collectors.joining("&", options.isEmpty() ? "" : "?", ""));
     }
 
     /** Without the options. */

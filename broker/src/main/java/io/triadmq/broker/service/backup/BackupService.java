@@ -118,7 +118,7 @@ public final class BackupService {
         }
         byte[] bytes = new byte[length];
         try {
-            replica.log().read(position, bytes, 0, length);
+            replica.wholeLog().waiting().read(position, bytes, 0, length);
         } catch (PositionGoneException e) {
             throw new SnapshotGoneException("retention has deleted the log at position " + position);
         }

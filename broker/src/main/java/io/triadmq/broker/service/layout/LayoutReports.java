@@ -4,6 +4,7 @@ import io.triadmq.broker.service.catalog.KeyedTopics;
 import io.triadmq.broker.service.catalog.Placements;
 import io.triadmq.broker.service.pull.QueueReader;
 import io.triadmq.broker.service.pull.Selection;
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.GroupSettings;
@@ -231,6 +232,8 @@ public final class LayoutReports {
             }
             skips.put(skip, batch.nextOffset());
             return batch.nextOffset();
+        } catch (ArchiveReadException e) {
+            return from; // the next report goes on
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -6,6 +6,7 @@ import io.triadmq.broker.service.pull.ConsumerStarts;
 import io.triadmq.broker.service.pull.QueueReader;
 import io.triadmq.broker.service.pull.ReadLimits;
 import io.triadmq.broker.service.pull.YoungQueues;
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.LeaseCommand.FinishMessages;
 import io.triadmq.broker.store.entry.LeaseCommand.TakeMessages;
@@ -216,8 +217,11 @@ final class MessageTaker {
             throws IOException {
         KeyedBatch keys = new KeyedBatch(List.of(), new byte[0]);
         for (Lease lease : leases) {
-            IndexRow row = HeldMessages.rowOf(index, key.queue(), lease);
-            keys.addKeyOf(lease, row == null ? new byte[0] : messages.read(key.queue(), List.of(row)));
+            byte[] record = readLeased(key, HeldMessages.rowOf(index, key.queue(), lease), lease.equals(leases.get(0)));
+            if (record == null) {
+                break;
+            }
+            keys.addKeyOf(lease, record);
         }
         return offer(
                 key, open, keys.command(validated, key.queue(), popTime, open.next(), open.next()), new byte[0], 0, 0);
@@ -373,7 +377,10 @@ final class MessageTaker {
             int failures =
                     validated.inOrder() && lease.follows(due.get(0)) ? 0 : Math.max(0, lease.deliveries() - uncounted);
             IndexRow row = HeldMessages.rowOf(index, key.queue(), lease);
-            byte[] record = row == null ? new byte[0] : messages.read(key.queue(), List.of(row));
+            byte[] record = readLeased(key, row, again.isEmpty() && unwanted.isEmpty());
+            if (record == null) {
+                break;
+            }
             if (row == null
                     || record.length == 0
                     || !RedeliveryFilter.isWanted(validated, record)
@@ -404,6 +411,18 @@ final class MessageTaker {
                     outcome -> release(key, open, held, outcome instanceof AppendOutcome.Applied<?>));
         }
         return new Redelivery(again, records.toByteArray());
+    }
+
+    /** Empty if retention has taken the message. Null if it has to come from the archive, and the batch may end before it. */
+    private byte @Nullable [] readLeased(Offers.Key key, @Nullable IndexRow row, boolean first) throws IOException {
+        try {
+            return row == null ? new byte[0] : messages.read(key.queue(), List.of(row));
+        } catch (ArchiveReadException e) {
+            if (first) {
+                throw e;
+            }
+            return null;
+        }
     }
 
     /** Messages without a message group share one key. A collision of hashes only causes duplicates. */

@@ -9,6 +9,7 @@ import io.triadmq.broker.service.pull.SlowReaders;
 import io.triadmq.broker.service.pull.YoungQueues;
 import io.triadmq.broker.service.stats.TrafficMeter;
 import io.triadmq.broker.state.Leadership;
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
@@ -241,6 +242,11 @@ public final class PopProcessor {
                                         .map(Environment.current()::join)
                                         .toList()));
             }
+        } catch (ArchiveReadException e) {
+            if (!e.retryOn(pool, nanoClock.getAsLong() - pop.deadlineNanos(), () -> serve(pop))) {
+                pop.failed("cannot read messages: " + e.getMessage());
+            }
+            waiters.passOn(pop);
         } catch (IOException | RuntimeException e) {
             LOG.error(
                     "reading messages of {} for {} failed: {}",
@@ -316,16 +322,17 @@ public final class PopProcessor {
         int left = room < ENOUGH_BYTES ? 1 : validated.maxMessages();
         int bytes = 0;
         long popTime = logTime.getAsLong();
+        IOException failure = null;
         for (int i = 0; i < turn.size() && left > 0 && bytes < ENOUGH_BYTES; i++) {
             Offer offer;
             try {
                 offer = taker.take(validated, turn.get(i), popTime, left, pop::isAllowed);
             } catch (IOException e) {
-                if (popBatches.isEmpty()) {
-                    throw e;
+                failure = failure == null ? e : failure;
+                if (validated.topic().hasPriorities()) {
+                    break;
                 }
-                // What it has got already must reach the consumer.
-                return popBatches;
+                continue; // a queue that waits for the archive holds up no other
             }
             if (offer != null) {
                 popBatches.add(
@@ -337,6 +344,10 @@ public final class PopProcessor {
                 bytes += offer.bytes();
                 countUntilLeased(offer);
             }
+        }
+        // What it has got already must reach the consumer.
+        if (failure != null && popBatches.isEmpty()) {
+            throw failure;
         }
         return popBatches;
     }

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.produce;
 
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.broker.threads.PullPool;
 import io.triadmq.protocol.message.HostAddress;
@@ -51,6 +52,8 @@ public final class MessageIds {
         try {
             byte[] record = reader.readAt(position);
             return record == null ? here : MessageRecord.storeHost(record, 0);
+        } catch (ArchiveReadException e) {
+            return here; // no send waits for the archive
         } catch (IOException | RuntimeException e) {
             LOG.warn(
                     "the message at {} cannot be read, its id names this node instead of the node that"

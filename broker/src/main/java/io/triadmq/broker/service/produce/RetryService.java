@@ -64,7 +64,7 @@ public final class RetryService {
             message = find(request.position());
         } catch (IOException e) {
             done.accept(Outcome.refused(
-                    Cause.INVALID_REQUEST, "cannot read the message at " + request.position() + ": " + e.getMessage()));
+                    Cause.READ_FAILED, "cannot read the message at " + request.position() + ": " + e.getMessage()));
             return;
         }
         if (message == null) {

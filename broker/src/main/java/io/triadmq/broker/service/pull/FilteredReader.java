@@ -2,6 +2,7 @@ package io.triadmq.broker.service.pull;
 
 import io.triadmq.broker.service.filter.MessageFilter;
 import io.triadmq.broker.service.filter.RecordProperties;
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
@@ -78,7 +79,15 @@ final class FilteredReader {
             firstPosition = firstPosition < 0 ? rows.get(0).position() : firstPosition;
             for (int at = 0; at < rows.size() && !full && bytesScanned < MAX_BYTES_SCANNED; ) {
                 List<IndexRow> piece = rows.subList(at, at + pieceOf(rows, at));
-                bytesScanned += lookAt(piece);
+                try {
+                    bytesScanned += lookAt(piece);
+                } catch (ArchiveReadException e) {
+                    if (rowsScanned == 0) {
+                        throw e;
+                    }
+                    full = true; // the next request goes on here
+                    break;
+                }
                 at += piece.size();
                 rowsScanned += piece.size();
                 // Also past rows whose records are gone.

@@ -4,6 +4,7 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.pull.PullResult.Status;
 import io.triadmq.broker.service.stats.TrafficMeter;
 import io.triadmq.broker.state.Leadership;
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.threads.PullPool;
@@ -252,6 +253,11 @@ public final class PullProcessor {
                     pull.wanted(),
                     pull.maxMessages(),
                     maxBytes);
+        } catch (ArchiveReadException e) {
+            if (!e.retryOn(backlogPool, nanoClock.getAsLong() - pull.deadlineNanos(), pull::resume)) {
+                pull.fail(Cause.READ_FAILED, "cannot read messages: " + e.getMessage());
+            }
+            return;
         } catch (IOException | RuntimeException e) {
             LOG.error("reading {} from offset {} failed: {}", pull.queue(), pull.offset(), e.toString(), e);
             pull.fail(Cause.READ_FAILED, "cannot read messages: " + e.getMessage());

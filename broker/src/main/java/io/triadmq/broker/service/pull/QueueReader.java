@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.pull;
 
 import io.triadmq.broker.service.filter.MessageFilter;
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
@@ -78,10 +79,19 @@ public final class QueueReader {
     public Batch read(QueueId queue, long fromOffset, long end, Selection wanted, int maxMessages, int maxBytes)
             throws IOException {
         MessageFilter properties = wanted.properties();
-        return properties == null
-                ? readByTags(queue, fromOffset, end, wanted.tags(), maxMessages, maxBytes)
-                : new FilteredReader(index, messages, queue, wanted.tags(), properties, maxMessages, maxBytes)
-                        .read(fromOffset, end);
+        for (int most = maxMessages; ; most /= 2) {
+            try {
+                return properties == null
+                        ? readByTags(queue, fromOffset, end, wanted.tags(), most, maxBytes)
+                        : new FilteredReader(index, messages, queue, wanted.tags(), properties, most, maxBytes)
+                                .read(fromOffset, end);
+            } catch (ArchiveReadException e) {
+                // The first messages may be at hand, and the cache may be too small for the blocks of all.
+                if (most <= 1) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /**
@@ -155,9 +165,10 @@ public final class QueueReader {
 
     /** To be asked after the records were read: retention may be at work. */
     static boolean areThere(List<IndexRow> rows, ConsumeQueueIndex index, MessageReader messages) {
-        long min = messages.minPosition();
+
         for (int i = 0; i < rows.size(); i++) {
-            if (rows.get(i).position() < min && index.placeOf(rows.get(i).position()) < min) {
+            long position = rows.get(i).position();
+            if (!messages.holds(position) && !messages.holds(index.placeOf(position))) {
                 return false;
             }
         }

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.query;
 
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.state.MessageKeys;
 import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.broker.store.time.TimeSteps;
@@ -82,11 +83,23 @@ final class KeySearch implements MessageKeys.Visitor {
         if (!lookOn()) {
             return false;
         }
-        byte[] record = reader.readAt(position);
+        byte[] record = read(position);
         if (record != null && matches(record) && foundPositions.add(MessageRecord.physicalOffset(record, 0))) {
             found.writeBytes(record);
         }
         return ++read < QueryService.MAX_READ && foundPositions.size() < maxMessages && found.size() < MAX_BYTES;
+    }
+
+    private byte @Nullable [] read(long position) throws IOException {
+        ArchiveReadException first = null;
+        while (true) {
+            try {
+                return reader.readAt(position);
+            } catch (ArchiveReadException e) {
+                first = first == null ? e : first;
+                turn.await(e, first);
+            }
+        }
     }
 
     private boolean matches(byte[] record) {

@@ -33,15 +33,22 @@ public final class QueryService {
 
     private final MessageKeys keys;
     private final MessageReader reader;
+    private final MessageReader waitingReader;
     private final LongSupplier endPosition;
     private final SearchTurns turns;
     private final GroupClock clock;
 
     /** @param endPosition end of the CommitLog */
     public QueryService(
-            MessageKeys keys, MessageReader reader, LongSupplier endPosition, SearchTurns turns, GroupClock clock) {
+            MessageKeys keys,
+            MessageReader reader,
+            MessageReader waitingReader,
+            LongSupplier endPosition,
+            SearchTurns turns,
+            GroupClock clock) {
         this.keys = keys;
         this.reader = reader;
+        this.waitingReader = waitingReader;
         this.endPosition = endPosition;
         this.turns = turns;
         this.clock = clock;
@@ -70,9 +77,9 @@ public final class QueryService {
      */
     public Outcome<Optional<byte[]>> view(long position, boolean expiredToo) {
         try {
-            byte[] record = reader.readAt(position);
+            byte[] record = waitingReader.readAt(position);
             if (record == null && expiredToo) {
-                MessageReader.Found expired = reader.findExpired(position);
+                MessageReader.Found expired = waitingReader.findExpired(position);
                 record = expired == null ? null : expired.record();
             }
             return Outcome.done(Optional.ofNullable(record));

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.query;
 
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
@@ -69,6 +70,16 @@ public final class SearchTurns {
             }
             pace.step();
             return true;
+        }
+
+        /** Lets other searches run while a block comes from the archive. */
+        void await(ArchiveReadException missing, ArchiveReadException first) throws ArchiveReadException {
+            turn.release();
+            try {
+                missing.await(first);
+            } finally {
+                take();
+            }
         }
 
         /** Keeps the turn while it rests: a flood of searches shall leave time for others. */

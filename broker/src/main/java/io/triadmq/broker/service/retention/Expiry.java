@@ -1,7 +1,7 @@
 package io.triadmq.broker.service.retention;
 
 import io.triadmq.broker.service.timer.OldRecords;
-import io.triadmq.raftlog.CommitLog;
+import io.triadmq.raftlog.ReadableLog;
 import io.triadmq.raftlog.SegmentInfo;
 import java.time.Duration;
 import java.util.function.Function;
@@ -11,14 +11,14 @@ import java.util.function.Supplier;
 /** Which segments of the log are older than messages are kept. Thread-safe; reads from disk. */
 final class Expiry {
     private final Supplier<Duration> keep;
-    private final CommitLog<?> log;
+    private final ReadableLog log;
     private final LongBinaryOperator visibleLate;
     private final Function<SegmentInfo, Duration> ageOf;
 
     /** @param visibleLate see {@link RetentionService} */
     Expiry(
             Supplier<Duration> keep,
-            CommitLog<?> log,
+            ReadableLog log,
             LongBinaryOperator visibleLate,
             Function<SegmentInfo, Duration> ageOf) {
         this.keep = keep;

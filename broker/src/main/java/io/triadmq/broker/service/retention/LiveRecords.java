@@ -50,6 +50,9 @@ public final class LiveRecords {
 
     private static final int HALVES_AT_ONCE = 1_000;
 
+    /** A search for local records ends after so many others. Those that it misses are read from the archive later. */
+    private static final int MAX_SKIPPED = 100_000;
+
     /** Retention may have chosen its position before the message was parked, which extends its time. */
     private static final long MIN_PARKED_MILLIS = 60_000;
 
@@ -62,6 +65,9 @@ public final class LiveRecords {
     private final DeadLetters deadLetters;
     private final LongSupplier logTime;
     private final Supplier<Duration> keep;
+
+    /** Where the local log starts, if only the records on this disk count. */
+    private final @Nullable LongSupplier localStart;
 
     /**
      * @param place the first log position that the record depends on; it may lie before the log
@@ -83,8 +89,20 @@ public final class LiveRecords {
             TimerService timers,
             DeadLetters deadLetters,
             Supplier<Duration> keep) {
+        this(replica, unread, timers, deadLetters, keep, null);
+    }
+
+    /** @param localStart lists only the records from there on that can be appended again, because leaving the disk drops nothing */
+    public LiveRecords(
+            Replica replica,
+            UnreadMessages unread,
+            TimerService timers,
+            DeadLetters deadLetters,
+            Supplier<Duration> keep,
+            @Nullable LongSupplier localStart) {
+        this.localStart = localStart;
         this.state = replica.state();
-        this.messages = replica.reader();
+        this.messages = replica.waitingReader();
         this.proposals = replica.proposals();
         this.held = new HeldMessages(state.shared(), state.index(), messages::minPosition);
         this.unread = unread;
@@ -104,13 +122,23 @@ public final class LiveRecords {
 
     /** The same, and unread messages too if they count. Later positions than {@code end} may be missed. */
     long firstBefore(long end, boolean withUnread) {
+        if (localStart != null && neededFrom() < end) {
+            long[] first = {Long.MAX_VALUE};
+            visit(end, false, live -> (first[0] = Math.min(first[0], live.place())) >= 0);
+            return first[0];
+        }
         return Math.min(neededFrom(), withUnread ? unread.firstBefore(end, false) : Long.MAX_VALUE);
     }
 
     /** Shows the records that depend on the log before {@code end}, until the visitor returns false. The visitor must not block. */
     void visit(long end, boolean withUnread, Predicate<Live> visitor) {
         boolean[] open = {true};
-        Consumer<Live> show = live -> open[0] = open[0] && (live.place() >= end || visitor.test(live));
+        long start = localStart == null ? 0 : localStart.getAsLong();
+        int[] skipped = {0};
+        Consumer<Live> show = live -> open[0] = open[0]
+                && (localStart != null && (live.place() < start || live.cost() == 0)
+                        ? ++skipped[0] < MAX_SKIPPED
+                        : live.place() >= end || visitor.test(live));
         Predicate<Live> shown = live -> {
             show.accept(live);
             return open[0];

@@ -6,7 +6,7 @@ import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.threads.Expiring;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.env.Environment;
-import io.triadmq.raftlog.CommitLog;
+import io.triadmq.raftlog.ReadableLog;
 import io.triadmq.raftlog.SegmentInfo;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,7 +57,7 @@ public final class LogCompactor {
     /** After a survey without a gain, the next one waits this many times its duration. */
     private static final int SURVEY_PAUSE = 20;
 
-    private final CommitLog<?> log;
+    private final ReadableLog log;
     private final LiveRecords records;
     private final Leadership leadership;
     private final Supplier<RetentionConfig> config;
@@ -76,7 +76,7 @@ public final class LogCompactor {
 
     /** @param outOfRoom learns of the position before which a full disk needs the log deleted */
     public LogCompactor(
-            CommitLog<?> log,
+            ReadableLog log,
             LiveRecords records,
             Leadership leadership,
             Supplier<RetentionConfig> config,

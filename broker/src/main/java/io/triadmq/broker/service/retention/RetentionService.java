@@ -2,7 +2,7 @@ package io.triadmq.broker.service.retention;
 
 import io.triadmq.broker.config.RetentionConfig;
 import io.triadmq.protocol.env.Environment;
-import io.triadmq.raftlog.CommitLog;
+import io.triadmq.raftlog.ReadableLog;
 import io.triadmq.raftlog.SegmentInfo;
 import java.io.IOException;
 import java.time.Clock;
@@ -38,7 +38,7 @@ public final class RetentionService {
     private static final int SEGMENTS_IN_HASTE = 8;
 
     private final Supplier<RetentionConfig> config;
-    private final CommitLog<?> log;
+    private final ReadableLog log;
     private final Deletion deletion;
     private final LongSupplier pinned;
     private final Release release;
@@ -84,7 +84,7 @@ public final class RetentionService {
      */
     public RetentionService(
             Supplier<RetentionConfig> config,
-            CommitLog<?> log,
+            ReadableLog log,
             Deletion deletion,
             LongSupplier pinned,
             Release release,

@@ -1,6 +1,6 @@
 package io.triadmq.broker.service.timer;
 
-import io.triadmq.raftlog.CommitLog;
+import io.triadmq.raftlog.ReadableLog;
 import io.triadmq.raftlog.SegmentInfo;
 import java.time.Clock;
 import java.time.Duration;
@@ -24,13 +24,13 @@ public final class OldRecords {
 
     private record Look(long millis, long before) {}
 
-    private final CommitLog<?> log;
+    private final ReadableLog log;
     private final Supplier<Duration> keep;
     private final Clock clock;
     private volatile @Nullable Look lastLook;
 
     /** @param keep how long the log is kept */
-    public OldRecords(CommitLog<?> log, Supplier<Duration> keep, Clock clock) {
+    public OldRecords(ReadableLog log, Supplier<Duration> keep, Clock clock) {
         this.log = log;
         this.keep = keep;
         this.clock = clock;

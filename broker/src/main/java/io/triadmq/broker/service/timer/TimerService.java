@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.timer;
 
 import io.triadmq.broker.state.Leadership;
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.entry.DelayCommand;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.SendRequest;
@@ -124,6 +125,8 @@ public final class TimerService {
                 }
                 fire(now);
             }
+        } catch (ArchiveReadException e) {
+            LOG.debug("the shift of the timers waits for the archive", e);
         } catch (RuntimeException e) {
             LOG.error("delayed messages are not delivered, trying again", e);
         }
@@ -182,6 +185,11 @@ public final class TimerService {
             copies++;
             copiedBytes += timer.size();
             return true;
+        } catch (ArchiveReadException e) {
+            // While its block is fetched, the timer waits for the next step. After a failure it fires with its old
+            // record.
+            copies += e.fetch() == null ? 0 : 1;
+            return e.fetch() != null;
         } catch (IOException | IllegalArgumentException e) {
             LOG.error("cannot re-append a delayed message: {}", timer, e);
             return false;

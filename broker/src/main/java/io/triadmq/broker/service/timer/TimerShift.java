@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.timer;
 
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.TimeCommand;
 import io.triadmq.broker.store.model.Timer;
@@ -31,7 +32,7 @@ public final class TimerShift {
 
     /** Null if no timer has to move. */
     @Nullable
-    GroupCommand next() {
+    GroupCommand next() throws ArchiveReadException {
         TimeSteps now = steps.get();
         TimeSteps.Shift shift = now.shift();
         if (shift == null) {
@@ -50,13 +51,15 @@ public final class TimerShift {
         return new TimeCommand.ShiftTimers(moved, last);
     }
 
-    private boolean isRelative(Timer timer) {
+    private boolean isRelative(Timer timer) throws ArchiveReadException {
         if (timer.isRecalled() || timer.due() <= OldRecords.LONG_PAST) {
             return false;
         }
         try {
             byte[] record = timer.retry() == null ? messages.readTimer(timer) : null;
             return record == null || Timer.isRelative(timer.due(), record, 0);
+        } catch (ArchiveReadException notNow) {
+            throw notNow;
         } catch (IOException unreadable) {
             return true; // TimerService reports the record when it is due.
         }

@@ -260,7 +260,9 @@ public final class CheckService {
                 giveUp(half, now);
                 givenUp++;
             } else if (orphans.hasProducer(half) && canAsk(half)) {
-                if (beingCounted.add(half.position())) {
+                if (producers.waitsForArchive(half)) {
+                    known.add(now + RETRY_MILLIS, half);
+                } else if (beingCounted.add(half.position())) {
                     toAsk.add(half);
                 }
             } else if (isInTheWay(half, now) && now - ledSince > BACK_AFTER_MILLIS) {

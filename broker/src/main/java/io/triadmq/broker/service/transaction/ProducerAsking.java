@@ -5,6 +5,7 @@ import io.triadmq.broker.service.group.ClientSession;
 import io.triadmq.broker.service.group.GroupMembership;
 import io.triadmq.broker.service.group.PushTarget;
 import io.triadmq.broker.service.group.TransactionCheck;
+import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.protocol.message.HostAddress;
@@ -116,6 +117,16 @@ public final class ProducerAsking {
     /** Each message goes round by itself: in a common turn the questions for one could all come to the same producer. */
     private static PushTarget inTurn(List<PushTarget> ways, long position, int turn) {
         return ways.get(Math.floorMod(Long.hashCode(position) + turn, ways.size()));
+    }
+
+    /** Whether the message has to come from the archive first. A check without it would be counted, and never sent. */
+    boolean waitsForArchive(HalfMessage half) {
+        try {
+            messages.readHalf(half);
+            return false;
+        } catch (IOException e) {
+            return e instanceof ArchiveReadException;
+        }
     }
 
     /** The answer comes as END_TRANSACTION, or never. */

@@ -1,6 +1,7 @@
 package io.triadmq.broker.store.apply;
 
 import io.triadmq.broker.compat.store.LegacyApplier;
+import io.triadmq.broker.store.archived.ArchivedSegments;
 import io.triadmq.broker.store.audit.AuditTable;
 import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.catalog.Catalog;
@@ -62,6 +63,7 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
     private final GroupRegistry groups = new GroupRegistry();
     private final GaplessLogTime gaplessTime = new GaplessLogTime();
     private final TimeStepTable timeSteps = new TimeStepTable();
+    private final ArchivedSegments archived = new ArchivedSegments();
     private final LossTable losses = new LossTable(gaplessTime);
     private final OffsetTable offsets = new OffsetTable(losses);
     private final LockTable locks = new LockTable(losses);
@@ -154,6 +156,7 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
                 levels,
                 settings,
                 new AuditTable(store),
+                archived,
                 catalog,
                 owned);
         this.sends = new SendApplier(
@@ -176,6 +179,7 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
         batch.clear();
         gaplessTime.load(store);
         timeSteps.load(store);
+        archived.load(store);
         topics.load(store);
         groups.load(store);
         offsets.load(store);
@@ -231,6 +235,11 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
         return index;
     }
 
+    /** Any thread. */
+    public ArchivedSegments archived() {
+        return archived;
+    }
+
     /** For the thread that merges its runs. */
     public KeyIndex keys() {
         return keys;
@@ -239,11 +248,17 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
     /** Forgets what points below a log position, if that is not done; any thread but apply's, one at a time. */
     public void dropBefore(long position) {
         int state = installs;
-        if (position > dropped.position || state != dropped.installs) {
+        if (!hasDroppedBefore(position)) {
             keys.dropBefore(position);
             index.dropBefore(position);
             dropped = new Dropped(state, position);
         }
+    }
+
+    /** Any thread. */
+    public boolean hasDroppedBefore(long position) {
+        Dropped last = dropped;
+        return position <= last.position && installs == last.installs;
     }
 
     /** Position after the last applied payload; any thread. */

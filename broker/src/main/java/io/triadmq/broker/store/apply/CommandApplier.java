@@ -1,8 +1,10 @@
 package io.triadmq.broker.store.apply;
 
 import io.triadmq.broker.compat.store.LegacyApplier;
+import io.triadmq.broker.store.archived.ArchivedSegments;
 import io.triadmq.broker.store.audit.AuditTable;
 import io.triadmq.broker.store.catalog.Catalog;
+import io.triadmq.broker.store.entry.ArchiveCommand;
 import io.triadmq.broker.store.entry.AuditCommand;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.ConsumerCommand;
@@ -54,6 +56,7 @@ final class CommandApplier {
     private final TrashApplier trash;
     private final LegacyApplier catalog;
     private final AuditTable audit;
+    private final ArchivedSegments archived;
     /** Read by any thread. */
     private volatile int featureLevel = FeatureLevel.FIRST;
 
@@ -78,6 +81,7 @@ final class CommandApplier {
             LevelSetting levels,
             SettingRegistry settings,
             AuditTable audit,
+            ArchivedSegments archived,
             LegacyApplier catalog,
             Catalog owned) {
         this.topics = topics;
@@ -102,6 +106,7 @@ final class CommandApplier {
         this.sendBacks = new SendBackDeduplicator(topics, uniqueKeys);
         this.levels = levels;
         this.audit = audit;
+        this.archived = archived;
     }
 
     void load(StateStore store) {
@@ -304,6 +309,19 @@ final class CommandApplier {
         @Override
         public CommandResult visit(GroupCommand.Refound c) {
             terms.refound(batch);
+            archived.refound(logIndex, batch);
+            return DONE;
+        }
+
+        @Override
+        public CommandResult visit(ArchiveCommand.AddSegment c) {
+            archived.add(c.segment(), batch);
+            return DONE;
+        }
+
+        @Override
+        public CommandResult visit(ArchiveCommand.DropSegments c) {
+            archived.dropBefore(c.before(), batch);
             return DONE;
         }
 

@@ -1,10 +1,13 @@
 package io.triadmq.broker.store.apply;
 
+import io.triadmq.broker.store.archived.ArchivedSegment;
+import io.triadmq.broker.store.archived.ArchivedSegments;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreException;
 import io.triadmq.broker.store.kv.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Prepares a state that was copied from a backup for its new broker group. */
 public final class RestoredState {
@@ -18,9 +21,11 @@ public final class RestoredState {
      * {@code Refound} command that does the same. Doing it now keeps a node from forwarding to an old address before it has
      * applied that command.
      *
+     * @param archived the segments that the restore leaves in the timeline at {@code url}
      * @throws StoreException the state does not open, or is not that of {@code logIndex}
      */
-    public static void prepare(Path directory, long logIndex) throws IOException {
+    public static void prepare(Path directory, long logIndex, List<ArchivedSegment> archived, String url)
+            throws IOException {
         try (StateStore store = StateStore.open(directory, StoreOptions.DEFAULT)) {
             StateFormat.migrate(store);
             long applied = AppliedState.load(store).point().logIndex();
@@ -28,6 +33,7 @@ public final class RestoredState {
                 throw new StoreException("the state has applied entry " + applied + ", expected entry " + logIndex);
             }
             store.update(TermTable::deleteRows);
+            ArchivedSegments.restore(store, archived, url, logIndex + 1);
             store.close(() -> {});
         }
     }

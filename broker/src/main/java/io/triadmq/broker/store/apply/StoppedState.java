@@ -1,5 +1,6 @@
 package io.triadmq.broker.store.apply;
 
+import io.triadmq.broker.store.archived.ArchivedSegments;
 import io.triadmq.broker.store.index.StoredIndex;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreCursor;
@@ -40,6 +41,10 @@ public final class StoppedState implements AutoCloseable {
 
     public StoredIndex index() {
         return index;
+    }
+
+    public ArchivedSegments archived() {
+        return new ArchivedSegments().load(store);
     }
 
     /** Every queue that has or had messages. */

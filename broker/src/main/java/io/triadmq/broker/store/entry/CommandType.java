@@ -451,6 +451,9 @@ public enum CommandType {
                     row -> new MetadataCommand.PurgeTrash(row.position, row.commit))),
 
     APPEND_AUDIT(75, needs(Feature.AUDIT), CommandType::sendsPass, AuditCommand.CODEC),
+    ADD_ARCHIVED_SEGMENT(79, needs(Feature.ARCHIVED_SEGMENTS), CommandType::sendsPass, ArchiveCommand.AddSegment.CODEC),
+    DROP_ARCHIVED_SEGMENTS(
+            80, needs(Feature.ARCHIVED_SEGMENTS), CommandType::sendsPass, ArchiveCommand.DropSegments.CODEC),
     SAVE_PROGRESS(
             46,
             needs(Feature.FINISHED_OFFSETS),

@@ -19,6 +19,7 @@ public sealed interface GroupCommand
                 LeaseCommand,
                 TimeCommand,
                 AuditCommand,
+                ArchiveCommand,
                 GroupCommand.StartTerm,
                 GroupCommand.Refound,
                 GroupCommand.Together,
@@ -46,6 +47,10 @@ public sealed interface GroupCommand
         R visit(StartTerm command);
 
         R visit(Refound command);
+
+        R visit(ArchiveCommand.AddSegment command);
+
+        R visit(ArchiveCommand.DropSegments command);
 
         R visit(TimeCommand.StepTime command);
 

@@ -1,5 +1,7 @@
 package io.triadmq.broker.store.index;
 
+import io.triadmq.broker.store.archived.ArchiveReadException;
+import io.triadmq.broker.store.archived.WholeLog;
 import io.triadmq.broker.store.bytes.BigEndian;
 import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.entry.CommandCodec;
@@ -21,7 +23,6 @@ import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.message.SystemTopic;
-import io.triadmq.raftlog.CommitLog;
 import io.triadmq.raftlog.PositionGoneException;
 import java.io.IOException;
 import java.util.List;
@@ -47,7 +48,7 @@ public final class LogMessageReader implements MessageReader {
     private static final int MORE_WHEN_RETRIED = 256;
 
     private final CommandCodec commands = new CommandCodec();
-    private final CommitLog<?> log;
+    private final WholeLog log;
     private final StoredIndex index;
     private final TopicTable topics;
     private final HalfMessages halves;
@@ -57,7 +58,7 @@ public final class LogMessageReader implements MessageReader {
 
     /** @param appliedEnd position after the last applied entry's payload */
     public LogMessageReader(
-            CommitLog<?> log,
+            WholeLog log,
             StoredIndex index,
             TopicTable topics,
             HalfMessages halves,
@@ -92,6 +93,15 @@ public final class LogMessageReader implements MessageReader {
                 if (placed.equals(tried)) {
                     throw new IOException("the log cannot read a position within its own range", e);
                 }
+            } catch (ArchiveReadException e) {
+                // The leader appends pending messages again before their segment leaves the disks.
+                List<IndexRow> tried = placed;
+                placed = left.stream()
+                        .map(row -> row.at(index.placeOf(row.position())))
+                        .toList();
+                if (placed.equals(tried)) {
+                    throw e;
+                }
             }
         }
         return NOTHING;
@@ -103,7 +113,7 @@ public final class LogMessageReader implements MessageReader {
     }
 
     private boolean isGone(long position) {
-        return position < log.minPosition() || index.isLost(position);
+        return !log.holds(position) || index.isLost(position);
     }
 
     @Override
@@ -129,6 +139,11 @@ public final class LogMessageReader implements MessageReader {
         return log.minPosition();
     }
 
+    @Override
+    public boolean holds(long position) {
+        return log.holds(position);
+    }
+
     private static int sizeOf(List<IndexRow> rows) {
         int total = 0;
         for (int i = 0; i < rows.size(); i++) {
@@ -139,6 +154,7 @@ public final class LogMessageReader implements MessageReader {
 
     private byte[] readAll(List<IndexRow> rows) throws IOException, PositionGoneException {
         byte[] bytes = new byte[sizeOf(rows)];
+        ArchiveReadException missing = null;
         int at = 0;
         for (int i = 0; i < rows.size(); ) {
             long start = rows.get(i).position();
@@ -150,8 +166,18 @@ public final class LogMessageReader implements MessageReader {
                 length += rows.get(i).size();
                 i++;
             } while (i < rows.size() && rows.get(i).position() == start + length);
-            log.read(start, bytes, at, length);
+            try {
+                log.read(start, bytes, at, length);
+            } catch (ArchiveReadException e) {
+                if (e.fetch() == null) {
+                    throw e;
+                }
+                missing = missing == null ? e : missing; // the later rows start their fetches too
+            }
             at += length;
+        }
+        if (missing != null) {
+            throw missing;
         }
         checkBodies(rows, bytes);
         return bytes;
@@ -410,7 +436,7 @@ public final class LogMessageReader implements MessageReader {
     public byte @Nullable [] readIntact(long position) throws IOException {
         byte[] record = readCandidate(position);
         if (record != null && !MessageRecord.isBodyIntact(record, 0)) {
-            log.mend(readable(position));
+            log.mend(log.isLocal(position) ? readable(position) : index.placeOf(position));
             record = readCandidate(position);
             if (record != null && !MessageRecord.isBodyIntact(record, 0)) {
                 throw new IOException("the message at position " + position + " fails its body checksum");
@@ -456,7 +482,7 @@ public final class LogMessageReader implements MessageReader {
 
     private @Nullable MessageMove readMove(long position) throws IOException {
         long behind = appliedEnd.getAsLong() - position;
-        if (position < log.minPosition() || behind <= 0) {
+        if (!log.holds(position) || behind <= 0) {
             return null;
         }
         try {
@@ -469,7 +495,9 @@ public final class LogMessageReader implements MessageReader {
 
     /** Bytes at a position that look like a record; null when they do not, or are not there. */
     private byte @Nullable [] readCandidate(long position) throws IOException {
-        long place = position;
+        long place = log.isLocal(position) || index.copies.queueOfMove(position) != null
+                ? position
+                : index.placeOf(position);
         while (true) {
             byte[] record = readCandidateAt(place);
             long copy = record == null && isGone(place) ? index.placeOf(position) : place;

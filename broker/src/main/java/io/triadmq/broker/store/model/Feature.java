@@ -80,6 +80,9 @@ public record Feature(int level) {
     /** The command and the rows of the audit trail. */
     public static final Feature AUDIT = new Feature(5);
 
+    /** The commands and the rows that list the segments which nodes read from the archive. */
+    public static final Feature ARCHIVED_SEGMENTS = new Feature(5);
+
     /** The command and the rows of a catalog that has an owner, and the keys that apply holds back for it. */
     public static final Feature OWNED_CATALOG = new Feature(5);
 }

@@ -1,6 +1,7 @@
 package io.triadmq.broker.store.replica;
 
 import io.triadmq.broker.store.apply.Applier;
+import io.triadmq.broker.store.archived.WholeLog;
 import io.triadmq.broker.store.audit.AuditTable;
 import io.triadmq.broker.store.entry.EntryAnswer;
 import io.triadmq.broker.store.entry.GroupCommand;
@@ -32,6 +33,7 @@ import io.triadmq.raftlog.jraft.LostEntryException;
 import io.triadmq.raftlog.jraft.StateAheadOfLogException;
 import io.triadmq.raftlog.jraft.StateBehindLogException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +52,8 @@ public final class Replica implements AutoCloseable {
     /** More than a segment's header, an entry's header and a payload's prefix take together. */
     private static final int SEGMENT_OVERHEAD_BYTES = 4096;
 
+    private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(2);
+
     private final StateStore store;
     private final Applier applier;
     private final Sequencer sequencer;
@@ -58,7 +62,9 @@ public final class Replica implements AutoCloseable {
     private final StateFlusher flusher;
     private final StateCheck check;
     private final KeyMergeThread keyMerges;
+    private final WholeLog wholeLog;
     private final LogMessageReader reader;
+    private final LogMessageReader waitingReader;
     private final GroupClock clock;
     private final LogClock logClock;
     private final Set<String> unfitToLead = new HashSet<>();
@@ -72,7 +78,7 @@ public final class Replica implements AutoCloseable {
             StateFlusher flusher,
             StateCheck check,
             KeyMergeThread keyMerges,
-            LogMessageReader reader,
+            WholeLog wholeLog,
             GroupClock clock,
             LogClock logClock) {
         this.logClock = logClock;
@@ -87,7 +93,9 @@ public final class Replica implements AutoCloseable {
         this.flusher = flusher;
         this.check = check;
         this.keyMerges = keyMerges;
-        this.reader = reader;
+        this.wholeLog = wholeLog;
+        this.reader = readerOf(wholeLog);
+        this.waitingReader = readerOf(wholeLog.waiting());
         this.clock = clock;
     }
 
@@ -177,15 +185,7 @@ public final class Replica implements AutoCloseable {
             log.attach(new StallHandling(config.clientAddress(), sequencer, leadership));
             StateFlusher flusher =
                     new StateFlusher(name, store, log::force, store::hasRoomToFlush, config.flushInterval(), onBroken);
-            ReplicaState state = applier.state();
-            LogMessageReader reader = new LogMessageReader(
-                    log,
-                    applier.index(),
-                    state.topics(),
-                    state.halves(),
-                    state.timers(),
-                    state.keys(),
-                    applier::endPosition);
+
             LostState lost = new LostState(config);
             store.onDamage(
                     damage -> onBroken.accept(damage instanceof NeedsUpgrade ? damage : lost.judge(damage, log)));
@@ -198,7 +198,7 @@ public final class Replica implements AutoCloseable {
                     flusher,
                     new StateCheck(name, store),
                     keyMerges,
-                    reader,
+                    new WholeLog(log, applier.archived(), config.log().segmentBytes()),
                     clock,
                     logClock);
         } catch (IOException | RuntimeException e) {
@@ -209,6 +209,18 @@ public final class Replica implements AutoCloseable {
             store.close();
             throw e;
         }
+    }
+
+    private LogMessageReader readerOf(WholeLog from) {
+        ReplicaState state = applier.state();
+        return new LogMessageReader(
+                from,
+                applier.index(),
+                state.topics(),
+                state.halves(),
+                state.timers(),
+                state.keys(),
+                applier::endPosition);
     }
 
     public ReplicaState state() {
@@ -267,8 +279,19 @@ public final class Replica implements AutoCloseable {
         }
     }
 
+    /** Never waits for the archive: it starts a fetch, and throws an {@code ArchiveReadException}. */
     public MessageReader reader() {
         return reader;
+    }
+
+    /** Waits some seconds for the archive. Not for the threads of sends, pulls or checks, and not under a lock. */
+    public MessageReader waitingReader() {
+        return waitingReader;
+    }
+
+    /** The local log with the archived segments before it. */
+    public WholeLog wholeLog() {
+        return wholeLog;
     }
 
     public CommitLog<?> log() {
@@ -301,7 +324,7 @@ public final class Replica implements AutoCloseable {
             store.flush(log::force);
         }
         long begin = log.deleteBefore(Math.min(position, applier.durablePosition()));
-        forgetDeleted();
+        forgetBefore(wholeLog.minPosition());
         return begin;
     }
 
@@ -310,8 +333,19 @@ public final class Replica implements AutoCloseable {
      * copy of the leader's state has all that the leader had. May block, as {@link #deleteLogBefore}; mostly does nothing.
      */
     public void forgetDeleted() {
+        // After an install or a crash, the entries that list the deleted segments as archived may not be applied yet.
+        long begin = wholeLog.minPosition();
+        if (begin > 0 && !applier.hasDroppedBefore(begin) && isUpToDate()) {
+            forgetBefore(Math.min(begin, wholeLog.minPosition()));
+        }
+    }
+
+    private boolean isUpToDate() {
+        return Environment.current().join(log.readBarrier(BARRIER_TIMEOUT).handle((done, failure) -> failure == null));
+    }
+
+    private void forgetBefore(long begin) {
         // The log of an install comes a moment after the state, and may begin earlier than what it replaces.
-        long begin = log.minPosition();
         if (log.fitsState() && log.status().lastIndex() >= applier.restored().logIndex()) {
             applier.dropBefore(begin);
         }

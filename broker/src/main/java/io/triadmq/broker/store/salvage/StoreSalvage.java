@@ -2,6 +2,7 @@ package io.triadmq.broker.store.salvage;
 
 import io.triadmq.broker.store.apply.Applier;
 import io.triadmq.broker.store.apply.StoppedState;
+import io.triadmq.broker.store.archived.ArchivedSegments;
 import io.triadmq.broker.store.entry.CommandCodec;
 import io.triadmq.broker.store.entry.DelayCommand;
 import io.triadmq.broker.store.entry.GroupCommand;
@@ -96,12 +97,20 @@ public final class StoreSalvage {
         }
     }
 
+    /** The archived segments before the log are not lost. */
+    private long firstLost(ArchivedSegments archived) {
+        return Math.min(archived.end(), log.begin());
+    }
+
     private void countLostMessages(StoppedState state) {
         StoredIndex index = state.index();
         Map<String, Long> counts = new TreeMap<>();
+        long firstLost = firstLost(state.archived());
         for (QueueId queue : state.queues()) {
             long count = index.firstOffsetAtOrAfterPosition(queue, log.begin())
-                    - index.range(queue).min();
+                    - (firstLost == 0
+                            ? index.range(queue).min()
+                            : index.firstOffsetAtOrAfterPosition(queue, firstLost));
             for (LogSalvage.Gap gap : log.gaps()) {
                 count += index.firstOffsetAtOrAfterPosition(queue, gap.to())
                         - index.firstOffsetAtOrAfterPosition(queue, gap.from());
@@ -149,7 +158,7 @@ public final class StoreSalvage {
         int dropped;
         try (StateStore store = openState()) {
             log.gaps().forEach(gap -> LostRanges.add(store, gap.from(), gap.to()));
-            LostRanges.add(store, 0, log.begin());
+            LostRanges.add(store, firstLost(new ArchivedSegments().load(store)), log.begin());
             try (Applier applier = new Applier(
                     store,
                     new LeadershipView(config.selfId()),

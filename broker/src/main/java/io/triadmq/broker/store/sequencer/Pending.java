@@ -1,5 +1,6 @@
 package io.triadmq.broker.store.sequencer;
 
+import io.triadmq.broker.store.entry.ArchiveCommand;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.EntryAnswer;
 import io.triadmq.broker.store.entry.GroupCommand;
@@ -63,6 +64,7 @@ abstract class Pending {
     static final class Command extends Pending {
         final byte[] encoded;
         final boolean letsSendsPass;
+        final boolean freesDisk;
         final Consumer<AppendOutcome<CommandResult>> done;
 
         /** @param encoded {@code command}, as it is to be written */
@@ -70,6 +72,7 @@ abstract class Pending {
             super(term, encoded.length);
             this.encoded = encoded;
             this.letsSendsPass = command.letsSendsPass();
+            this.freesDisk = command instanceof ArchiveCommand;
             this.done = done;
         }
 

@@ -188,7 +188,7 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
             refuse(pending);
             return;
         }
-        if (diskFull) {
+        if (diskFull && !(pending instanceof Pending.Command command && command.freesDisk)) {
             pending.refuse(Reason.DISK_FULL, "the disk is too full even for the broker group's internal writes", null);
             return;
         }

@@ -35,6 +35,11 @@ public interface MessageReader {
     /** Records that stand before it are gone by retention, unless they were appended again. */
     long minPosition();
 
+    /** Whether retention has left this position of the log. */
+    default boolean holds(long position) {
+        return position >= minPosition();
+    }
+
     /** The message whose physical offset a consumer was told; null when there is none or it is gone. */
     @Nullable
     Found find(long position) throws IOException;

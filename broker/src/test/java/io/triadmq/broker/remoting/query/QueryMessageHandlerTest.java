@@ -79,6 +79,7 @@ final class QueryMessageHandlerTest {
         new QueryMessageHandler(new QueryService(
                         replica.state().keys(),
                         replica.replica().reader(),
+                        replica.replica().waitingReader(),
                         () -> 0,
                         turns,
                         replica.replica().clock()))

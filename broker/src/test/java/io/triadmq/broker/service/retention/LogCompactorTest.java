@@ -279,6 +279,7 @@ final class LogCompactorTest {
         new QueryService(
                         replica.state().keys(),
                         node.reader(),
+                        node.reader(),
                         () -> 0,
                         new SearchTurns(() -> new SearchPace(() -> false, nanos -> {}), () -> 0),
                         node.clock())

@@ -47,6 +47,8 @@ final class CommandTypeTest {
                         CommandType.SAVE_OFFSETS,
                         CommandType.SAVE_PROGRESS,
                         CommandType.APPEND_AUDIT,
+                        CommandType.ADD_ARCHIVED_SEGMENT,
+                        CommandType.DROP_ARCHIVED_SEGMENTS,
                         CommandType.COPY_RECORD,
                         CommandType.RESUME_AFTER_LOSS,
                         CommandType.MARK_BROADCASTER,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.compat.format.CatalogEntry;
 import io.triadmq.broker.compat.format.CatalogEntry.Origin;
+import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.GroupSettings;
@@ -147,6 +148,9 @@ class EntryPayloadProperties {
                 new TimeCommand.StepTime(1, 5, -7, "n0", 9),
                 new TimeCommand.ShiftTimers(List.of(1L, 2L), List.of()),
                 new AuditCommand(3, 7, "{}"),
+                new ArchiveCommand.AddSegment(
+                        new ArchivedSegment(0, 1, 7, List.of(new ArchivedSegment.Part(90, "ab".repeat(32))))),
+                new ArchiveCommand.DropSegments(90),
                 new ConsumerCommand.SaveOffsets(
                         List.of(new ConsumerCommand.SaveOffsets.Offset("g", queues.get(0), Long.MAX_VALUE)), true),
                 new ConsumerCommand.SaveOffsets(

@@ -105,6 +105,13 @@ public final class InitCommand implements Callable<Integer> {
             description = "Archive every broker group to s3://BUCKET/PREFIX, or to a directory that all hosts share.")
     private @Nullable String archive;
 
+    @Option(
+            names = "--local-hours",
+            paramLabel = "N",
+            description =
+                    "With --archive: keep only N hours of messages on the disks, and read older ones from the archive.")
+    private @Nullable Integer localHours;
+
     @Mixin
     private BrokerSettingsOption settings;
 
@@ -140,6 +147,12 @@ public final class InitCommand implements Callable<Integer> {
             Map<String, String> overrides = settings.checked();
             if (archive != null) {
                 overrides.put(ArchiveConfig.URL, archive);
+            }
+            if (localHours != null) {
+                if (localHours < 1 || !overrides.containsKey(ArchiveConfig.URL)) {
+                    throw new IllegalArgumentException("--local-hours takes a number from 1 on, and needs --archive");
+                }
+                overrides.put(ArchiveConfig.LOCAL_TIME, localHours.toString());
             }
             DeploymentFiles deployment = new DeploymentFiles(topology, layout, overrides, heapMiB);
             files = secrets == null ? deployment.render() : secured(deployment, topology, secrets);

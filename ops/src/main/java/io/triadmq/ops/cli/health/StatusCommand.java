@@ -50,6 +50,9 @@ public final class StatusCommand implements Callable<Integer> {
             if (nodes.rows().stream().allMatch(row -> row.get("archiveLagMs") == null)) {
                 nodes.onlyForPrograms("archive lag ms");
             }
+            if (nodes.rows().stream().allMatch(row -> row.get("archivedBytes") == null)) {
+                nodes.onlyForPrograms("archived bytes");
+            }
             output.show(nodes.onlyForPrograms("term", "committed", "applied", "level", "known level", "generation"));
             if (output.isTable()) {
                 Listing servers = new Listing("nameserver", "state");
@@ -111,7 +114,8 @@ public final class StatusCommand implements Callable<Integer> {
                 "known level",
                 "grpc",
                 "generation",
-                "archive lag ms");
+                "archive lag ms",
+                "archived bytes");
         groups.forEach((group, members) -> members.forEach(member -> {
             NodeStatus status = member.answer().value();
             if (status == null) {
@@ -121,6 +125,7 @@ public final class StatusCommand implements Callable<Integer> {
                         "no answer",
                         null,
                         member.address(),
+                        null,
                         null,
                         null,
                         null,
@@ -146,7 +151,10 @@ public final class StatusCommand implements Callable<Integer> {
                         status.knownLevel(),
                         status.grpcAddress(),
                         identity == null ? null : identity.generation(),
-                        status.serving() ? status.extensions().getArchiveLagMillis() : null);
+                        status.serving() ? status.extensions().getArchiveLagMillis() : null,
+                        status.extensions().getArchivedOnlyBytes() == 0
+                                ? null
+                                : status.extensions().getArchivedOnlyBytes());
             }
         }));
         return listing;

@@ -45,6 +45,12 @@ record RaftPicture(String health, String healthText, long term, List<Node> nodes
             return status == null ? "" : Formats.size(status.endPosition() - status.minPosition());
         }
 
+        /** Empty unless the node has a small disk. */
+        String archivedOnly() {
+            long bytes = status == null ? 0 : status.extensions().getArchivedOnlyBytes();
+            return bytes == 0 ? "" : Formats.size(bytes);
+        }
+
         /** Empty except on a leader with an archive. */
         String archiveLag() {
             Long millis = status == null || !status.serving()

@@ -1,0 +1,60 @@
+package io.triadmq.broker.store.archived;
+
+import io.triadmq.protocol.env.Environment;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Bytes of the log are only in the archive, and are not at hand now. They are not gone: the reader must try again. */
+public final class ArchiveReadException extends IOException {
+    /** A request gives up so long after its own deadline, however its fetches progress. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private static final long serialVersionUID = 1L;
+
+    private final transient @Nullable CompletableFuture<?> fetch;
+
+    private final long nanos;
+
+    /** The archive has failed. */
+    public ArchiveReadException(String message) {
+        this(message, null, 0);
+    }
+
+    /** @param nanos the monotonic time of the attempt */
+    public ArchiveReadException(String message, @Nullable CompletableFuture<?> fetch, long nanos) {
+        super(message);
+        this.nanos = nanos;
+        this.fetch = fetch;
+    }
+
+    /** Completes normally within seconds, when the next attempt can get further. Null if the archive has failed. */
+    public @Nullable CompletableFuture<?> fetch() {
+        return fetch;
+    }
+
+    /** Returns false, and runs nothing, if the archive has failed or the request is {@code lateNanos} past its deadline for too long. */
+    public boolean retryOn(Executor pool, long lateNanos, Runnable retry) {
+        if (fetch == null || lateNanos > TIMEOUT.toNanos()) {
+            return false;
+        }
+        var unused = fetch.thenRunAsync(retry, pool);
+        return true;
+    }
+
+    /** Waits until the next attempt can get further. Throws this exception if the read has failed, or lasts too long since its first miss. */
+    public void await(ArchiveReadException first) throws ArchiveReadException {
+        if (fetch == null || nanos - first.nanos > TIMEOUT.toNanos()) {
+            throw this;
+        }
+        Environment.current().join(fetch);
+    }
+
+    /** Every cache miss throws one. */
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
+    }
+}

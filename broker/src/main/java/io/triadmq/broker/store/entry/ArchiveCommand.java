@@ -1,0 +1,43 @@
+package io.triadmq.broker.store.entry;
+
+import io.triadmq.broker.store.archived.ArchivedSegment;
+import io.triadmq.broker.store.bytes.BigEndian;
+import io.triadmq.broker.store.bytes.ByteCursor;
+
+/** A replicated command that changes which segments the broker group reads from its archive. A full disk refuses neither. */
+public sealed interface ArchiveCommand extends GroupCommand {
+
+    /** The archive holds this segment, so nodes may delete it from their disks. */
+    record AddSegment(ArchivedSegment segment) implements ArchiveCommand {
+        static final FieldCodec<AddSegment> CODEC = FieldCodec.bytes(
+                AddSegment.class, it -> it.segment().toBytes(), bytes -> new AddSegment(ArchivedSegment.of(bytes)));
+
+        @Override
+        public CommandType type() {
+            return CommandType.ADD_ARCHIVED_SEGMENT;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visit(this);
+        }
+    }
+
+    /** The archived segments that end at or before this position have expired. Only then may their files be deleted. */
+    record DropSegments(long before) implements ArchiveCommand {
+        static final FieldCodec<DropSegments> CODEC = FieldCodec.bytes(
+                DropSegments.class,
+                it -> BigEndian.longs(it.before()),
+                bytes -> new DropSegments(new ByteCursor().over(bytes).getLong()));
+
+        @Override
+        public CommandType type() {
+            return CommandType.DROP_ARCHIVED_SEGMENTS;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visit(this);
+        }
+    }
+}
