@@ -37,6 +37,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.ClaimField;
+import io.triadmq.protocol.command.TriadCode.SendField;
 import io.triadmq.protocol.message.BatchBody;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.OffsetMessageId;
@@ -413,6 +414,9 @@ final class BudgetsIT {
                 .with("g", 0)
                 .with("h", 0)
                 .with("m", "true")
+                .with(SendField.PRODUCER_ID, batch + 1L)
+                .with(SendField.PRODUCER_EPOCH, 0)
+                .with(SendField.SEQUENCE, 0)
                 .withBody(BatchBody.encode(messages));
     }
 
