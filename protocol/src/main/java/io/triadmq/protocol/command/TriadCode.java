@@ -213,7 +213,7 @@ public final class TriadCode {
     /** Deletes a quota. Fields {@code kind} and {@code name}. Succeeds if there is none. */
     public static final int DELETE_QUOTA = 21073;
 
-    /** Answer: a JSON list of all quotas of the broker group. */
+    /** Answer: a JSON list of the broker group's quotas. The optional field {@code name} selects those with this name. */
     public static final int LIST_QUOTAS = 21074;
 
     /**

@@ -27,11 +27,16 @@ import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.cluster.NodeSite;
 import io.triadmq.ops.cluster.Placement;
 import io.triadmq.protocol.body.Body;
+import io.triadmq.protocol.body.ConsumeFromWhere;
+import io.triadmq.protocol.body.ConsumeType;
+import io.triadmq.protocol.body.ConsumerData;
 import io.triadmq.protocol.body.HeartbeatData;
 import io.triadmq.protocol.body.LockBatchRequest;
+import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.body.MessageQueue;
 import io.triadmq.protocol.body.ProducerData;
 import io.triadmq.protocol.body.Quota;
+import io.triadmq.protocol.body.SubscriptionData;
 import io.triadmq.protocol.body.UserInfo;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
@@ -70,6 +75,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -324,6 +330,30 @@ final class BudgetsIT {
                                 .with("topic", "Orders")
                                 .with("queueId", 0)
                                 .with("commitOffset", 1));
+        check("subscriptions in the catalog", "offset", () -> {
+            Set<SubscriptionData> topics = IntStream.range(0, 100)
+                    .mapToObj(n ->
+                            new SubscriptionData("topic" + n, "*", Set.of(), Set.of(), 1, SubscriptionData.TAG, false))
+                    .collect(Collectors.toSet());
+            AtomicInteger groups = new AtomicInteger();
+            try (RpcClient rpc = new NettyRpcClient(1, TIMEOUT, (connection, push, responder) -> {}, closed -> {})) {
+                until("a refused heartbeat", () -> {
+                    ConsumerData consumer = new ConsumerData(
+                            "group" + groups.getAndIncrement(),
+                            ConsumeType.CONSUME_ACTIVELY,
+                            MessageModel.CLUSTERING,
+                            ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET,
+                            topics,
+                            false);
+                    Command beat = Command.request(RequestCode.HEART_BEAT)
+                            .withBody(new HeartbeatData("subscriber", List.of(), List.of(consumer)).toJson());
+                    return String.valueOf(rpc.invoke(leader.address(), beat, TIMEOUT)
+                                    .join()
+                                    .remark())
+                            .contains(NO_MEMORY);
+                });
+            }
+        });
     }
 
     /** On top of the rows. The leader has connections for only about 50 clients of each kind. */

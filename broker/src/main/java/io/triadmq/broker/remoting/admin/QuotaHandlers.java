@@ -61,6 +61,8 @@ public final class QuotaHandlers {
     }
 
     private void list(Connection connection, Command request, Responder responder) {
-        responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(JsonLists.of(quotas.list())));
+        String name = request.fields().get("name");
+        responder.respond(Command.response(request, ResponseCode.SUCCESS)
+                .withBody(JsonLists.of(name == null ? quotas.list() : quotas.named(name))));
     }
 }

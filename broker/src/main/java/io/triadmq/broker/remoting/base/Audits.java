@@ -142,7 +142,8 @@ public final class Audits {
 
     public static Audit quota(String action) {
         return change(action, request -> List.of(quotaOf(request)))
-                .reading(TriadCode.LIST_QUOTAS)
+                .readingAll(request -> List.of(Command.request(TriadCode.LIST_QUOTAS)
+                        .with("name", quotaOf(request).split(":", 2)[1])))
                 .withValues((request, answer) -> BodyCodec.decodeList(answer.body(), Quota.class).stream()
                         .filter(quota -> object(quota.kind(), quota.name()).equals(quotaOf(request)))
                         .map(quota -> AuditValues.of(Command.request(0).withBody(quota.toJson())))

@@ -69,6 +69,14 @@ public final class QuotaService {
         return storedIn(settings);
     }
 
+    /** The quotas of the user and of the topic with this name. */
+    public List<Quota> named(String name) {
+        return Stream.of(Quota.USER, Quota.TOPIC)
+                .flatMap(kind -> Stream.ofNullable(settings.get(PREFIX + kind + "/" + name)))
+                .map(QuotaService::read)
+                .toList();
+    }
+
     static List<Quota> storedIn(Settings settings) {
         return settings.startingWith(PREFIX).values().stream()
                 .map(QuotaService::read)

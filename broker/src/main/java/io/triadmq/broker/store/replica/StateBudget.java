@@ -210,7 +210,8 @@ public final class StateBudget implements Proposals {
      * @return the reason of a refusal, or null
      */
     public @Nullable String subscriptionRefusal(String group, Set<String> subscribed) {
-        if (!progress.isExceeded()) {
+        long room = progress.limit() - progress.used();
+        if ((long) NAME_BYTES * subscribed.size() <= room) {
             return null;
         }
         long more = NAME_BYTES
@@ -218,7 +219,7 @@ public final class StateBudget implements Proposals {
                         .filter(topic -> state.catalog().topic(topic) != null
                                 && state.catalog().get(Subscription.keyOf(topic, group)) == null)
                         .count();
-        if (more == 0
+        if (more <= Math.max(0, room)
                 || SystemTopic.TOOL_GROUPS.contains(group)
                 || (more <= progress.assured() && !progress.isOverrunBy(Long.MAX_VALUE))) {
             return null;

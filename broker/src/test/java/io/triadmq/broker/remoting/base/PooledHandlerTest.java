@@ -10,9 +10,11 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,24 @@ final class PooledHandlerTest {
             latch.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    @Test
+    void largeOneWayRequests_waitOnlyUpToOneMiB() throws Exception {
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
+        CompletableFuture<Integer> served = new CompletableFuture<>();
+        AtomicInteger count = new AtomicInteger();
+        try (PullPool roomy = new PullPool("roomy", 1, 1_000)) {
+            roomy.execute(blocked::join);
+            PooledHandler counting =
+                    new PooledHandler(roomy, (connection, request, responder) -> count.incrementAndGet());
+            for (int i = 0; i < 100; i++) {
+                counting.handle(new FakeConnection(1), Command.oneWay(1).withBody(new byte[100_000]), answer -> {});
+            }
+            roomy.execute(() -> served.complete(count.get()));
+            blocked.complete(null);
+            assertEquals(10, served.get(60, TimeUnit.SECONDS));
         }
     }
 }
