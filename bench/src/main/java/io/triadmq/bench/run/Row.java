@@ -32,13 +32,13 @@ public enum Row {
     QUERY_FLOOD("query-flood", "sync at 500/s, 1 KiB, while 8 connections search by key", 1024),
     QUEUES_128B("queues-128b", "async, 1,024 in flight, 128 B, to 1,000 queues", 128),
     KEYED_QUEUES_128B("keyed-queues-128b", "async, 1,024 in flight, 128 B, to 1,000 queues by sharding key", 128),
-    /** After the other sends, because its keys expire for 2 minutes more. */
-    DEDUP_128B("dedup-128b", "async, 1,024 in flight, 128 B, dedup.uniqKey=2m with a full table", 128),
     IDLE("idle", "nobody sends or consumes, 30 s", 1024),
     /** Late, and in no {@link PreWarm}: after transactions, a thread of RocketMQ's broker spins, which slows down later rows. */
     TX_1K("tx-1k", "transactions that commit, 128 threads, 1 KiB", 1024),
     JDBC_1K("jdbc-1k", "PostgreSQL transactions with a transactional message, 32 threads, 1 KiB", 1024),
     OUTBOX_1K("outbox-1k", "PostgreSQL transactions with a polled outbox table, 32 threads, 1 KiB", 1024),
+    /** After the other rates, because its keys expire for 2 minutes more. */
+    DEDUP_128B("dedup-128b", "async, 1,024 in flight, 128 B, dedup.uniqKey=2m with a full table", 128),
     FAILOVER("failover", "kill -9 of the leader, 4 threads, 128 B", 128),
     GRPC_SEND_1K("grpc-send-1k", "gRPC SDK, sync, 128 threads, 1 KiB", 1024),
     GRPC_RECEIVE_1K("grpc-receive-1k", "gRPC SDK, 8 SimpleConsumers receive and acknowledge a backlog, 1 KiB", 1024),
