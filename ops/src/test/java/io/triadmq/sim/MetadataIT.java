@@ -261,6 +261,16 @@ final class MetadataIT {
     }
 
     @Test
+    void restoredBrokerGroup_thatIsWiped_getsItsNameWithoutARestart() {
+        assertFlows(TWO, ORDERS + """
+                back up broker-b
+                stop broker-b and restore it
+                wait 4 s
+                wipe broker-b and start it empty
+                """);
+    }
+
+    @Test
     void writeBan_keepsOrder() {
         assertFlows(TWO, ORDERS + "triad broker writes broker-b off\nwait 4 s\ntriad broker writes broker-b on\n");
     }

@@ -52,6 +52,7 @@ final class Operator implements StepMenu.Source {
     private final Set<String> banned = new TreeSet<>();
     private final Set<String> draining = new TreeSet<>();
     private final Set<String> forgotten = new TreeSet<>();
+    private final Set<String> lostStores = new TreeSet<>();
     private final Machine labNameServer;
 
     /** A broker group of one node that does not belong to production. */
@@ -231,6 +232,7 @@ final class Operator implements StepMenu.Source {
     /** Gives up what the broker group has stored since {@code keptUntil}. */
     private void storeLost(Group group, long keptUntil) {
         oracle.giveUp((reader, message) -> message.isOn(group.name) && message.acknowledged >= keptUntil);
+        lostStores.add(group.name);
         TOPICS.forEach(oracle::mayHaveLostConsumerGroups);
         logins.storeLost(group, keptUntil);
         trash.storeLost(group, keptUntil);
@@ -350,6 +352,10 @@ final class Operator implements StepMenu.Source {
 
     private void endLab() {
         if (lab != null) {
+            // A cluster that has lost all its stores may hold nothing, and then joins the visitor's.
+            if (lostStores.size() == cluster.groups.size()) {
+                oracle.giveUp((reader, message) -> message.isOn("broker-x"));
+            }
             lab.stop();
             lab = null;
         }

@@ -65,11 +65,14 @@ final class NameGuard {
         if (verdict.wins() || isFree(claim, holder)) {
             return false;
         }
+        // The wiped nodes of a restored broker group have another id than it, so they cannot be told from strangers.
+        boolean mayBeWiped = holder.identity().groupId().startsWith(ClaimField.RESTORED_PREFIX);
         // After a power cut the holder's connections stay open for some seconds, so only a recent claim shows that it
         // runs.
         boolean certain = verdict != Verdict.UNDECIDED
                 && (holder.runsBeside(claim, nowNanos)
                         || (!isReplacement(claim, holder)
+                                && !mayBeWiped
                                 && claim.identity().founded()
                                         != holder.identity().founded()));
         if (!certain) {
