@@ -134,7 +134,8 @@ final class AsyncResolutionTest {
                     : producer.sendAndResolveAsync(
                             order(), producer.queues("orders").get(0), commit);
             var unused = send.get();
-            CompletableFuture<TransactionResult> second = inBackground(send).thenCompose(result -> result);
+            CompletableFuture<TransactionResult> second =
+                    inBackground(() -> send.get().join());
             assertWaits(second);
             assertEquals(1, ran.size());
             assertEquals(
