@@ -1,6 +1,7 @@
 package io.triadmq.bench.cluster;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -21,7 +22,7 @@ final class LinkRelay implements AutoCloseable {
     /** The relay's own connections come from this address. */
     static final String SOURCE = "127.0.0.2";
 
-    private static final String HOST = "127.0.0.1";
+    private static final InetAddress HOST = InetAddress.getLoopbackAddress();
     private static final int CHUNK_BYTES = 32 << 10;
 
     /** What a direction holds before its sender has to wait: Linux's largest send buffer. */
@@ -30,6 +31,7 @@ final class LinkRelay implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkRelay.class);
 
     /** Without bytes, it ends the connection. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Chunk(byte[] bytes, long dueNanos) {}
 
     private interface Work {

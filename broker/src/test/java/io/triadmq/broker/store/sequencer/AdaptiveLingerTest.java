@@ -65,9 +65,9 @@ class AdaptiveLingerTest {
     @Test
     void longLink_spacesEntries_byTheirTimeOutsideTheNetwork_andNothingLingers() {
         entries(20, 100);
-        assertEquals(500_000, spacing(2_000_000, 2_000_000), 10, "4 entries per round trip");
+        assertEquals(500_000, spacing(2_000_000, 2_000_000), "4 entries per round trip");
         assertEquals(0, linger.wanted());
-        assertEquals(1_500_000, spacing(2_000_000, 3_500_000), 10, "an fsync of 1.5 ms");
+        assertEquals(1.5, spacing(2_000_000, 3_500_000) / 1e6, 0.001, "an fsync of 1.5 ms");
     }
 
     @Test

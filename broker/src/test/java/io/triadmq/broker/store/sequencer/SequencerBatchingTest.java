@@ -141,11 +141,11 @@ final class SequencerBatchingTest extends SequencerFixture {
         log.roundTripNanos = Math.max(TimeUnit.MILLISECONDS.toNanos(20), System.nanoTime() - start);
         List<ManualLog.Append> inFlight = new ArrayList<>();
         for (int i = 0; i < Window.MAX_SPACED_ENTRIES; i++) {
-            send(i);
+            sequencer.send(message(i), outcome -> {});
             inFlight.add(log.next());
             assertEquals(List.of(i), inFlight.get(i).tags());
         }
-        send(100);
+        sequencer.send(message(100), outcome -> {});
         Thread.sleep(50);
         assertEquals(0, log.waiting());
 

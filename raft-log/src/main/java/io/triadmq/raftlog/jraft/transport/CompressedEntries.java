@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compresses the large entries of a request, once for all followers, and expands them on the follower. Thread-safe.
@@ -36,6 +38,8 @@ public final class CompressedEntries {
 
     /** Payload bytes of the remembered entries: as many as a broker has in flight. */
     private static final long REMEMBERED_BYTES = 8 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(CompressedEntries.class);
 
     /** A leader never replaces an entry within its term. */
     private record Key(long leaderTerm, long index, int bytes) {}
@@ -101,7 +105,7 @@ public final class CompressedEntries {
         synchronized ByteString valueOf(ByteString payload) {
             if (value == null) {
                 byte[] plain = payload.toByteArray();
-                byte[] smaller = compression.compress(plain);
+                byte[] smaller = compressedOrPlain(plain);
                 value = Integer.BYTES + smaller.length >= plain.length
                         ? ByteString.EMPTY
                         : UnsafeByteOperations.unsafeWrap(ByteBuffer.allocate(Integer.BYTES + smaller.length)
@@ -110,6 +114,16 @@ public final class CompressedEntries {
                                 .array());
             }
             return value.isEmpty() ? payload : value;
+        }
+    }
+
+    /** A failure must not stop replication. */
+    private byte[] compressedOrPlain(byte[] plain) {
+        try {
+            return compression.compress(plain);
+        } catch (RuntimeException e) {
+            LOG.warn("an entry of {} bytes is sent uncompressed: {}", plain.length, e.toString());
+            return plain;
         }
     }
 

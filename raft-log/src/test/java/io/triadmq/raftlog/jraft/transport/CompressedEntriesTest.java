@@ -125,6 +125,19 @@ final class CompressedEntriesTest {
     }
 
     @Test
+    void entryThatFailsToCompress_isSentAsItIs() throws Exception {
+        CompressedEntries failing = new CompressedEntries(new CountingDeflate() {
+            @Override
+            public byte[] compress(byte[] payload) {
+                throw new IllegalStateException("no native memory");
+            }
+        });
+        AppendEntriesRequest request = request(1, 0, filled(MIN_BYTES, 1));
+
+        assertEquals(request, CompressedEntries.expand((AppendEntriesRequest) failing.compress(request), follower));
+    }
+
+    @Test
     void sizesAboveTheLimits_areRefusedBeforeAnythingExpands() {
         AppendEntriesRequest sent =
                 (AppendEntriesRequest) new CompressedEntries(leader).compress(request(1, 0, filled(MIN_BYTES, 1)));
