@@ -285,11 +285,11 @@ public final class BrokerNode implements AutoCloseable {
                     archiver.ifPresent(archive -> readings.gauge(
                             "triad_archive_only_bytes",
                             "Bytes of the log that this node reads from the archive.",
-                            replica.wholeLog().archivedOnlyBytes()));
+                            (double) replica.wholeLog().archivedOnlyBytes()));
                     archiver.ifPresent(archive -> readings.counter(
                                     "triad_archive_read_bytes_total",
                                     "Compressed bytes that this node has fetched from the archive for readers.")
-                            .add(archive.fetchedBytes()));
+                            .add((double) archive.fetchedBytes()));
                     ConditionReadings.read(services.conditions.current(), readings);
                 },
                 new NodeReadiness(replica.log()));

@@ -93,7 +93,8 @@ final class BlockCacheTest {
         for (int block : List.of(0, 2, 4, 6)) {
             assertNull(read(block * BLOCK, 10));
         }
-        synchronized (cache) { // holds the fetch back
+        BlockCache lock = cache;
+        synchronized (lock) { // holds the fetch back
             assertThrows(ArchiveReadException.class, () -> cache.read(segment, 8 * BLOCK, new byte[10], 0, 10));
             assertDoesNotThrow(() -> cache.read(segment, 0, new byte[10], 0, 10));
         }

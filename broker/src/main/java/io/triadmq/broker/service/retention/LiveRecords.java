@@ -135,10 +135,13 @@ public final class LiveRecords {
         boolean[] open = {true};
         long start = localStart == null ? 0 : localStart.getAsLong();
         int[] skipped = {0};
-        Consumer<Live> show = live -> open[0] = open[0]
-                && (localStart != null && (live.place() < start || live.cost() == 0)
-                        ? ++skipped[0] < MAX_SKIPPED
-                        : live.place() >= end || visitor.test(live));
+        Consumer<Live> show = live -> {
+            if (localStart != null && (live.place() < start || live.cost() == 0)) {
+                open[0] = open[0] && ++skipped[0] < MAX_SKIPPED;
+            } else {
+                open[0] = open[0] && (live.place() >= end || visitor.test(live));
+            }
+        };
         Predicate<Live> shown = live -> {
             show.accept(live);
             return open[0];
