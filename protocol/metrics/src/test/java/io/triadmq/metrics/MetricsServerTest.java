@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -106,7 +107,7 @@ final class MetricsServerTest {
         try (MetricsServer server = Objects.requireNonNull(
                 MetricsServer.start(ANY_PORT, readings -> readings.gauge("large", "x".repeat(4 << 20), 1)))) {
             for (int i = 0; i < 640; i++) {
-                Socket socket = new Socket("127.0.0.1", server.port());
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
                 flood.add(socket);
                 String sent = i % 32 == 31 ? "GET /metrics HTTP/1.1\r\n\r\n" : i % 2 == 0 ? "" : "GET /hea";
                 socket.getOutputStream().write(sent.getBytes(StandardCharsets.US_ASCII));
@@ -140,7 +141,7 @@ final class MetricsServerTest {
                     "# TYPE wanted gauge\n# HELP wanted Wanted.\nwanted 1.0\n# EOF\n",
                     new String(new GZIPInputStream(body).readAllBytes(), StandardCharsets.UTF_8));
             assertEquals("200 ", ask(server, "HEAD", "/metrics"));
-            try (Socket socket = new Socket("127.0.0.1", server.port())) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
                 socket.getOutputStream().write("nonsense\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 assertEquals(
                         "HTTP/1.1 400", new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));

@@ -54,6 +54,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -212,7 +213,7 @@ final class BudgetsIT {
         check("registrations", "", () -> {
             // The invented nodes name a port of this test that accepts nothing.
             try (Socket nowhere = new Socket()) {
-                nowhere.bind(new InetSocketAddress("127.0.0.1", 0));
+                nowhere.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 ask(cluster.nameServerAddresses(), TIMES * 1_000, NO_MEMORY, n -> Command.request(TriadCode.CLAIM)
                         .with(ClaimField.CLUSTER, "invented")
                         .with(ClaimField.GROUP, "invented" + n)

@@ -233,7 +233,9 @@ public final class MemberCalls implements Peers {
                     SortedSet<String> reached =
                             new TreeSet<>(depth == Hello.Depth.EVERY_NODE ? Set.of() : Set.of(standing.group()));
                     SortedSet<String> pending = cluster.active();
-                    otherMembers().stream().filter(this::isRegistered).forEach(pending::add); // also if drained
+                    // A drained member counts while it runs.
+                    pending.addAll(
+                            otherMembers().stream().filter(this::isRegistered).toList());
                     answers.forEach((group, hello) -> {
                         Hello.Head head = hello.headOf(cluster.id());
                         if (head != null
