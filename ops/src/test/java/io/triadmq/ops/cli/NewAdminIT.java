@@ -369,6 +369,9 @@ final class NewAdminIT {
         call(
                 "ClusterCatalog.ownership",
                 admin -> assertTrue(admin.catalog().ownership().isPresent()));
+        call(
+                "ClusterCatalog.catchUp",
+                admin -> assertEquals(Map.of(), admin.catalog().catchUp()));
         call("ClusterCatalog.moveOwner", admin -> admin.catalog().moveOwner(BROKER, false));
         call("ClusterCatalog.listen", admin -> admin.catalog().listen((group, catchesUp) -> {}));
         call("ClusterCatalog.placement", admin -> admin.catalog().placement(TOPIC));
