@@ -228,6 +228,52 @@ final class ArchivedLogIT {
         });
     }
 
+    private void restartWithArchive(int number) {
+        group.stop();
+        group.archives = number;
+        group.start();
+        sim.sleep(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void misspeltUrl_getsNoSegment_soTheRightOneStaysComplete() {
+        run(() -> {
+            fill(100);
+            restartWithArchive(1);
+            for (int i = 0; i < 100; i++) {
+                client.run(() -> producer.send(message("Orders", "later")));
+                sent.add("later");
+            }
+            sim.sleep(Duration.ofSeconds(30));
+            String status = cluster.triad("triad status").output();
+            restartWithArchive(0);
+            fill(1);
+
+            assertEquals(sent, browse(ORDERS));
+            assertTrue(status.contains("correct archiveUrl"), status);
+            await(() -> cluster.triad("triad status").ok());
+        });
+    }
+
+    @Test
+    void archiveThatIsLostForGood_beginsAgain_onceItsMessagesHaveExpired() {
+        run(() -> {
+            fill(100);
+            group.stop();
+            sim.bucket().deleteAll(group.archiveUrl());
+            sim.sleep(Duration.ofMinutes(70));
+            restartWithArchive(0);
+            awaitStatus("lower fileReservedTime");
+
+            String leader = group.leader().orElseThrow().address();
+            triad("broker config " + leader + " fileReservedTime=1");
+            triad("broker clean " + leader);
+            await(() -> cluster.triad("triad status").ok());
+            assertTrue(cluster.triad(Cluster.OPERATOR_HOST, "triad backup verify " + group.archiveUrl())
+                    .ok());
+        });
+    }
+
     @Test
     void delayedAndHalfMessages_stayOnTheDisks_soTheyNeedNoBucket() {
         run(() -> {

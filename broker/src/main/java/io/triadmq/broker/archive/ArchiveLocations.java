@@ -112,6 +112,28 @@ final class ArchiveLocations {
         return end;
     }
 
+    /** Whether the URL, or the archive of a restore, has any file of the last segment before a position or of a later one. */
+    boolean continuesArchiveBefore(long position) throws IOException {
+        long last = archived.between(0, position).stream()
+                .mapToLong(ArchivedSegment::base)
+                .max()
+                .orElse(-1);
+        if (last < 0) {
+            return true;
+        }
+        List<ObjectStore> places = timelines();
+        String parent = archived.parent();
+        if (parent != null) {
+            places.add(open(StoreUrl.parse(parent)));
+        }
+        for (ObjectStore place : places) {
+            if (!BackupDirectory.piecesFrom(place, last).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     void close() {
         opened.values().forEach(ObjectStore::close);
     }

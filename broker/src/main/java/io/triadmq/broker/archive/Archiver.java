@@ -172,6 +172,7 @@ public final class Archiver {
         }
         if (current == null || current.term != view.term()) {
             writer = null;
+            requireOlderSegments();
             current = new ArchiveWriter(
                     view.term(),
                     timeline(),
@@ -196,6 +197,18 @@ public final class Archiver {
             checkpointLoop.wake();
             segmentLoop.wake();
             more = environment.nanoTime() - now > archive.interval().toNanos() && !tailLoop.isStopped();
+        }
+    }
+
+    /** Under a wrong URL, the leader would split the only copy of the log between two places. */
+    private void requireOlderSegments() throws IOException {
+        long start = replica.log().minPosition();
+        if (!locations.continuesArchiveBefore(start)) {
+            neededFrom = start; // lets the older segments expire
+            throw new BackupException(
+                    "it lacks the older segments that the nodes have deleted from their disks, so nothing is"
+                            + " written there; correct archiveUrl, or copy the former archive's objects. If those are lost for good,"
+                            + " lower fileReservedTime to their age and run triad broker clean");
         }
     }
 
