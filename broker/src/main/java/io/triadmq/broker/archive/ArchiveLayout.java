@@ -39,9 +39,10 @@ public final class ArchiveLayout {
                     root.child(group) + " holds files that are not part of an archive; set another archiveUrl");
         }
         if (!items.isEmpty() && founded(items.get(0)) != founded) {
-            throw new BackupException("it belongs to another broker group named " + group + ", which began at "
-                    + Instant.ofEpochMilli(founded(items.get(0)))
-                    + "; a new or restored broker group needs a new archiveUrl");
+            throw new BackupException(
+                    "it belongs to another broker group named " + group + ", which began at "
+                            + Instant.ofEpochMilli(founded(items.get(0)))
+                            + "; a new or restored broker group needs a new archiveUrl. To get that one's messages back, stop these nodes, empty their stores, and run triad backup restore");
         }
         return root.child(group).child(String.format(Locale.ROOT, "%013d-%018d", founded, loss));
     }

@@ -74,7 +74,7 @@ public final class StoreRestore implements Closeable {
             boolean unfinished = isUnfinished(directory) && isUnfinished(store.logDirectory());
             if (!unfinished && !contents(directory, store).isEmpty()) {
                 return "the store is not empty: " + directory.toAbsolutePath()
-                        + " holds files; stop its node and move the directory away, or choose another storePathRootDir";
+                        + " holds files; stop its node and move its log and state directories away, or choose another storePathRootDir";
             }
         }
         return null;

@@ -30,7 +30,7 @@ final class ArchiveAssembly {
                             node.identity().nodeId(),
                             node.identity().nodeId()
                                     + " has no archiveUrl, but its broker group keeps older messages in an archive",
-                            "set archiveUrl as on the other nodes, and restart this node")));
+                            "set archiveUrl to that archive again, and restart this node")));
             return Optional.empty();
         }
         StoreConfig store = node.config().store();

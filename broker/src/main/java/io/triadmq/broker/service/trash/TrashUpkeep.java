@@ -76,8 +76,8 @@ public final class TrashUpkeep {
                         name,
                         "the trash holds messages of topic " + name
                                 + " that this broker group may have acknowledged after the cluster had deleted it or given it up",
-                        "bring them back with triad topic undelete " + name + ", or drop them with triad topic purge "
-                                + name));
+                        "bring them back with triad topic undelete " + name
+                                + " --as NEW-NAME, or drop them with triad topic purge " + name));
             }
         }
         return found;
