@@ -274,6 +274,11 @@ public final class Layouts {
                     statusIn(group, topic).map(LayoutStatus::drainedQueues).orElse(0);
             if (drained > 0) {
                 Map<String, Integer> queues = of(topic);
+                // The last broker group with a topic's keys keeps them when it is drained and switched off.
+                List<String> active = calls.catalog().members(group);
+                List<String> running = calls.catalog().registered();
+                queues.keySet()
+                        .removeIf(other -> !active.isEmpty() && !active.contains(other) && !running.contains(other));
                 queues.put(group, drained);
                 change(topic, queues, pause, false);
             }
