@@ -271,6 +271,35 @@ final class MetadataIT {
     }
 
     @Test
+    void undoneDrain_takesTheKeysBack_fromAnotherDrainedBrokerGroup() {
+        assertFlows(THREE, """
+                triad catalog own broker-b
+                triad topic create Orders --queues 2 -g broker-a
+                start consumer group orderly-Orders-from-first
+                start a keyed producer of Orders
+                triad topic expand Orders -q 3 -g broker-c
+                drain broker-c, and stop it if that succeeds
+                drain broker-a, and stop it if that succeeds
+                start broker-c
+                wait 4 s
+                """);
+    }
+
+    @Test
+    void lateDeletionOfAConsumerGroup_makesItsNewMembersSkipNothing() {
+        assertFlows(TWO, """
+                triad catalog own broker-a
+                triad topic create Orders --queues 2 -g broker-b
+                start consumer group orderly-Orders-from-last
+                start a keyed producer of Orders
+                stop broker-b
+                close the members of orderly-Orders-from-last, and delete it
+                stop broker-a, and start broker-b
+                wait 4 s
+                """);
+    }
+
+    @Test
     void writeBan_keepsOrder() {
         assertFlows(TWO, ORDERS + "triad broker writes broker-b off\nwait 4 s\ntriad broker writes broker-b on\n");
     }

@@ -92,6 +92,11 @@ final class CatalogServices implements Effects.Node {
     }
 
     @Override
+    public boolean hasMembers(String consumerGroup) {
+        return !directory.members(consumerGroup).isEmpty();
+    }
+
+    @Override
     public CompletableFuture<?> flushOffsets() {
         return offsets.settle();
     }

@@ -48,6 +48,8 @@ public final class Effects {
         /** The consumer groups that have members for the topic here. */
         List<String> readersOf(String topic);
 
+        boolean hasMembers(String consumerGroup);
+
         /** Completes when the buffered consumer offsets are in the log. */
         CompletableFuture<?> flushOffsets();
 
@@ -176,7 +178,10 @@ public final class Effects {
         CatalogFailure.await(node.flushOffsets());
         CatalogRecord.Deletion before = catalog.deletion(false, name);
         boolean withOffsets = deletion.offsetsDeleted() != (before == null ? 0 : before.offsetsDeleted());
-        return List.of(new MetadataCommand.DeleteGroup(name, withOffsets, deletion.id()));
+        // Members may have started from these offsets after a late deletion was made. Without them they would skip to
+        // the end.
+        boolean inUse = !awaited && node.hasMembers(name);
+        return List.of(new MetadataCommand.DeleteGroup(name, withOffsets && !inUse, deletion.id()));
     }
 
     private List<GroupCommand> ofGroup(String name, Draft draft) {
