@@ -300,6 +300,17 @@ final class MetadataIT {
     }
 
     @Test
+    void broadcastingConsumer_readsTheQueuesThatWereAddedWhileItWasDown() {
+        assertFlows(TWO, ORDERS + """
+                start consumer group broadcasting-Orders-from-last
+                wait 8 s
+                crash a member of broadcasting-Orders-from-last
+                triad topic expand Orders -q 5
+                wait 8 s
+                """);
+    }
+
+    @Test
     void writeBan_keepsOrder() {
         assertFlows(TWO, ORDERS + "triad broker writes broker-b off\nwait 4 s\ntriad broker writes broker-b on\n");
     }

@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,9 @@ final class LocalOffsets implements OffsetStore {
     private final OffsetCalls calls;
     private final Function<MessageQueue, CompletableFuture<Long>> otherwise;
 
+    /** The topics that an earlier process has read from their end. A queue of theirs without an offset was added since. */
+    private final Set<String> resumedTopics;
+
     private final Executor writer =
             Environment.current().newElasticPool(DaemonThreads.named("triad-offsets"), 1, Integer.MAX_VALUE);
 
@@ -56,11 +61,17 @@ final class LocalOffsets implements OffsetStore {
     private @Nullable CompletableFuture<Void> nextWrite;
 
     /** @param otherwise looks up where to start in a queue for which nothing is saved */
-    LocalOffsets(Path file, OffsetCalls calls, Function<MessageQueue, CompletableFuture<Long>> otherwise) {
+    LocalOffsets(
+            Path file,
+            OffsetCalls calls,
+            boolean startsAtEnd,
+            Function<MessageQueue, CompletableFuture<Long>> otherwise) {
         this.file = file.toAbsolutePath();
         this.calls = calls;
         this.otherwise = otherwise;
         this.offsets = read(this.file);
+        this.resumedTopics =
+                startsAtEnd ? offsets.keySet().stream().map(MessageQueue::topic).collect(Collectors.toSet()) : Set.of();
         offsets.forEach((queue, position) -> epochs.compute(queue, (same, none) -> position.epoch()));
     }
 
@@ -98,7 +109,8 @@ final class LocalOffsets implements OffsetStore {
                 return CompletableFuture.completedFuture(saved.offset());
             }
         }
-        return otherwise.apply(queue).thenCompose(fresh -> startAt(queue, fresh));
+        return (resumedTopics.contains(queue.topic()) ? calls.begin(queue) : otherwise.apply(queue))
+                .thenCompose(fresh -> startAt(queue, fresh));
     }
 
     /** Unless somebody who asked at the same time was faster. */

@@ -6,6 +6,7 @@ import io.triadmq.client.MessageQueue;
 import io.triadmq.client.OrderlyContext;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.StartPosition;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.Closing;
@@ -229,7 +230,10 @@ public final class PushConsumer implements AutoCloseable {
     private OffsetStore offsetStore() {
         if (config.broadcastOffsets != null) {
             LocalOffsets file = new LocalOffsets(
-                    config.broadcastOffsets, offsetCalls, queue -> groupStart.lookUp(queue, offsetCalls));
+                    config.broadcastOffsets,
+                    offsetCalls,
+                    config.startPosition.kind() == StartPosition.Kind.LAST,
+                    queue -> groupStart.lookUp(queue, offsetCalls));
             offsetCalls.keepIn(file);
             return file;
         }
