@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Runs the loads of a session's rows before the first one is measured. Every system gets the same time. No row is then
- * measured on a cold JVM, and no row brings code paths that make the JIT start again. {@link Row#TX_1K} warms up by itself.
+ * measured on a cold JVM, and no row brings code paths that make the JIT start again. Rows with transactions warm up by themselves.
  */
 public final class PreWarm {
     /** At the row's own 500 per second, the consumer's path would reach the optimizing compiler only after minutes. */
@@ -39,6 +39,7 @@ public final class PreWarm {
         List<Row> mix = rows.stream()
                 .filter(row -> row.takesTurns() && row != Row.CONSUME_1K && row != Row.FILTER_1K && row != Row.TX_1K)
                 .filter(row -> row != Row.DEDUP_128B) // Its keys would expire during other rows.
+                .filter(row -> !row.needsDatabase())
                 .toList();
         int weights = mix.stream().mapToInt(PreWarm::weight).sum();
         for (double pass : PASSES) {
