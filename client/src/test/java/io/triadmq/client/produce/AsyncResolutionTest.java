@@ -174,7 +174,9 @@ final class AsyncResolutionTest {
             List<CompletableFuture<?>> open = new ArrayList<>();
             open.add(producer.sendAndResolveAsync(order(), commit).thenRun(mayReturn::join));
             serving = true;
+            long deadline = System.nanoTime() + LONG.toNanos();
             while (mayReturn.getNumberOfDependents() == 0) {
+                assertTrue(System.nanoTime() - deadline < 0, "the callback did not run");
                 Thread.sleep(5);
             }
             while (open.size() < OpenResolutions.MAX_OPEN) {
