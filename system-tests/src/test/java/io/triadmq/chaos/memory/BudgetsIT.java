@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -279,6 +281,21 @@ final class BudgetsIT {
         check("waiting pulls", "long-poll|request-memory", () -> {
             int each = tenTimes("long-poll", 1) / 280;
             greedy.connect(leader.address(), 280, client -> Collections.nCopies(each, pull(IDLE)));
+        });
+        check("large gRPC requests", "grpc-request-memory", () -> {
+            ByteString padding = ByteString.copyFrom(new byte[LARGE_BYTES]);
+            for (int client = tenTimes("grpc-request-memory", LARGE_BYTES); client > 0; client--) {
+                receive(newChannel(), "waiting", IDLE, padding);
+            }
+        });
+        check("open gRPC calls", "grpc-call", () -> {
+            int each = tenTimes("grpc-call", 1) / 40;
+            for (int client = 0; client < 40; client++) {
+                ManagedChannel channel = newChannel();
+                for (int call = 0; call < each; call++) {
+                    receive(channel, "waiting", IDLE, ByteString.EMPTY);
+                }
+            }
         });
         check("waiting pops", "long-poll|request-memory", () -> {
             int each = tenTimes("waiting-pop", 1) / 280;
@@ -554,11 +571,20 @@ final class BudgetsIT {
     }
 
     private void receiveWithoutReading(String group) {
+        receive(newChannel(), group, GreedyClients.TOPIC, ByteString.EMPTY);
+    }
+
+    private ManagedChannel newChannel() {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", leader.grpcPort())
                 .usePlaintext()
                 .flowControlWindow(64 << 10)
                 .build();
         channels.add(channel);
+        return channel;
+    }
+
+    /** Reads no response. The padding travels in a field that the protocol does not define. */
+    private static void receive(ManagedChannel channel, String group, String topic, ByteString padding) {
         ClientCall<ReceiveMessageRequest, ReceiveMessageResponse> call = channel.newCall(
                 MessagingServiceGrpc.getReceiveMessageMethod(),
                 CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS));
@@ -568,7 +594,14 @@ final class BudgetsIT {
         ReceiveMessageRequest.Builder request =
                 ReceiveMessageRequest.newBuilder().setBatchSize(1);
         request.getGroupBuilder().setName(group);
-        request.getMessageQueueBuilder().getTopicBuilder().setName(GreedyClients.TOPIC);
+        request.getMessageQueueBuilder().getTopicBuilder().setName(topic);
+        request.setUnknownFields(UnknownFieldSet.newBuilder()
+                .addField(
+                        1_000,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addLengthDelimited(padding)
+                                .build())
+                .build());
         request.getMessageQueueBuilder().getBrokerBuilder().setName(GROUP);
         request.getInvisibleDurationBuilder().setSeconds(60);
         request.getLongPollingTimeoutBuilder().setSeconds(10);
