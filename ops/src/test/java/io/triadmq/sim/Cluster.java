@@ -263,8 +263,7 @@ final class Cluster {
             boolean restored = triad(host, "triad backup restore " + backup + " -c " + file + options)
                     .ok();
             group.restored |= restored;
-            group.restoredUnwitnessed |=
-                    restored && (!isNetworkWhole() || nameServers.stream().noneMatch(Machine::runs));
+
             Directories.delete(restored ? aside : store);
             if (!restored) {
                 Files.move(aside, store);
@@ -321,9 +320,6 @@ final class Cluster {
         boolean removed;
 
         boolean restored;
-
-        /** Whether a restored store may have started without reaching a NameServer. */
-        boolean restoredUnwitnessed;
 
         /** A wiped or restored broker group needs a new archive. */
         int archives;

@@ -198,8 +198,7 @@ final class Faults implements StepMenu.Source {
                 && misled.stream()
                         .filter(group -> violation.text().contains(group.name))
                         .anyMatch(group -> message.due - violation.to() < WITNESS_ERROR.toNanos()
-                                || (withFalseWitness.contains(group) && (rebooted.contains(group) || group.restored))
-                                || group.restoredUnwitnessed);
+                                || (withFalseWitness.contains(group) && (rebooted.contains(group) || group.restored)));
     }
 
     /** The next step begins after {@link Run#STEP_PAUSE}, and most commands take a few milliseconds. */

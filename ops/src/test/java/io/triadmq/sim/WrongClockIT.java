@@ -1,6 +1,7 @@
 package io.triadmq.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -18,6 +19,7 @@ import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.kernel.SimProcess;
 import io.triadmq.sim.kernel.Simulation;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -206,6 +208,26 @@ final class WrongClockIT {
             pass(35);
             assertOnTime();
             succeed("triad status");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void restoreWithClocksAhead_waitsForANameServer_andFiresNothingEarly(int size) {
+        run(List.of(size), Duration.ZERO, () -> {
+            send("soon", Duration.ofSeconds(70));
+            sendAt("at a time", Duration.ofHours(2));
+            Path backup = sim.directory().resolve("backup");
+            succeed("triad backup create broker-a --rate 0 --to " + backup);
+            nodes.forEach(Node::crash);
+            nodes.forEach(node -> assertTrue(assertDoesNotThrow(() -> node.restore(backup, " --replace"))));
+            cluster.nameServers.forEach(Cluster.Machine::crash);
+            reboot(EIGHT_HOURS);
+            pass(20);
+            cluster.nameServers.forEach(Cluster.Machine::start);
+            pass(60);
+            assertOnTime();
+            assertStampIsRight(send("stamped", null));
         });
     }
 

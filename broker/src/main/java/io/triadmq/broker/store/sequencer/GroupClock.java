@@ -33,6 +33,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The broker group's time on this node. Everything that stamps, fires or expires reads it, and not the machine's clock.
@@ -42,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * {@code docs/design/replication.md#time} has the rules. Thread-safe.
  */
 public final class GroupClock extends Clock implements ClockExchange {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupClock.class);
+
     /** A synchronized clock is corrected by less at a time. */
     public static final long FOLLOWED_MILLIS = 500;
 
@@ -52,6 +56,7 @@ public final class GroupClock extends Clock implements ClockExchange {
     private static final long WAIT_MILLIS = 1_500;
 
     private static final long ASK_MILLIS = 200;
+    private static final long WARN_MILLIS = 10_000;
 
     /** The value of {@link #guessedFrom} for a time that is no guess. */
     public static final long CERTAIN = -1;
@@ -95,6 +100,7 @@ public final class GroupClock extends Clock implements ClockExchange {
     private long guessedFrom;
     private long waitingSince = -1;
     private long askedAt = -ASK_MILLIS;
+    private long warnAt;
 
     /** Uses the clocks of this process's environment. */
     public GroupClock(CommitLogConfig log) {
@@ -270,9 +276,17 @@ public final class GroupClock extends Clock implements ClockExchange {
         if (incomplete && monotonicMillis() - waitingSince < (downtime && witnesses.pending() ? 2 : 1) * WAIT_MILLIS) {
             return false;
         }
-        // A restored store does not go on from its log's end: the number of a loss comes from the time, and must not
-        // repeat.
-        if (mayStep() && (guessedFrom != CERTAIN || (downtime && witnesses.silent() && ranBefore))) {
+        if (mayStep() && guessedFrom == CERTAIN && downtime && witnesses.silent() && !ranBefore) {
+            // A restored store cannot go on from its log's end: the number of a loss comes from the time, and must not
+            // repeat.
+            if (monotonicMillis() >= warnAt) {
+                warnAt = monotonicMillis() + WARN_MILLIS;
+                LOG.warn(
+                        "this restored store serves once a NameServer has told the time; start one, or check namesrvAddr");
+            }
+            return false;
+        }
+        if (mayStep() && (guessedFrom != CERTAIN || (downtime && witnesses.silent()))) {
             chosen = Optional.empty();
         } else if (downtime) {
             Optional<Long> witness =

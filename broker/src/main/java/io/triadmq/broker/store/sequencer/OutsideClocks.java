@@ -34,9 +34,10 @@ public final class OutsideClocks {
         nameServers = count;
     }
 
-    /** Whether this NameServer has yet to answer. */
+    /** Whether this NameServer has not answered lately. */
     public synchronized boolean awaits(String nameServer) {
-        return nameServers > 0 && answers.get(nameServer) == null;
+        Answer answer = answers.get(nameServer);
+        return nameServers > 0 && (answer == null || monotonicMillis.getAsLong() - answer.heardAt > VALID_MILLIS / 2);
     }
 
     /** @param clocks null if the NameServer did not answer; empty from a release that tells none */
