@@ -204,8 +204,6 @@ final class Consumers implements StepMenu.Source {
 
             if (done) {
                 oracle.consumed(reader, message);
-            } else {
-                reader.retried.add(message);
             }
             return done;
         };

@@ -316,6 +316,20 @@ final class MetadataIT {
     }
 
     @Test
+    void retryThatARestoreTakes_isRepeated_alsoIfTheConsumerGroupHadNoOffset() {
+        assertFlows(TWO, ORDERS + """
+                wait 8 s
+                wait 8 s
+                back up broker-a
+                back up broker-b
+                start consumer group concurrent-Orders-from-first
+                stop broker-a and restore it
+                stop broker-b and restore it
+                wait 8 s
+                """);
+    }
+
+    @Test
     void restoredQueuesOfADeletedTopic_stayOutOfTheNewOne() {
         play(TWO, ORDERS + """
                 back up broker-b

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Operator implements StepMenu.Source {
     static final List<String> TOPICS = List.of("Orders", "Events");
-    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(5);
+
     private static final String LAB_NAME_SERVER = "127.1.9.1:9876";
 
     /** @param source a directory or a URL, which holds all that was acknowledged before {@code began} */
@@ -233,13 +233,7 @@ final class Operator implements StepMenu.Source {
     /** Gives up what the broker group has stored since {@code keptUntil}. */
     private void storeLost(Group group, long keptUntil) {
         oracle.giveUp((reader, message) -> message.isOn(group.name) && message.acknowledged >= keptUntil);
-        // A retry is a message too. A consumer group that had saved no offset yet has nothing to go back to.
-        long committed = keptUntil - COMMIT_INTERVAL.toNanos();
-        List<Oracle.Reader> young = oracle.readers.stream()
-                .filter(it -> it.style == Consumers.Style.CONCURRENT && !it.hadOffsetsAt(committed))
-                .toList();
-        oracle.giveUp((reader, message) ->
-                young.contains(reader) && reader.retried.contains(message) && message.isOn(group.name));
+
         lostStores.add(group.name);
         TOPICS.forEach(oracle::mayHaveLostConsumerGroups);
         logins.storeLost(group, keptUntil);

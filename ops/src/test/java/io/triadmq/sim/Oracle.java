@@ -7,11 +7,9 @@ import io.triadmq.sim.Violation.Kind;
 import io.triadmq.sim.kernel.Simulation;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
@@ -83,9 +81,6 @@ final class Oracle {
         long owedFrom;
 
         long firstDelivery = NEVER;
-
-        /** The messages for which its listener has failed. */
-        final Set<Sent> retried = new HashSet<>();
 
         /** The operator has made it skip the messages with lower ids. */
         int skipsBelow;

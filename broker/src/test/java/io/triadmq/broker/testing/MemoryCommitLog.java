@@ -69,6 +69,11 @@ public final class MemoryCommitLog<R> implements CommitLog<R> {
                     .toList();
         }
 
+        /** Makes the next leader record a loss. */
+        public synchronized void acceptLoss() {
+            term += 1_000;
+        }
+
         synchronized CommittedEntry add(byte[] payload, long inTerm) {
             CommittedEntry entry = new CommittedEntry(entries.size() + 1, inTerm, endPosition + HEADER_BYTES, payload);
             entries.add(entry);

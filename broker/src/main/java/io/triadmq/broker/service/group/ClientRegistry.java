@@ -296,6 +296,10 @@ public final class ClientRegistry {
         return session == null ? null : session.consumers.get(group);
     }
 
+    public boolean hasHeartbeat(ClientSession connection) {
+        return sessions.containsKey(connection);
+    }
+
     /** This client's memberships on this node; empty when it is not known here. */
     public synchronized Collection<ConsumerMember> membershipsOf(String clientId) {
         return memberships(clientId).values();

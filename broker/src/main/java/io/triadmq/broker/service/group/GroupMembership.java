@@ -173,6 +173,11 @@ public final class GroupMembership {
         return registry.memberOn(session, group);
     }
 
+    /** Whether a client has registered on this session, with or without memberships. Takes no lock. */
+    public boolean hasHeartbeat(ClientSession session) {
+        return registry.hasHeartbeat(session);
+    }
+
     /** The refusal of a request that needs the members while {@link #members} is empty. */
     public static <T> Outcome<T> membersUnknown(String group) {
         return Outcome.refused(

@@ -311,11 +311,20 @@ public final class OffsetService implements OffsetCommitter {
     }
 
     private long admittedOffset(OffsetUpdate update, QueueId queue) {
+        SaveOffsets.Offset commit = new SaveOffsets.Offset(
+                update.group(),
+                queue,
+                update.offset(),
+                update.savedBy(),
+                0,
+                Math.max(SaveOffsets.Offset.NOT_SAID, update.lastReset()));
+        if (update.kind() == OffsetUpdate.Kind.PROGRESS) {
+            return guard.admitTrackedCommit(update.topic(), commit);
+        }
         if (update.kind() != OffsetUpdate.Kind.UNTRACKED_PROGRESS || !guard.appliesTo(update.group())) {
             return update.offset();
         }
-        return guard.admitCommit(new SaveOffsets.Offset(
-                        update.group(), queue, update.offset(), update.savedBy(), 0, SaveOffsets.Offset.NOT_SAID))
+        return guard.admitCommit(update.topic(), commit)
                 .orElseThrow(() -> new RefusedException(
                         Cause.INVALID_PARAMETER,
                         "not saved: offset " + update.offset()

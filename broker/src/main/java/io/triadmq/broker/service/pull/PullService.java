@@ -157,7 +157,7 @@ public final class PullService {
         boolean resetSinceLoss = request.lastReset() >= 0 && lastReset > loss;
         Consumer<Outcome<PullResult>> answer = unlessLostSince(loss, request, queue, done);
         if (follows >= 0 && follows < loss && !resetSinceLoss) {
-            done.accept(ifLeading(Outcome.done(lossResult(request, queue, follows, loss))));
+            done.accept(ifLeading(lossResult(session, request, queue, follows, loss)));
         } else if (missedReset(request, lastReset, pendingReset)) {
             done.accept(ifLeading(Outcome.done(resetResult(request.group(), queue, lastReset))));
         } else if (request.follows() == PullRequest.ASKS) {
@@ -190,17 +190,29 @@ public final class PullService {
     }
 
     /**
-     * A loss only moves a consumer back. A member returns to its consumer group's offset, because the lost entries may have held
-     * its retries. A client of release 0.2.0 drops its unfinished messages, so without that offset it starts over.
+     * A loss only moves a consumer back; see {@link RetryStart}. A client of release 0.2.0 drops its unfinished messages, so without
+     * a saved offset it starts over.
      */
-    private PullResult lossResult(PullRequest request, QueueId queue, long follows, long loss) {
+    private Outcome<PullResult> lossResult(
+            ClientSession session, PullRequest request, QueueId queue, long follows, long loss) {
         QueueRange range = state.index().range(queue);
         long next = Math.min(request.queueOffset(), state.losses().endAfter(follows, queue));
         if (request.lastReset() >= 0) {
-            long withoutOffset = request.follows() == PullRequest.UNTRACKED ? 0 : next;
-            next = Math.min(next, state.offsets().get(request.group(), queue).orElse(withoutOffset));
+            OptionalLong back = state.offsets().get(request.group(), queue);
+            if (back.isEmpty() && request.follows() == PullRequest.UNTRACKED) {
+                back = OptionalLong.of(0);
+            } else if (back.isEmpty() && guard.retryStart.isKnown(request.group())) {
+                back = guard.retryStart.withoutOffset(request.group(), request.topic(), queue, false);
+            } else if (back.isEmpty() && (request.forwarded() || !membership.hasHeartbeat(session))) {
+                return Outcome.refused(
+                        Cause.NO_SUBSCRIPTION,
+                        "the broker group has lost the offset of consumer group " + request.group()
+                                + "; pull again after the next heartbeat");
+            }
+            next = Math.min(next, back.orElse(next));
         }
-        return new PullResult(PullResult.Status.AFTER_LOSS, 0, Math.max(next, range.min()), range, null, loss);
+        return Outcome.done(
+                new PullResult(PullResult.Status.AFTER_LOSS, 0, Math.max(next, range.min()), range, null, loss));
     }
 
     private void start(

@@ -63,6 +63,8 @@ public final class StaleOffsetGuard {
     /** The same kind of guard, for offsets from a deleted topic. */
     final BroadcastGuard broadcasts;
 
+    final RetryStart retryStart;
+
     private final ReplicaState state;
     private final Losses losses;
     private final GroupDirectory directory;
@@ -78,7 +80,8 @@ public final class StaleOffsetGuard {
     /** As {@link #reached}, but it does not fall when a consumer is moved back. */
     private final Map<Place, Long> furthest = new ConcurrentHashMap<>();
 
-    public StaleOffsetGuard(ReplicaState state, GroupDirectory directory, CommandProposer proposer) {
+    public StaleOffsetGuard(ReplicaState state, GroupDirectory directory, YoungQueues young, CommandProposer proposer) {
+        this.retryStart = new RetryStart(state, directory, young);
         this.state = state;
         this.broadcasts = new BroadcastGuard(state, directory, proposer);
         this.losses = state.losses();
@@ -104,15 +107,31 @@ public final class StaleOffsetGuard {
     }
 
     /** The offset to save for a commit; empty if the commit does not count. */
-    public OptionalLong admitCommit(SaveOffsets.Offset commit) {
+    public OptionalLong admitCommit(String topic, SaveOffsets.Offset commit) {
         OptionalLong saved = state.offsets().get(commit.group(), commit.queue());
         if (commit.offset() <= saved.orElse(-1) || isOfSurvivingLog(commit)) {
             return OptionalLong.of(commit.offset());
         }
         // A lower offset is not safe either if one is saved: the lost entries may have held retries.
-        return saved.isPresent()
-                ? OptionalLong.empty()
-                : OptionalLong.of(Math.min(commit.offset(), endAtLoss(null, commit.queue())));
+        if (saved.isPresent() || !retryStart.isKnown(commit.group())) {
+            return OptionalLong.empty();
+        }
+        long start = retryStart
+                .withoutOffset(commit.group(), topic, commit.queue(), true)
+                .orElse(endAtLoss(null, commit.queue()));
+        return OptionalLong.of(Math.min(commit.offset(), start));
+    }
+
+    /** The offset to save for a commit of TriadMQ's client, which names the last loss that it follows. */
+    public long admitTrackedCommit(String topic, SaveOffsets.Offset commit) {
+        boolean givesStart = commit.lastReset() >= 0
+                && commit.lastReset() < losses.last()
+                && state.offsets().get(commit.group(), commit.queue()).isEmpty();
+        return givesStart
+                ? retryStart
+                        .withoutOffset(commit.group(), topic, commit.queue(), false)
+                        .orElse(commit.offset())
+                : commit.offset();
     }
 
     private boolean isOfSurvivingLog(SaveOffsets.Offset commit) {
@@ -206,8 +225,13 @@ public final class StaleOffsetGuard {
 
         private long highestSafeOffset() {
             Resumption row = awaitsHeartbeat() ? null : row(client);
-            if ((member == null || !isCurrent(row)) && pushes && saved.isPresent()) {
-                return saved.getAsLong();
+            if ((member == null || !isCurrent(row)) && pushes && !broadcasts) {
+                OptionalLong start = saved.isPresent()
+                        ? saved
+                        : retryStart.withoutOffset(request.group(), request.topic(), queue, true);
+                if (start.isPresent()) {
+                    return start.getAsLong();
+                }
             }
             boolean shared = member == null;
             if (row == null && member != null && !broadcasts && !losses.anyWithin(Losses.RECENT)) {
@@ -224,7 +248,7 @@ public final class StaleOffsetGuard {
             }
             long end = row != null && row.mayBeStale(request.queueOffset()) ? row.from() : endAtLoss(row, queue);
             // Before its heartbeat, a push consumer that pulls from a follower cannot be told from other kinds.
-            return awaitsHeartbeat() ? saved.orElse(end) : Math.max(end, saved.orElse(0));
+            return awaitsHeartbeat() ? saved.orElse(0) : Math.max(end, saved.orElse(0));
         }
 
         private boolean awaitsHeartbeat() {
@@ -234,7 +258,7 @@ public final class StaleOffsetGuard {
         private void moveBack(long safe, QueueRange range, Leadership.View view) {
             if (!view.leading()) {
                 done.accept(new Outcome.NotLeader<>(view.leaderAddress()));
-            } else if (awaitsHeartbeat() && (!pushes || isCurrent(row(Losses.ANY_CLIENT)))) {
+            } else if (awaitsHeartbeat() && (!pushes || saved.isEmpty() || isCurrent(row(Losses.ANY_CLIENT)))) {
                 done.accept(
                         Outcome.refused(
                                 Cause.NO_SUBSCRIPTION,

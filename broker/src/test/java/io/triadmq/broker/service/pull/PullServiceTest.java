@@ -10,6 +10,7 @@ import io.triadmq.broker.config.LiveConfig;
 import io.triadmq.broker.config.Restrictions;
 import io.triadmq.broker.service.filter.PropertyFilters;
 import io.triadmq.broker.service.group.ClientRegistry;
+import io.triadmq.broker.service.group.ConsumerMember;
 import io.triadmq.broker.service.group.GroupDirectory;
 import io.triadmq.broker.service.group.GroupMembership;
 import io.triadmq.broker.service.offset.OffsetBuffer;
@@ -35,6 +36,8 @@ import io.triadmq.broker.testing.Members;
 import io.triadmq.broker.testing.MemoryCommitLog;
 import io.triadmq.broker.testing.TestReplica;
 import io.triadmq.broker.threads.PullPool;
+import io.triadmq.protocol.body.ConsumeFromWhere;
+import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.budget.Budget;
 import io.triadmq.protocol.message.MessageRecord;
@@ -46,6 +49,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -53,6 +57,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Drives the pull and offset services on an in-memory log, without a frame or a port. */
 final class PullServiceTest {
@@ -64,6 +70,7 @@ final class PullServiceTest {
 
     private PullPool pool;
     private ClientRegistry clients;
+    private GroupDirectory groups;
     private TestReplica replica;
     private LiveConfig live;
     private OffsetService offsets;
@@ -71,6 +78,7 @@ final class PullServiceTest {
     private PullService pulls;
     private SendRequest.Message message;
     private QueueId queue;
+    private boolean youngQueues;
 
     private void open() throws Exception {
         pool = new PullPool("test", 1, 8);
@@ -84,24 +92,17 @@ final class PullServiceTest {
                 directory);
         live = new LiveConfig(config);
 
-        GroupDirectory groups = new GroupDirectory(group -> {});
+        groups = new GroupDirectory(group -> {});
         GroupMembership membership = new GroupMembership(System::nanoTime, leadership, clients, groups, List.of());
         CommandProposer proposer = new CommandProposer(node.proposals(), new ProposalOutcomes(leadership, () -> false));
         OffsetBuffer buffer = new OffsetBuffer(
                 node.proposals(), state.offsets(), id -> state.index().range(id).next(), offset -> true);
         SharedBarrier barrier = new SharedBarrier(() -> CompletableFuture.completedFuture(null));
         PropertyFilters filters = new PropertyFilters(true);
-        StaleOffsetGuard guard = new StaleOffsetGuard(state, groups, proposer);
+        YoungQueues young = new YoungQueues(state.index(), () -> youngQueues ? 0 : Long.MAX_VALUE, 0);
+        StaleOffsetGuard guard = new StaleOffsetGuard(state, groups, young, proposer);
         offsets = new OffsetService(
-                state,
-                buffer,
-                replica.replica().stateBudget(),
-                proposer,
-                new YoungQueues(state.index(), () -> 0, 0),
-                guard,
-                groups,
-                barrier,
-                pool);
+                state, buffer, replica.replica().stateBudget(), proposer, young, guard, groups, barrier, pool);
         resets = new OffsetResetService(state, membership, groups, buffer, proposer.outcomes());
         PullWaiters waiters = new PullWaiters(state.index(), pool, System::nanoTime, 10);
         node.addAppliedListener(waiters);
@@ -173,6 +174,12 @@ final class PullServiceTest {
 
     private static PullRequest request(
             String topic, int queueId, long offset, long commitOffset, long waitMillis, String tags) {
+        return request(topic, queueId, offset, commitOffset, waitMillis, tags, false);
+    }
+
+    /** @param tracked whether the pull is from TriadMQ's client, which has seen no loss yet */
+    private static PullRequest request(
+            String topic, int queueId, long offset, long commitOffset, long waitMillis, String tags, boolean tracked) {
         return new PullRequest(
                 "G",
                 topic,
@@ -185,8 +192,8 @@ final class PullServiceTest {
                 tags,
                 "TAG",
                 0,
-                -1,
-                PullRequest.UNTRACKED,
+                tracked ? 0 : -1,
+                tracked ? 0 : PullRequest.UNTRACKED,
                 PullRequest.ClientKind.OTHER,
                 true,
                 false,
@@ -324,6 +331,57 @@ final class PullServiceTest {
         restart();
         registerBroadcaster("c2");
         assertEquals(8, valueOf(pull("T", 0, 5, -1)).nextOffset(), "it never read the old topic");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, CONSUME_FROM_FIRST_OFFSET, false, 0",
+        "true, CONSUME_FROM_TIMESTAMP, false, 0",
+        "true, CONSUME_FROM_LAST_OFFSET, true, 5",
+        "false, CONSUME_FROM_FIRST_OFFSET, false, 0",
+        "false, CONSUME_FROM_LAST_OFFSET, true, 0",
+        "false, CONSUME_FROM_LAST_OFFSET, false, 5"
+    })
+    void pushConsumerWhoseOffsetWasLost_returnsToItsStart_byPullAndByCommit(
+            boolean tracked, ConsumeFromWhere from, boolean young, long expected) throws Exception {
+        youngQueues = young;
+        lose();
+
+        PullRequest pull = request("T", 0, 9, tracked ? -1 : 9, 0, "*", tracked);
+        Outcome<PullResult> early = call(done -> pulls.pull(session, pull, done));
+        assertEquals(Cause.NO_SUBSCRIPTION, causeOf(early), "before the heartbeat");
+
+        ConsumerMember member = new ConsumerMember(
+                "G", "c1", "h:1", "JAVA", 1, ConsumeType.CONSUME_PASSIVELY, MessageModel.CLUSTERING, from, Map.of());
+        clients.register(session, Members.heartbeat(member));
+        groups.update("", "c1", List.of(member));
+        Outcome<PullResult> moved = call(done -> pulls.pull(session, pull, done));
+        assertEquals(expected, valueOf(moved).nextOffset());
+
+        OffsetUpdate.Kind kind = tracked ? OffsetUpdate.Kind.PROGRESS : OffsetUpdate.Kind.UNTRACKED_PROGRESS;
+        groups.update(
+                "",
+                "c2",
+                List.of(new ConsumerMember(
+                        "H",
+                        "c2",
+                        "h:2",
+                        "JAVA",
+                        1,
+                        ConsumeType.CONSUME_PASSIVELY,
+                        MessageModel.CLUSTERING,
+                        from,
+                        Map.of())));
+        Outcome<OffsetService.SaveResult> stale =
+                call(done -> offsets.save(new OffsetUpdate("H", "T", 0, 9, kind, "c2", 0, tracked ? 0 : -1), done));
+        valueOf(stale);
+        assertEquals(OptionalLong.of(expected), replica.state().offsets().get("H", queue));
+    }
+
+    private void lose() throws Exception {
+        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
+        stored.acceptLoss();
+        restart();
     }
 
     private void registerBroadcaster(String id) {
