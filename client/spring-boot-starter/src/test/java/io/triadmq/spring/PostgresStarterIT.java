@@ -3,6 +3,7 @@ package io.triadmq.spring;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.triadmq.database.DatabaseServer;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
@@ -20,6 +21,12 @@ class PostgresStarterIT extends StarterIT {
         assumeTrue(kind().isInstalled(), kind() + " is not installed");
         server = DatabaseServer.start(kind());
         return server.createDatabase("starter");
+    }
+
+    /** PostgreSQL's DDL is part of the transaction. */
+    @Override
+    List<String> committingStatements() {
+        return kind() == DatabaseServer.Kind.POSTGRESQL ? List.of("COMMIT") : super.committingStatements();
     }
 
     @Override

@@ -273,13 +273,17 @@ class StarterIT {
         in(manager, status -> {
             database.execute("COMMIT");
             send("sent");
-            for (String sql : List.of("COMMIT", "CREATE TABLE late (id INT)")) {
+            for (String sql : committingStatements()) {
                 DataAccessException refusal = assertThrows(DataAccessException.class, () -> database.execute(sql));
                 assertTrue(refusal.getMostSpecificCause().getMessage().contains("would commit transaction"), sql);
             }
         });
 
         assertEquals(List.of("sent"), delivered());
+    }
+
+    List<String> committingStatements() {
+        return List.of("COMMIT", "CREATE TABLE late (id INT)");
     }
 
     @Test
