@@ -100,6 +100,20 @@ final class MetadataIT {
         assertTrue(answer.contains("cannot confirm that topic Orders exists: broker group broker-b"), answer);
     }
 
+    @Test
+    void restoredOwner_doesNotConfirmThatADeletedTopicExists() {
+        Run run = play(TWO, ORDERS + """
+                back up broker-a
+                triad topic delete Orders
+                stop broker-b
+                stop broker-a and restore it
+                wait 20 s
+                triad topic create Orders
+                """);
+        String answer = run.steps.get(run.steps.size() - 2).output();
+        assertTrue(answer.contains("cannot confirm that topic Orders exists: broker group broker-a"), answer);
+    }
+
     @ParameterizedTest
     @CsvSource({"+480,+0", "+0,-480"})
     void laterRestore_supersedesAnEarlierOne_whateverTheClocksSaid(String first, String second) {

@@ -158,7 +158,7 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterEntry.Node, Ca
                 services.topics,
                 legacy.changes);
         handlers = new CatalogHandlers(
-                catalog, services.layouts.placements(), link, owner, catchUp.gate(), legacy.handlers);
+                catalog, standing, services.layouts.placements(), link, owner, catchUp.gate(), legacy.handlers);
 
         answerCalls(link, requests);
         writer.listen(this::changed);

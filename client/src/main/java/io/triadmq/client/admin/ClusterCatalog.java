@@ -8,10 +8,12 @@ import io.triadmq.protocol.catalog.CatalogTopics;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.env.Environment;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,6 +43,9 @@ public final class ClusterCatalog {
     private static final Comparator<CatalogStatus.Ownership> BY_AGE = Comparator.comparingLong(
                     CatalogStatus.Ownership::epoch)
             .thenComparingLong(CatalogStatus.Ownership::sequence);
+
+    private static final int TAKEOVER_POLLS = 6;
+    private static final long TAKEOVER_POLL_MILLIS = 500;
 
     private final AdminCalls calls;
     private final CatalogCalls catalog;
@@ -226,7 +231,7 @@ public final class ClusterCatalog {
      * @return why a broker group's copy may still be stale, by its name; empty while the catalog has no owner
      */
     public SortedMap<String, String> catchUp() {
-        SortedMap<String, CatalogStatus> copies = copies();
+        SortedMap<String, CatalogStatus> copies = copiesAfterTakeover();
         SortedMap<String, String> stale = new TreeMap<>();
         copies.forEach((group, copy) -> {
             CatalogStatus.Ownership own = copy.ownership();
@@ -245,6 +250,8 @@ public final class ClusterCatalog {
                         "broker group " + owner
                                 + ", which owns the catalog, does not answer; start it, or run triad broker forget "
                                 + owner + " if it is gone for good");
+            } else if (isTakingOver(Objects.requireNonNull(copies.get(owner)))) {
+                stale.put(group, "broker group " + owner + " is still taking over the catalog; see triad status");
             } else if (BY_AGE.compare(own, newest) < 0
                     && catalog.status(group, true)
                             .map(CatalogStatus::ownership)
@@ -257,6 +264,25 @@ public final class ClusterCatalog {
             }
         });
         return stale;
+    }
+
+    /** A takeover that reaches all members ends within seconds. */
+    private SortedMap<String, CatalogStatus> copiesAfterTakeover() {
+        SortedMap<String, CatalogStatus> copies = copies();
+        for (int i = 0; i < TAKEOVER_POLLS && copies.values().stream().anyMatch(ClusterCatalog::isTakingOver); i++) {
+            try {
+                Environment.current().sleep(TAKEOVER_POLL_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new RequestFailedException("interrupted while waiting for the catalog's owner", e);
+            }
+            copies = copies();
+        }
+        return copies;
+    }
+
+    private static boolean isTakingOver(CatalogStatus copy) {
+        return copy.extensions().isTakingOver();
     }
 
     static Optional<CatalogStatus.Ownership> newest(Collection<CatalogStatus> copies) {

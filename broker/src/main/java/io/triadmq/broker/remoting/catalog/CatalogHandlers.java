@@ -28,6 +28,7 @@ import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.catalog.CatalogFailure;
 import io.triadmq.broker.service.catalog.Placements;
+import io.triadmq.broker.service.catalog.Standing;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Cluster;
 import io.triadmq.broker.store.catalog.LocalRecord;
@@ -151,6 +152,7 @@ public final class CatalogHandlers {
     }
 
     private final Catalog catalog;
+    private final Standing standing;
     private final Supplier<Placements> placements;
     private final PeerLink link;
     private final OwnerAccess owner;
@@ -159,12 +161,14 @@ public final class CatalogHandlers {
 
     public CatalogHandlers(
             Catalog catalog,
+            Standing standing,
             Supplier<Placements> placements,
             PeerLink link,
             OwnerAccess owner,
             CatchUpGate gate,
             Legacy legacy) {
         this.catalog = catalog;
+        this.standing = standing;
         this.placements = placements;
         this.link = link;
         this.owner = owner;
@@ -220,8 +224,10 @@ public final class CatalogHandlers {
                         .count(),
                 List.copyOf(cluster.active()),
                 List.of(),
-                CatalogStatusExtensions.NONE.withOwnership(new CatalogStatus.Ownership(
-                        cluster.id(), cluster.owner(), cluster.epoch(), cluster.sequence())));
+                CatalogStatusExtensions.NONE
+                        .withOwnership(new CatalogStatus.Ownership(
+                                cluster.id(), cluster.owner(), cluster.epoch(), cluster.sequence()))
+                        .withTakingOver(cluster.owner().equals(standing.group()) && !standing.isOwner()));
     }
 
     private void topics(Connection connection, Command request, Responder responder) {
