@@ -12,9 +12,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The keys of a configuration file as they are written. */
 public final class PropertiesFile {
+    /** A pipe gives its text once. A second reader would find it empty, and take the defaults. */
+    private static final Map<Path, TextFile> PIPES = new ConcurrentHashMap<>();
+
     private PropertiesFile() {}
 
     /**
@@ -34,7 +38,15 @@ public final class PropertiesFile {
     }
 
     static TextFile text(Path file) throws IOException {
-        return TextFile.read(file, PropertiesText.MAX_BYTES);
+        if (Files.isRegularFile(file)) {
+            return TextFile.read(file, PropertiesText.MAX_BYTES);
+        }
+        TextFile text = PIPES.get(file);
+        if (text == null) {
+            text = TextFile.read(file, PropertiesText.MAX_BYTES);
+            PIPES.put(file, text);
+        }
+        return text;
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PropertiesFileTest {
@@ -24,6 +25,18 @@ final class PropertiesFileTest {
         PropertiesFile.change(file, key, value);
         assertEquals(value, PropertiesFile.read(file).get(key));
         return Files.readString(file);
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void pipe_givesItsKeysToEveryReader() throws Exception {
+        Path pipe = directory.resolve("pipe");
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        Process writer = new ProcessBuilder("sh", "-c", "echo brokerName=b > \"$0\"", pipe.toString()).start();
+
+        assertEquals("b", PropertiesFile.read(pipe).get("brokerName"));
+        assertEquals(0, writer.waitFor());
+        assertEquals("b", PropertiesFile.read(pipe).get("brokerName"));
     }
 
     @Test
