@@ -157,7 +157,7 @@ final class PartialLossIT {
         assertEquals(left, consume("newcomers", left));
         Set<Integer> unread = new TreeSet<>(left);
         unread.removeIf(number -> number < CONSUMED);
-        assertEquals(losses.contains("state") ? left : unread, consume("readers", unread));
+        assertEquals(losses.contains("state") && !logIsWhole ? left : unread, consume("readers", unread));
         assertEquals(0, nodes.ask("status"), nodes::said);
         return left;
     }
