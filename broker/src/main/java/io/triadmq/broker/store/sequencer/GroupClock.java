@@ -282,7 +282,8 @@ public final class GroupClock extends Clock implements ClockExchange {
             if (monotonicMillis() >= warnAt) {
                 warnAt = monotonicMillis() + WARN_MILLIS;
                 LOG.warn(
-                        "this restored store serves once a NameServer has told the time; start one, or check namesrvAddr");
+                        "this restored store serves once a NameServer has told the time, but none answers ({}); start one, or check namesrvAddr",
+                        outside.called());
             }
             return false;
         }

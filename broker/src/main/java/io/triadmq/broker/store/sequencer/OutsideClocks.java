@@ -40,6 +40,11 @@ public final class OutsideClocks {
         return nameServers > 0 && (answer == null || monotonicMillis.getAsLong() - answer.heardAt > VALID_MILLIS / 2);
     }
 
+    /** The addresses of the NameServers that this node has called. */
+    synchronized String called() {
+        return String.join(", ", answers.keySet());
+    }
+
     /** @param clocks null if the NameServer did not answer; empty from a release that tells none */
     public synchronized void heard(String nameServer, @Nullable List<MachineClock> clocks, long roundTripMillis) {
         if (clocks == null || roundTripMillis > MAX_ROUND_TRIP_MILLIS) {
