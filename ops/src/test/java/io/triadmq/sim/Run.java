@@ -259,6 +259,13 @@ final class Run {
             status = result.output();
             remedyNamed = !result.ok() && REMEDY.matcher(status).find();
         }
+        for (Cluster.Group group : cluster.groups) {
+            // A drained broker group that has restarted lets nobody in without the owner, not even an auditor.
+            if (!delivered && group.removed && status.contains("cannot reach " + group + ", which owns the catalog")) {
+                group.start();
+                awaitDeliveries(sim, oracle);
+            }
+        }
         if (!trash.unfound(auditors).isEmpty()) {
             for (String topic : trash.followWarnings(status)) {
                 auditors.put(topic, consumers.add(new Reader("audit-" + topic, topic, Style.CONCURRENT, false)));
