@@ -85,6 +85,9 @@ public final class Registry {
     /** Whether watchers know that it is. */
     private boolean saidReady;
 
+    /** The wait after all were lost must not refuse a restored store: its own first claim begins that wait. */
+    private boolean wasReady;
+
     /** No broker of any group is heard: this server may have been paused, or cut off from all. */
     private boolean alone;
 
@@ -188,8 +191,9 @@ public final class Registry {
     }
 
     private boolean joins(Claim claim, @Nullable ClusterClaim cluster, @Nullable GroupMembers holder) {
+        wasReady |= isReady();
         try {
-            clusters.requireAdmitted(claim, cluster, isReady());
+            clusters.requireAdmitted(claim, cluster, wasReady);
             return names.joins(claim, cluster != null && cluster.tentative(), holder, nanoTime.getAsLong());
         } catch (ClaimRefusedException refusal) {
             // The node may have been accepted while it did not know its identity.

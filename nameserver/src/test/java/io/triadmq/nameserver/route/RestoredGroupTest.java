@@ -2,11 +2,14 @@ package io.triadmq.nameserver.route;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.triadmq.protocol.cluster.ClusterClaim;
 import io.triadmq.protocol.command.AddressAliases;
 import io.triadmq.protocol.identity.GroupIdentity;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class RestoredGroupTest {
@@ -48,6 +51,23 @@ final class RestoredGroupTest {
         registry.claim(winner, "winner");
         assertThrows(ClaimRefusedException.class, () -> registry.claim(loser, "loser"));
         assertDoesNotThrow(() -> registry.claim(winner, "winner"));
+    }
+
+    @Test
+    void restoredStore_staysAdmitted_ifItsClaimIsTheFirstAfterAllBrokerGroupsWereLost() {
+        Registry survivor = new Registry(() -> nanos, Duration.ofSeconds(5), Duration.ofSeconds(3), 1);
+        survivor.claim(old, "a");
+        survivor.claim(new Claim("C", "broker-b", "n0", 1, "127.0.0.1:3", true, 3, 0, "", "3c4d", 100), "b");
+        for (int i = 0; i < 2; i++) {
+            nanos += Duration.ofSeconds(10).toNanos();
+            survivor.expire();
+        }
+
+        ClusterClaim cluster = new ClusterClaim("cluster", 0, false);
+        survivor.claim(restored, cluster, Set.of(), "c");
+
+        assertFalse(survivor.isReady());
+        assertDoesNotThrow(() -> survivor.claim(restored, cluster, Set.of(), "c"));
     }
 
     @Test
