@@ -101,6 +101,40 @@ final class MetadataIT {
     }
 
     @Test
+    void restartedNode_servesNoMessageOfTheDeletedTopic_atTheNewTopicsOffsets() {
+        assertFlows("broker groups of [3] nodes, 1 NameServer(s)", """
+                triad topic create Orders --queues 2
+                start consumer group orderly-Orders-from-first
+                start a keyed producer of Orders
+                start a transactional producer of Orders
+                wait 2 s
+                crash broker-a
+                start broker-a
+                triad topic delete Orders
+                triad topic create Orders --queues 2
+                crash broker-a
+                start broker-a
+                """);
+    }
+
+    @Test
+    void consumerThatWasCutOff_whileItsTopicWasCreatedAgain_skipsNothing() {
+        assertFlows("broker groups of [1] nodes, 1 NameServer(s)", """
+                triad topic create Orders --queues 2
+                start consumer group concurrent-Orders-from-first
+                start a keyed producer of Orders
+                wait 4 s
+                cut broker-a off from the consumers
+                crash node broker-a/n0
+                start node broker-a/n0
+                triad topic delete Orders
+                triad topic create Orders --queues 2
+                wait 20 s
+                heal the network
+                """);
+    }
+
+    @Test
     void restoredOwner_doesNotConfirmThatADeletedTopicExists() {
         Run run = play(TWO, ORDERS + """
                 back up broker-a

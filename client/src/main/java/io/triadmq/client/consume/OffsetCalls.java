@@ -35,6 +35,9 @@ final class OffsetCalls {
     /** By queue, the last reset that our position follows. */
     private final Map<MessageQueue, Long> resets = new ConcurrentHashMap<>();
 
+    /** By queue, the topic of that name in which our position lies; see {@link OffsetField#QUEUE_EPOCH}. */
+    private final Map<MessageQueue, String> epochs = new ConcurrentHashMap<>();
+
     /** By queue, the result of the last lookup of its start. */
     private final Map<MessageQueue, FinishedOffsets> starts = new ConcurrentHashMap<>();
 
@@ -120,7 +123,19 @@ final class OffsetCalls {
     /** Adds to a pull which reset or loss its offset follows. */
     Command stamp(Command pull, MessageQueue queue) {
         long follows = lastReset(queue);
-        return pull.with(OffsetField.LAST_RESET, local != null ? -1 : follows).with(OffsetField.FOLLOWS, follows);
+        return pull.with(OffsetField.LAST_RESET, local != null ? -1 : follows)
+                .with(OffsetField.FOLLOWS, follows)
+                .with(OffsetField.QUEUE_EPOCH, epoch(queue));
+    }
+
+    /** Null until a pull from the present position is answered. */
+    @Nullable
+    String epoch(MessageQueue queue) {
+        return epochs.get(queue);
+    }
+
+    void setEpoch(MessageQueue queue, @Nullable String epoch) {
+        epochs.compute(queue, (key, before) -> epoch);
     }
 
     /** Whether there was one since. */
@@ -147,8 +162,10 @@ final class OffsetCalls {
 
     /** As {@link #save}, with the later messages that are finished. A broker group that cannot store those saves the offset. */
     CompletableFuture<Void> saveProgress(MessageQueue queue, FinishedOffsets progress, long lockEpoch, long lastReset) {
+        String epoch = epoch(queue);
         return save(queue, progress.offset(), () -> {
-            Command request = saving(queue, progress.offset(), lockEpoch, lastReset);
+            Command request =
+                    saving(queue, progress.offset(), lockEpoch, lastReset).with(OffsetField.QUEUE_EPOCH, epoch);
             return progress.isEmpty()
                     ? request
                     : request.with(TakeoverField.WITH_FINISHED, "true").withBody(progress.encode());
@@ -236,6 +253,7 @@ final class OffsetCalls {
         return queryStart(queue).thenCompose(answer -> {
             OptionalLong saved = savedIn(answer, queue);
             follow(queue, answer.fields().longOr(OffsetField.LAST_RESET, 0));
+            setEpoch(queue, null);
             starts.put(queue, FinishedOffsets.decode(saved.orElse(-1), answer.body()));
             return saved.isPresent() ? CompletableFuture.completedFuture(saved.getAsLong()) : otherwise.get();
         });

@@ -110,6 +110,7 @@ final class QueueFetcher {
     synchronized void start(long offset) {
         running = !stopped;
         nextOffset = offset;
+        offsets.setEpoch(queue, null);
         later(0);
     }
 
@@ -216,12 +217,14 @@ final class QueueFetcher {
                 return;
             }
             String epoch = answer.fields().get(OffsetField.QUEUE_EPOCH);
-            LocalOffsets local = offsets.local();
-            if (epoch != null
-                    && local != null
-                    && local.isOutdated(queue, epoch, answer.fields().booleanOr(OffsetField.AFTER_LOSS, false))) {
-                startOver(mine, answer, () -> local.setEpoch(queue, epoch));
+            if (epoch != null && isOutdated(epoch, answer)) {
+                startOver(mine, answer, epoch);
                 return;
+            }
+            synchronized (this) {
+                if (epoch != null && mine == round) {
+                    offsets.setEpoch(queue, epoch);
+                }
             }
             switch (answer.code()) {
                 case ResponseCode.SUCCESS -> found(mine, answer);
@@ -348,8 +351,22 @@ final class QueueFetcher {
         suggestedNode = answer.fields().longOr("suggestWhichBrokerId", 0);
     }
 
+    /** Whether our position lies in an earlier topic of this name, and the answer does not move it. */
+    private boolean isOutdated(String epoch, Command answer) {
+        boolean afterLoss = answer.fields().booleanOr(OffsetField.AFTER_LOSS, false);
+        LocalOffsets local = offsets.local();
+        if (local != null) {
+            return local.isOutdated(queue, epoch, afterLoss);
+        }
+        // A new topic resets only the consumer groups that the brokers knew when they created it.
+        boolean moved = answer.code() == ResponseCode.PULL_OFFSET_MOVED
+                && answer.fields().longOr(OffsetField.LAST_RESET, 0) > 0;
+        String known = offsets.epoch(queue);
+        return known != null && !known.equals(epoch) && !afterLoss && !moved;
+    }
+
     /** A follower may still have the topic from before, so only the leader's epoch counts. */
-    private void startOver(long mine, Command answer, Runnable adoptEpoch) {
+    private void startOver(long mine, Command answer, String epoch) {
         synchronized (this) {
             if (target != null && !target.equals(group.leader())) {
                 failed(mine, "a follower has another topic of this name", false);
@@ -358,7 +375,11 @@ final class QueueFetcher {
         }
         rewind(mine, answer, "minOffset", "the topic was created again", () -> {
             offsets.follow(queue, -1);
-            adoptEpoch.run();
+            offsets.setEpoch(queue, epoch);
+            LocalOffsets local = offsets.local();
+            if (local != null) {
+                local.setEpoch(queue, epoch);
+            }
         });
     }
 

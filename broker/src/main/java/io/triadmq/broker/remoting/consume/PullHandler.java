@@ -55,8 +55,11 @@ final class PullHandler implements RequestHandler {
         if (replica != null && !replica.equals(nodeId)) {
             throw new BadRequestException("the pull is for node " + replica + ", but this is node " + nodeId);
         }
-        String epoch =
-                pull.lastReset() < 0 && pull.follows() != PullRequest.UNTRACKED ? pulls.epochOf(pull.topic()) : null;
+        if (replica == null && pulls.doubts(pull.topic(), request.fields().get(OffsetField.QUEUE_EPOCH))) {
+            onLeader.handle(connection, forLeader(connection, request, pull), responder);
+            return;
+        }
+        String epoch = pull.follows() != PullRequest.UNTRACKED ? pulls.epochOf(pull.topic()) : null;
         pulls.pull(new RemotingSession(connection), pull, outcome -> {
             if (replica != null) {
                 responder.respond(PullResponses.of(request, outcome).with(PullField.REPLICA, nodeId));

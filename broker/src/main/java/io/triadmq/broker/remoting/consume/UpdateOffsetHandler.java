@@ -36,6 +36,9 @@ final class UpdateOffsetHandler implements RequestHandler {
         OffsetUpdate update = decode(request);
         if (request.isOneWay()) {
             offsets.saveLater(update);
+        } else if (offsets.isOfEarlierTopic(update, request.fields().get(OffsetField.QUEUE_EPOCH))) {
+            // As after a reset, the consumer's next pull moves it.
+            responder.respond(Command.response(request, ResponseCode.SUCCESS));
         } else if (request.fields().booleanOr(TakeoverField.WITH_FINISHED, false)
                 && update.lockEpoch() > 0
                 && offsets.storesFinished()) {

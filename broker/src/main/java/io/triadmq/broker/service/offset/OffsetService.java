@@ -193,6 +193,12 @@ public final class OffsetService implements OffsetCommitter {
         return state.losses().last();
     }
 
+    /** A restore changes the epoch too, but the rules of a loss decide about an offset from before it. */
+    public boolean isOfEarlierTopic(OffsetUpdate update, @Nullable String epoch) {
+        String current = state.epochOf(update.topic());
+        return epoch != null && current != null && !epoch.equals(current) && update.lastReset() >= lastLoss();
+    }
+
     /** Saves a consumer's progress with the next batch, whatever the update's kind. Drops an invalid update. */
     public void saveLater(OffsetUpdate update) {
         SaveOffsets.Offset offset;

@@ -75,10 +75,14 @@ public final class PullService {
                 config.longPolling() ? MAX_WAIT_MILLIS : config.shortPolling().toMillis();
     }
 
-    /** Tells a topic from earlier ones of its name, also in a broker group that was wiped. Null if there is no such topic. */
+    /** See {@link ReplicaState#epochOf}. */
     public @Nullable String epochOf(String topic) {
-        TopicSettings settings = state.topics().get(topic);
-        return settings == null ? null : settings.id() + "@" + state.terms().founded();
+        return state.epochOf(topic);
+    }
+
+    /** Whether only the leader may serve a client that knows the topic by this epoch, because this node may be behind. */
+    public boolean doubts(String topic, @Nullable String epoch) {
+        return epoch != null && !state.leadership().current().leading() && !epoch.equals(epochOf(topic));
     }
 
     /** See {@link ConsumeChecks#readRestriction}. */

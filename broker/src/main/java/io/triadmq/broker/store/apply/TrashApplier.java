@@ -74,6 +74,9 @@ final class TrashApplier {
                 add(name, topic, null, origin != null ? origin : originOf(name, 0), at);
             }
             topics.delete(name, at.logIndex, at.batch);
+            // A restarted node serves its flushed state at first. It must not take this topic for a later one of the
+            // name.
+            at.batch.flushSoon();
             if (!trashed) {
                 destroy(topic, at);
             }

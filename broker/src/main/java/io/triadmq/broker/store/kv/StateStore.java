@@ -223,6 +223,9 @@ public final class StateStore implements AutoCloseable {
         try {
             open.db.write(writeOptions, batch.batch);
             unflushed.written(bytes);
+            if (batch.flushWanted) {
+                unflushed.signalFlushWanted();
+            }
             batch.clear();
         } catch (RocksDBException e) {
             throw damaged("the state cannot be written", e);

@@ -17,6 +17,7 @@ public final class StoreBatch implements AutoCloseable {
 
     private final StateStore store;
     final WriteBatch batch = new WriteBatch();
+    boolean flushWanted;
     private ByteBuffer key = ByteBuffer.allocateDirect(KEY_BYTES);
     private ByteBuffer value = ByteBuffer.allocateDirect(VALUE_BYTES);
 
@@ -62,7 +63,13 @@ public final class StoreBatch implements AutoCloseable {
     }
 
     public void clear() {
+        flushWanted = false;
         batch.clear();
+    }
+
+    /** Has the store begin a flush once this batch is written. */
+    public void flushSoon() {
+        flushWanted = true;
     }
 
     private static ByteBuffer fill(ByteBuffer buffer, byte[] bytes, int length) {

@@ -66,7 +66,7 @@ final class Unflushed {
         }
     }
 
-    private void signalFlushWanted() {
+    void signalFlushWanted() {
         Runnable wanted = flushWanted;
         if (wanted != null) {
             wanted.run();

@@ -5,6 +5,7 @@ import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.StoreId;
 import io.triadmq.broker.store.model.FeatureLevel;
+import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.protocol.message.DelayLevels;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -37,6 +38,12 @@ public record ReplicaState(
         LongSupplier producers,
         LongSupplier forgottenKeys,
         FeatureLevel featureLevel) {
+
+    /** Tells a topic from earlier ones of its name, also in a broker group that was wiped. Null if there is no such topic. */
+    public @Nullable String epochOf(String topic) {
+        TopicSettings settings = topics.get(topic);
+        return settings == null ? null : settings.id() + "@" + terms.founded();
+    }
 
     public StoreId store() {
         return new StoreId(terms.founded(), losses.last());
