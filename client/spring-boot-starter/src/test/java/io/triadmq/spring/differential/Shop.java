@@ -67,7 +67,11 @@ final class Shop implements AutoCloseable {
             setExceptionOverride(new SQLExceptionOverride() {
                 @java.lang.Override
                 public SQLExceptionOverride.Override adjudicate(SQLException error) {
-                    lastError.set(error);
+                    // After a rollback the library reads its counter, which another session behind PgBouncer does not
+                    // know.
+                    if (!String.valueOf(error.getMessage()).contains("triadmq.sent")) {
+                        lastError.set(error);
+                    }
                     return SQLExceptionOverride.Override.CONTINUE_EVICT;
                 }
             });
