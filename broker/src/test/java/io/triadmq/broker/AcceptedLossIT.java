@@ -230,8 +230,15 @@ final class AcceptedLossIT {
     }
 
     @Test
-    void stockCommitOfAnUnknownConsumerGroup_startsItAtTheLoss() throws Exception {
-        assertEquals(10, commit(wire, "late-commit", 60));
+    void stockCommitOfAnUnknownConsumerGroup_startsItAtTheLoss_unlessAPushConsumerMayHaveSentIt() throws Exception {
+        assertEquals(0, commit(wire, "late-commit", 60), "before the heartbeat");
+        try (WireClient pushing = member("c1", "late-member")) {
+            assertEquals(0, commit(pushing, "late-member", 60), "it starts at the first message");
+        }
+
+        Command update = about(Command.request(RequestCode.UPDATE_CONSUMER_OFFSET), "late-commit");
+        WireClient.ok(wire.ask(broker, update.with("commitOffset", 60)));
+        assertEquals(10, commit(wire, "late-commit", 0));
     }
 
     @Test

@@ -203,7 +203,7 @@ public final class OffsetService implements OffsetCommitter {
     public void saveLater(OffsetUpdate update) {
         SaveOffsets.Offset offset;
         try {
-            offset = validate(update);
+            offset = validate(update, true);
         } catch (RefusedException e) {
             return;
         }
@@ -245,7 +245,7 @@ public final class OffsetService implements OffsetCommitter {
     public void save(OffsetUpdate update, Consumer<? super Outcome<SaveResult>> done) {
         SaveOffsets.Offset offset;
         try {
-            offset = validate(update);
+            offset = validate(update, false);
         } catch (RefusedException e) {
             done.accept(e.<SaveResult>outcome());
             return;
@@ -275,7 +275,7 @@ public final class OffsetService implements OffsetCommitter {
             OffsetUpdate update, FinishedOffsets finished, Consumer<? super Outcome<SaveResult>> done) {
         SaveOffsets.Offset offset;
         try {
-            offset = validate(update);
+            offset = validate(update, false);
         } catch (RefusedException e) {
             done.accept(e.<SaveResult>outcome());
             return;
@@ -287,7 +287,7 @@ public final class OffsetService implements OffsetCommitter {
                 outcome -> done.accept(outcome.then(result -> saveResult(offset, false, result))));
     }
 
-    private SaveOffsets.Offset validate(OffsetUpdate update) {
+    private SaveOffsets.Offset validate(OffsetUpdate update, boolean oneWay) {
         QueueId queue = Queues.resolve(state.topics(), update.topic(), update.queueId());
         // RocketMQ's client does not wait for its last commits. A running one recreates its consumer group by pulling.
         if (update.kind() == OffsetUpdate.Kind.UNTRACKED_PROGRESS
@@ -303,7 +303,7 @@ public final class OffsetService implements OffsetCommitter {
         return new SaveOffsets.Offset(
                 update.group(),
                 queue,
-                admittedOffset(update, queue),
+                admittedOffset(update, queue, oneWay),
                 update.savedBy(),
                 Math.max(0, update.lockEpoch()),
                 Math.max(SaveOffsets.Offset.NOT_SAID, update.lastReset()));
@@ -316,7 +316,7 @@ public final class OffsetService implements OffsetCommitter {
         }
     }
 
-    private long admittedOffset(OffsetUpdate update, QueueId queue) {
+    private long admittedOffset(OffsetUpdate update, QueueId queue, boolean oneWay) {
         SaveOffsets.Offset commit = new SaveOffsets.Offset(
                 update.group(),
                 queue,
@@ -330,7 +330,7 @@ public final class OffsetService implements OffsetCommitter {
         if (update.kind() != OffsetUpdate.Kind.UNTRACKED_PROGRESS || !guard.appliesTo(update.group())) {
             return update.offset();
         }
-        return guard.admitCommit(update.topic(), commit)
+        return guard.admitCommit(update.topic(), commit, oneWay)
                 .orElseThrow(() -> new RefusedException(
                         Cause.INVALID_PARAMETER,
                         "not saved: offset " + update.offset()

@@ -106,14 +106,18 @@ public final class StaleOffsetGuard {
         return lookups.getOrDefault(new Lookup(SessionId.of(session), queue, offset), 0L) == losses.last();
     }
 
-    /** The offset to save for a commit; empty if the commit does not count. */
-    public OptionalLong admitCommit(String topic, SaveOffsets.Offset commit) {
+    /**
+     * The offset to save for a commit; empty if the commit does not count.
+     *
+     * @param oneWay as push consumers send it, also before the heartbeat that tells their start
+     */
+    public OptionalLong admitCommit(String topic, SaveOffsets.Offset commit, boolean oneWay) {
         OptionalLong saved = state.offsets().get(commit.group(), commit.queue());
         if (commit.offset() <= saved.orElse(-1) || isOfSurvivingLog(commit)) {
             return OptionalLong.of(commit.offset());
         }
         // A lower offset is not safe either if one is saved: the lost entries may have held retries.
-        if (saved.isPresent() || !retryStart.isKnown(commit.group())) {
+        if (saved.isPresent() || (oneWay && !retryStart.isKnown(commit.group()))) {
             return OptionalLong.empty();
         }
         long start = retryStart
