@@ -282,13 +282,13 @@ final class BudgetsIT {
             int each = tenTimes("long-poll", 1) / 280;
             greedy.connect(leader.address(), 280, client -> Collections.nCopies(each, pull(IDLE)));
         });
-        check("large gRPC requests", "grpc-request-memory", () -> {
+        check("large gRPC requests", "request-memory", () -> {
             ByteString padding = ByteString.copyFrom(new byte[LARGE_BYTES]);
             for (int client = tenTimes("grpc-request-memory", LARGE_BYTES); client > 0; client--) {
                 receive(newChannel(), "waiting", IDLE, padding);
             }
         });
-        check("open gRPC calls", "grpc-call", () -> {
+        check("open gRPC calls", "call", () -> {
             int each = tenTimes("grpc-call", 1) / 40;
             for (int client = 0; client < 40; client++) {
                 ManagedChannel channel = newChannel();
