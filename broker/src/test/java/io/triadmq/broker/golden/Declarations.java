@@ -36,7 +36,8 @@ final class Declarations {
     /** Numbers that every replica must share. */
     private static final List<String> CONSTANTS = List.of(
             "apply.Failures.MEMORY_MILLIS",
-            "broadcast.BroadcastTable.MAX_ROWS",
+            "readers.BroadcastTable.MAX_ROWS",
+            "readers.FormerReaderTable.MAX_NAMES",
             "apply.HalfApplier.REOPENED_MILLIS",
             "apply.LockRow.MAX_FORMER_OWNERS",
             "apply.LossTable.MAX_LOSSES",

@@ -19,6 +19,7 @@ import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
+import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.replica.StateBudget;
 import io.triadmq.broker.store.state.Losses;
 import io.triadmq.broker.store.state.ReplicaState;
@@ -175,10 +176,12 @@ public final class OffsetService implements OffsetCommitter {
         }
         boolean mayOweMessages = state.leadership().current().leading()
                 && (state.losses().anyWithin(Losses.RECENT)
-                        || remote.start(query.group(), queue).isPresent())
+                        || remote.start(query.group(), queue).isPresent()
+                        || guard.provisionalStart(query.group(), query.topic(), queue)
+                                .isPresent())
                 && !SystemTopic.isRetry(query.topic())
                 && configuredStart(query) == ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET;
-        return mayOweMessages ? Optional.of(startAtEnd(query.group(), queue)) : Optional.empty();
+        return mayOweMessages ? Optional.of(startAtEnd(query.group(), query.topic(), queue)) : Optional.empty();
     }
 
     /** Null if the asking client is no known member. */
@@ -219,7 +222,7 @@ public final class OffsetService implements OffsetCommitter {
      * nothing, or if its sender has looked the offset up, as RocketMQ's tools do.
      */
     public OffsetUpdate classify(ClientSession session, OffsetUpdate update) {
-        if (update.kind() != OffsetUpdate.Kind.ANONYMOUS || !guard.appliesTo(update.group())) {
+        if (update.kind() != OffsetUpdate.Kind.ANONYMOUS || !guard.appliesTo(update.group(), update.topic())) {
             return update;
         }
         Outcome<Boolean> safe = ofQueue(
@@ -327,14 +330,15 @@ public final class OffsetService implements OffsetCommitter {
         if (update.kind() == OffsetUpdate.Kind.PROGRESS) {
             return guard.admitTrackedCommit(update.topic(), commit);
         }
-        if (update.kind() != OffsetUpdate.Kind.UNTRACKED_PROGRESS || !guard.appliesTo(update.group())) {
+        if (update.kind() != OffsetUpdate.Kind.UNTRACKED_PROGRESS || !guard.appliesTo(update.group(), update.topic())) {
             return update.offset();
         }
         return guard.admitCommit(update.topic(), commit, oneWay)
-                .orElseThrow(() -> new RefusedException(
-                        Cause.INVALID_PARAMETER,
-                        "not saved: offset " + update.offset()
-                                + " may be from before the broker group lost messages; pull from the queue first"));
+                .orElseThrow(
+                        () -> new RefusedException(
+                                Cause.INVALID_PARAMETER,
+                                "not saved: offset " + update.offset()
+                                        + " may be from before the broker group lost messages, or from a deleted topic of this name; pull from the queue first"));
     }
 
     private boolean isRewound(SaveOffsets.Offset offset) {
@@ -396,13 +400,15 @@ public final class OffsetService implements OffsetCommitter {
 
     /** See {@link Losses#startAtEnd} and {@link ConsumerStarts#start}. Call it after a read barrier. */
     public Outcome<Long> startAtEnd(String group, String topic, int queueId) {
-        return ofQueue(topic, queueId, queue -> startAtEnd(group, queue));
+        return ofQueue(topic, queueId, queue -> startAtEnd(group, topic, queue));
     }
 
-    private long startAtEnd(String group, QueueId queue) {
-        return Math.min(
-                state.losses().startAtEnd(queue, state.index().range(queue)),
-                remote.start(group, queue).orElse(Long.MAX_VALUE));
+    private long startAtEnd(String group, String topic, QueueId queue) {
+        QueueRange range = state.index().range(queue);
+        long owed = Math.min(
+                remote.start(group, queue).orElse(Long.MAX_VALUE),
+                guard.provisionalStart(group, topic, queue).orElse(Long.MAX_VALUE));
+        return Math.max(range.min(), Math.min(state.losses().startAtEnd(queue, range), owed));
     }
 
     /** Notes that a client is told the result of a lookup, and returns that result. See {@link StaleOffsetGuard#lookedUp}. */

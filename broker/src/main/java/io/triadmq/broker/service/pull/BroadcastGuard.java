@@ -1,5 +1,8 @@
 package io.triadmq.broker.service.pull;
 
+import static io.triadmq.broker.store.model.BroadcastPosition.OF_GROUP;
+import static io.triadmq.broker.store.model.BroadcastPosition.UNKNOWN_TOPIC;
+
 import io.triadmq.broker.service.group.ClientSession;
 import io.triadmq.broker.service.group.ConsumerMember;
 import io.triadmq.broker.service.group.GroupDirectory;
@@ -36,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>with the client id<td>the first topic that this member has read
  *   <tr><td>with the queue number too<td>the later topic to whose start the member was moved
  * </table>
+ *
+ * <p>A member without a row may come from a wiped store, or its row may be forgotten. If the consumer group's row allows either, the
+ * member must begin each queue at its start, or at an offset that it has looked up. Otherwise it is trusted, because some clients
+ * keep their offsets under a new client id after each restart.
  */
 final class BroadcastGuard {
     /** How far a consumer's file may be behind its pulls: RocketMQ's default {@code consumeConcurrentlyMaxSpan}, and one response. */
@@ -44,16 +51,18 @@ final class BroadcastGuard {
     /** At the limit the set is emptied, and the log's rows decide again. */
     private final int maxAdmitted = Environment.current().tableSize(100_000, 160);
 
-    private static final int ALL_QUEUES = -1;
+    private static final String BEFORE_HEARTBEAT = "";
 
-    private record Reader(StaleOffsetGuard.SessionId session, String clientId, String group, QueueId queue) {}
+    private record Reader(SessionId session, String clientId, String group, QueueId queue) {}
 
     private final ReplicaState state;
     private final GroupDirectory directory;
     private final CommandProposer proposer;
+    private final ToldOffsets told;
     private final Set<Reader> admitted = ConcurrentHashMap.newKeySet();
 
-    BroadcastGuard(ReplicaState state, GroupDirectory directory, CommandProposer proposer) {
+    BroadcastGuard(ReplicaState state, GroupDirectory directory, ToldOffsets told, CommandProposer proposer) {
+        this.told = told;
         this.state = state;
         this.directory = directory;
         this.proposer = proposer;
@@ -77,21 +86,27 @@ final class BroadcastGuard {
                     Cause.NO_SUBSCRIPTION,
                     "offset " + request.queueOffset()
                             + " may be from a deleted topic of this name; pull again after the next heartbeat"));
-        } else if (member == null
-                || member.messageModel() != MessageModel.BROADCASTING
+        } else if (member == null) {
+            if (mayBroadcast(request) && beginsAnew(session, request, queue, false)) {
+                admit(new Reader(SessionId.of(session), BEFORE_HEARTBEAT, request.group(), queue));
+            }
+            serve.run();
+        } else if (member.messageModel() != MessageModel.BROADCASTING
                 || !state.featureLevel().allows(Feature.BROADCAST_POSITIONS)) {
             serve.run();
         } else {
-            Reader reader =
-                    new Reader(StaleOffsetGuard.SessionId.of(session), member.clientId(), request.group(), queue);
+            Reader reader = new Reader(SessionId.of(session), member.clientId(), request.group(), queue);
             if (admitted.contains(reader)) {
                 serve.run();
             } else {
                 // After "offset moved", RocketMQ's push consumer would read its offset file again.
                 boolean pushes = member.consumeType() != ConsumeType.CONSUME_ACTIVELY && request.subVersion() > 0;
+                boolean anew = beginsAnew(session, request, queue, member.consumeType() == ConsumeType.CONSUME_ACTIVELY)
+                        || admitted.contains(new Reader(reader.session, BEFORE_HEARTBEAT, reader.group, queue));
                 check(
                         reader,
                         request,
+                        anew,
                         pushes ? PullResult.Status.NO_MATCH : PullResult.Status.OFFSET_MOVED,
                         done,
                         serve);
@@ -99,11 +114,22 @@ final class BroadcastGuard {
         }
     }
 
+    /** @param seeks a pull consumer looks up the queue's bounds before it seeks between them */
+    private boolean beginsAnew(ClientSession session, PullRequest request, QueueId queue, boolean seeks) {
+        return request.queueOffset() <= state.index().range(queue).min()
+                || (seeks ? told.anyOnHost(session, queue) : told.onHost(session, queue, request.queueOffset()));
+    }
+
+    private static boolean mayBroadcast(PullRequest request) {
+        return request.commitOffset() < 0 && (request.fromMember() || request.subVersion() > 0);
+    }
+
     private boolean mayBeStaleMember(PullRequest request, QueueId queue) {
-        if (request.commitOffset() >= 0 || !(request.fromMember() || request.subVersion() > 0)) {
+        if (!mayBroadcast(request)) {
             return false;
         }
-        BroadcastPosition first = state.offsets().broadcastPosition(key(request, "", ALL_QUEUES));
+        BroadcastPosition first =
+                state.offsets().broadcastPosition(ReaderKey.ofGroup(request.group(), request.topic()));
         return first != null
                 && first.topicId() != queue.topicId()
                 && request.queueOffset() > state.index().range(queue).min();
@@ -112,39 +138,43 @@ final class BroadcastGuard {
     private void check(
             Reader reader,
             PullRequest request,
+            boolean anew,
             PullResult.Status moved,
             Consumer<Outcome<PullResult>> done,
             Runnable serve) {
         int topicId = reader.queue.topicId();
         long offset = request.queueOffset();
-        long ofQueue = key(request, reader.clientId, reader.queue.number());
-        long ofTopic = key(request, reader.clientId, ALL_QUEUES);
+        long ofQueue = ReaderKey.ofQueue(reader.group, request.topic(), reader.clientId, reader.queue.number());
+        long ofMember = ReaderKey.ofMember(reader.group, request.topic(), reader.clientId);
+        long ofGroup = ReaderKey.ofGroup(reader.group, request.topic());
+        BroadcastPosition group = state.offsets().broadcastPosition(ofGroup);
         BroadcastPosition later = state.offsets().broadcastPosition(ofQueue);
-        BroadcastPosition known = later != null ? later : state.offsets().broadcastPosition(ofTopic);
+        BroadcastPosition known = later != null ? later : state.offsets().broadcastPosition(ofMember);
         List<GroupCommand> marks = new ArrayList<>();
         if (known == null) {
-            for (long key : List.of(ofTopic, key(request, "", ALL_QUEUES))) {
-                if (state.offsets().broadcastPosition(key) == null) {
-                    marks.add(new MarkBroadcaster(key, topicId, 0, 0));
-                }
-            }
-        } else if (known.topicId() != topicId) {
-            marks.add(new MarkBroadcaster(ofQueue, topicId, offset, Math.max(offset, known.highestStale())));
+            known = new BroadcastPosition(trustsNewMembers(group, topicId) ? topicId : UNKNOWN_TOPIC, 0, 0);
+            marks.add(new MarkBroadcaster(ofMember, known.topicId(), 0, 0));
         }
         QueueRange range = state.index().range(reader.queue);
-        boolean stale = known != null
-                && offset > range.min()
-                && (known.topicId() != topicId
-                        || isJustBelow(offset, known.lastStale())
-                        || isJustBelow(offset, known.highestStale()));
+        boolean foreign = known.topicId() == UNKNOWN_TOPIC;
+        boolean stale = foreign
+                ? !anew
+                : offset > range.min()
+                        && (known.topicId() != topicId
+                                || isJustBelow(offset, known.lastStale())
+                                || isJustBelow(offset, known.highestStale()));
+        if (known.topicId() != topicId) {
+            long held = foreign && anew ? 0 : offset;
+            marks.add(new MarkBroadcaster(ofQueue, topicId, held, Math.max(held, known.highestStale())));
+        }
+        if (group == null || (foreign && stale && group.topicId() == topicId)) {
+            marks.add(new MarkBroadcaster(ofGroup, foreign && stale ? UNKNOWN_TOPIC : topicId, OF_GROUP, 0));
+        }
         Runnable answer = () -> {
             if (stale) {
                 done.accept(Outcome.done(new PullResult(moved, 0, range.min(), range, null, 0)));
             } else {
-                if (admitted.size() >= maxAdmitted) {
-                    admitted.clear();
-                }
-                admitted.add(reader);
+                admit(reader);
                 serve.run();
             }
         };
@@ -154,22 +184,28 @@ final class BroadcastGuard {
         } else if (view.leading()) {
             // A full disk must not stop consumers. Without the rows, the next connection is checked in the same way.
             proposer.propose(new GroupCommand.Together(marks), outcome -> answer.run());
-        } else if (known == null && view.leaderAddress() == null) {
+        } else if (!stale && view.leaderAddress() == null) {
             serve.run();
         } else {
             done.accept(new Outcome.NotLeader<>(view.leaderAddress()));
         }
     }
 
-    private static boolean isJustBelow(long offset, long stale) {
-        return offset <= stale && offset >= stale - FILE_LAG;
+    private boolean trustsNewMembers(@Nullable BroadcastPosition group, int topicId) {
+        return group == null
+                ? !state.offsets().recordsAllBroadcasts(topicId)
+                : group.topicId() == topicId
+                        || (group.topicId() != UNKNOWN_TOPIC && !state.offsets().mayHaveForgottenBroadcasters());
     }
 
-    /** FNV-1a of the names. Rows store it, so it must not change. */
-    private static long key(PullRequest request, String clientId, int queue) {
-        return String.join("\n", request.group(), request.topic(), clientId, Integer.toString(queue))
-                .chars()
-                .asLongStream()
-                .reduce(0xcbf29ce484222325L, (hash, character) -> (hash ^ character) * 0x100000001b3L);
+    private void admit(Reader reader) {
+        if (admitted.size() >= maxAdmitted) {
+            admitted.clear();
+        }
+        admitted.add(reader);
+    }
+
+    private static boolean isJustBelow(long offset, long stale) {
+        return offset <= stale && offset >= stale - FILE_LAG;
     }
 }

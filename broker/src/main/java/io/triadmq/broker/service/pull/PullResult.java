@@ -20,6 +20,10 @@ public record PullResult(
         byte @Nullable [] records,
         long lastReset) {
 
+    PullResult withNextPullOnLeader() {
+        return new PullResult(status, 0, nextOffset, range, records, lastReset);
+    }
+
     public enum Status {
         FOUND,
         /** No message arrived before the long poll ended. */

@@ -170,15 +170,23 @@ public final class PullService {
             start(session, request, member, queue, wanted, pendingReset, answer);
         } else {
             Consumer<Consumer<Outcome<PullResult>>> serve =
-                    to -> start(session, request, member, queue, wanted, pendingReset, to);
+                    to -> start(session, request, member, queue, wanted, pendingReset, keepOnLeader(request, to));
             guard.broadcasts.admitPull(session, request, member, queue, done, () -> {
-                if (guard.appliesTo(request.group())) {
+                if (guard.appliesTo(request.group(), request.topic())) {
                     guard.admitPull(session, request, member, queue, answer, serve);
                 } else {
                     serve.accept(answer);
                 }
             });
         }
+    }
+
+    /** A follower that is behind may still have a deleted topic of this name, and RocketMQ's clients could not tell. */
+    private Consumer<Outcome<PullResult>> keepOnLeader(PullRequest request, Consumer<Outcome<PullResult>> done) {
+        return state.losses().isReused(request.topic())
+                        && state.leadership().current().leading()
+                ? outcome -> done.accept(outcome.map(PullResult::withNextPullOnLeader))
+                : done;
     }
 
     /** A long poll may outlast the election that records a loss. Its offset was not checked against that loss. */

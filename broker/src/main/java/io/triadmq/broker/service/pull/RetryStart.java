@@ -2,6 +2,10 @@ package io.triadmq.broker.service.pull;
 
 import io.triadmq.broker.service.group.ConsumerMember;
 import io.triadmq.broker.service.group.GroupDirectory;
+import io.triadmq.broker.service.outcome.CommandProposer;
+import io.triadmq.broker.store.entry.ConsumerCommand.MarkBroadcaster;
+import io.triadmq.broker.store.model.BroadcastPosition;
+import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.body.ConsumeFromWhere;
@@ -19,7 +23,10 @@ final class RetryStart {
     private final GroupDirectory directory;
     private final YoungQueues young;
 
-    RetryStart(ReplicaState state, GroupDirectory directory, YoungQueues young) {
+    private final CommandProposer proposer;
+
+    RetryStart(ReplicaState state, GroupDirectory directory, YoungQueues young, CommandProposer proposer) {
+        this.proposer = proposer;
         this.state = state;
         this.directory = directory;
         this.young = young;
@@ -43,6 +50,26 @@ final class RetryStart {
                         || SystemTopic.isRetry(topic)
                         || (stock && young.contains(queue)));
         return fromFirst ? OptionalLong.of(state.index().range(queue).min()) : OptionalLong.empty();
+    }
+
+    /**
+     * Records where a consumer group begins if its members turn out to start at the end. A saved offset could not do that, because
+     * members that start at the first message must return there.
+     */
+    void recordProvisional(String group, String topic, QueueId queue, long start) {
+        if (state.featureLevel().allows(Feature.BROADCAST_POSITIONS)
+                && start < provisional(group, topic, queue).orElse(Long.MAX_VALUE)) {
+            long key = ReaderKey.ofQueue(group, topic, "", queue.number());
+            proposer.propose(
+                    new MarkBroadcaster(key, queue.topicId(), BroadcastPosition.OF_GROUP, start), outcome -> {});
+        }
+    }
+
+    OptionalLong provisional(String group, String topic, QueueId queue) {
+        BroadcastPosition row = state.offsets().broadcastPosition(ReaderKey.ofQueue(group, topic, "", queue.number()));
+        return row == null || row.topicId() != queue.topicId()
+                ? OptionalLong.empty()
+                : OptionalLong.of(row.highestStale());
     }
 
     private static boolean retries(ConsumerMember member) {

@@ -20,7 +20,6 @@ import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.SystemTopic;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -29,7 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps RocketMQ's clients from pulling or committing at an offset that they reached in a log whose end was lost.
+ * Keeps RocketMQ's clients from pulling or committing at an offset that they reached in a log whose end was lost, or in a deleted
+ * topic of the same name ({@link Losses#of}).
  *
  * <p>Their requests do not say which log an offset belongs to. So for {@link Losses#TRACKED} after a loss, a client's first pull of
  * a queue must be at an offset that skips nothing. The log then records that the client has resumed. Until then its commits do not
@@ -49,30 +49,20 @@ public final class StaleOffsetGuard {
             QueueId queue,
             @Nullable String forwardedFor) {}
 
-    private record Lookup(SessionId session, QueueId queue, long offset) {}
-
     private record Place(long loss, String group, QueueId queue) {}
 
-    /** Identifies a session without keeping a closed one in memory. */
-    record SessionId(InetSocketAddress client, int hash) {
-        static SessionId of(ClientSession session) {
-            return new SessionId(session.remoteAddress(), session.hashCode());
-        }
-    }
-
-    /** The same kind of guard, for offsets from a deleted topic. */
+    /** The guard for broadcasting consumers from a deleted topic. They may return at any time, so its rows do not expire. */
     final BroadcastGuard broadcasts;
 
     final RetryStart retryStart;
 
     private final ReplicaState state;
-    private final Losses losses;
+    private final ToldOffsets told;
     private final GroupDirectory directory;
     private final CommandProposer proposer;
 
-    // The values of both maps are the number of the last loss at that time.
+    /** The values are the number of the last loss at that time. */
     private final Map<Reader, Long> admitted = new ConcurrentHashMap<>();
-    private final Map<Lookup, Long> lookups = new ConcurrentHashMap<>();
 
     /** Where this node has led each consumer group by admitted pulls. */
     private final PulledOffsets reached = new PulledOffsets();
@@ -81,29 +71,32 @@ public final class StaleOffsetGuard {
     private final Map<Place, Long> furthest = new ConcurrentHashMap<>();
 
     public StaleOffsetGuard(ReplicaState state, GroupDirectory directory, YoungQueues young, CommandProposer proposer) {
-        this.retryStart = new RetryStart(state, directory, young);
+        this.retryStart = new RetryStart(state, directory, young, proposer);
         this.state = state;
-        this.broadcasts = new BroadcastGuard(state, directory, proposer);
-        this.losses = state.losses();
+        this.told = new ToldOffsets(state.losses());
+        this.broadcasts = new BroadcastGuard(state, directory, told, proposer);
         this.directory = directory;
         this.proposer = proposer;
     }
 
     /** Whether pulls and commits without a reset number need this guard. */
-    public boolean appliesTo(String group) {
-        return losses.anyWithin(Losses.TRACKED) && !SystemTopic.TOOL_GROUPS.contains(group);
+    public boolean appliesTo(String group, String topic) {
+        return state.losses().of(group, topic).anyWithin(Losses.TRACKED) && !SystemTopic.TOOL_GROUPS.contains(group);
     }
 
     /** This node has told a client an offset of the surviving log, so the client may start there. */
     public void lookedUp(ClientSession session, QueueId queue, long offset) {
-        if (losses.anyWithin(Losses.TRACKED)) {
-            remember(lookups, new Lookup(SessionId.of(session), queue, offset), losses.last());
-        }
+        told.add(session, queue, offset);
     }
 
     /** Whether this node has told the client this offset since the last loss. */
     public boolean hasTold(ClientSession session, QueueId queue, long offset) {
-        return lookups.getOrDefault(new Lookup(SessionId.of(session), queue, offset), 0L) == losses.last();
+        return told.onSession(SessionId.of(session), queue, offset);
+    }
+
+    /** Where a consumer group without an offset begins if it starts at the end; empty if no dropped commit has told it. */
+    public OptionalLong provisionalStart(String group, String topic, QueueId queue) {
+        return retryStart.provisional(group, topic, queue);
     }
 
     /**
@@ -113,23 +106,30 @@ public final class StaleOffsetGuard {
      */
     public OptionalLong admitCommit(String topic, SaveOffsets.Offset commit, boolean oneWay) {
         OptionalLong saved = state.offsets().get(commit.group(), commit.queue());
-        if (commit.offset() <= saved.orElse(-1) || isOfSurvivingLog(commit)) {
+        Losses losses = state.losses().of(commit.group(), topic);
+        if (commit.offset() <= saved.orElse(-1) || isOfSurvivingLog(losses, commit)) {
             return OptionalLong.of(commit.offset());
         }
         // A lower offset is not safe either if one is saved: the lost entries may have held retries.
-        if (saved.isPresent() || (oneWay && !retryStart.isKnown(commit.group()))) {
+        if (saved.isPresent()) {
             return OptionalLong.empty();
         }
-        long start = retryStart
-                .withoutOffset(commit.group(), topic, commit.queue(), true)
-                .orElse(endAtLoss(null, commit.queue()));
-        return OptionalLong.of(Math.min(commit.offset(), start));
+        long start = Math.min(
+                commit.offset(),
+                retryStart
+                        .withoutOffset(commit.group(), topic, commit.queue(), true)
+                        .orElse(endAtLoss(losses, null, commit.queue())));
+        if (oneWay && !retryStart.isKnown(commit.group())) {
+            retryStart.recordProvisional(commit.group(), topic, commit.queue(), start);
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(start);
     }
 
     /** The offset to save for a commit of TriadMQ's client, which names the last loss that it follows. */
     public long admitTrackedCommit(String topic, SaveOffsets.Offset commit) {
         boolean givesStart = commit.lastReset() >= 0
-                && commit.lastReset() < losses.last()
+                && commit.lastReset() < state.losses().last()
                 && state.offsets().get(commit.group(), commit.queue()).isEmpty();
         return givesStart
                 ? retryStart
@@ -138,8 +138,8 @@ public final class StaleOffsetGuard {
                 : commit.offset();
     }
 
-    private boolean isOfSurvivingLog(SaveOffsets.Offset commit) {
-        if (!isCurrent(losses.resumption(commit.group(), commit.queue(), commit.savedBy()))) {
+    private boolean isOfSurvivingLog(Losses losses, SaveOffsets.Offset commit) {
+        if (!isCurrent(losses, losses.resumption(commit.group(), commit.queue(), commit.savedBy()))) {
             return false;
         }
         Resumption all = losses.resumption(commit.group(), commit.queue(), Losses.ANY_CLIENT);
@@ -160,8 +160,14 @@ public final class StaleOffsetGuard {
             Consumer<Outcome<PullResult>> done,
             Consumer<Consumer<Outcome<PullResult>>> serve) {
         ConsumerMember member = request.forwarded() ? directory.member(request.group(), request.savedBy()) : local;
+        boolean broadcasting = member != null && member.messageModel() == MessageModel.BROADCASTING;
+        Losses losses = broadcasting ? state.losses() : state.losses().of(request.group(), request.topic());
+        if (!losses.anyWithin(Losses.TRACKED)) {
+            serve.accept(done);
+            return;
+        }
         Place place = new Place(losses.last(), request.group(), queue);
-        new Check(session, request, member, queue, done)
+        new Check(losses, session, request, member, queue, done)
                 .run(() -> serve.accept(outcome -> {
                     if (outcome instanceof Outcome.Done<PullResult> result) {
                         reached.put(request.group(), queue, result.value().nextOffset());
@@ -178,19 +184,23 @@ public final class StaleOffsetGuard {
         private final @Nullable ConsumerMember member;
         private final QueueId queue;
         private final Consumer<Outcome<PullResult>> done;
-        private final long loss = losses.last();
+        private final Losses losses;
+        private final long loss;
         private final String client;
         private final boolean broadcasts;
         private final boolean pushes;
         private final OptionalLong saved;
 
         Check(
+                Losses losses,
                 ClientSession session,
                 PullRequest request,
                 @Nullable ConsumerMember member,
                 QueueId queue,
                 Consumer<Outcome<PullResult>> done) {
             this.reader = new Reader(SessionId.of(session), request.group(), queue, request.savedBy());
+            this.losses = losses;
+            this.loss = losses.last();
             this.request = request;
             this.member = member;
             this.queue = queue;
@@ -208,7 +218,7 @@ public final class StaleOffsetGuard {
             if (admitted.getOrDefault(reader, 0L) != loss) {
                 QueueRange range = state.index().range(queue);
                 long safe = Math.max(range.min(), highestSafeOffset());
-                if (offset > safe && lookups.getOrDefault(new Lookup(reader.session(), queue, offset), 0L) != loss) {
+                if (offset > safe && !told.onSession(reader.session(), queue, offset)) {
                     moveBack(safe, range, view);
                     return;
                 }
@@ -250,7 +260,8 @@ public final class StaleOffsetGuard {
                 // since.
                 row = null;
             }
-            long end = row != null && row.mayBeStale(request.queueOffset()) ? row.from() : endAtLoss(row, queue);
+            long end =
+                    row != null && row.mayBeStale(request.queueOffset()) ? row.from() : endAtLoss(losses, row, queue);
             // Before its heartbeat, a push consumer that pulls from a follower cannot be told from other kinds.
             return awaitsHeartbeat() ? saved.orElse(0) : Math.max(end, saved.orElse(0));
         }
@@ -267,7 +278,7 @@ public final class StaleOffsetGuard {
                         Outcome.refused(
                                 Cause.NO_SUBSCRIPTION,
                                 "offset " + request.queueOffset()
-                                        + " may be from before the broker group lost messages; pull again after the next heartbeat"));
+                                        + " may be from before the broker group lost messages, or from a deleted topic of this name; pull again after the next heartbeat"));
             } else if (!pushes) {
                 answerAfter(resumption(safe, request.queueOffset()), Status.OFFSET_MOVED, safe, range);
             } else if (broadcasts && request.subVersion() > 0) {
@@ -301,14 +312,18 @@ public final class StaleOffsetGuard {
         private @Nullable Resumption row(String clientId) {
             return losses.resumption(request.group(), queue, clientId);
         }
+
+        private boolean isCurrent(@Nullable Resumption row) {
+            return StaleOffsetGuard.isCurrent(losses, row);
+        }
     }
 
-    private boolean isCurrent(@Nullable Resumption row) {
+    private static boolean isCurrent(Losses losses, @Nullable Resumption row) {
         return row != null && row.loss() == losses.last();
     }
 
     /** The queue's end at the first tracked loss that a client has not resumed from. */
-    private long endAtLoss(@Nullable Resumption row, QueueId queue) {
+    private static long endAtLoss(Losses losses, @Nullable Resumption row, QueueId queue) {
         return losses.endAfter(Math.max(row == null ? 0 : row.loss(), losses.lastOlderThan(Losses.TRACKED)), queue);
     }
 

@@ -240,6 +240,7 @@ final class CommandApplier {
 
         @Override
         public CommandResult visit(MetadataCommand.PutTopic c) {
+            beforeCreating(c.settings().name());
             return metadata.putTopic(c, logIndex, logTime, batch);
         }
 
@@ -247,7 +248,17 @@ final class CommandApplier {
         public CommandResult visit(MetadataCommand.DeleteTopic c) {
             // The rows of the commands before are still being gathered.
             index.endEntry(logTime, batch);
+            TopicSettings topic = topics.get(c.name());
+            if (topic != null && featureLevel >= Feature.BROADCAST_POSITIONS.level()) {
+                losses.topicDeleted(c.name(), offsets.groupsOf(topic.id()), logIndex, logTime, batch);
+            }
             return trash.deleteTopic(c, at());
+        }
+
+        private void beforeCreating(String topic) {
+            if (topics.get(topic) == null) {
+                losses.topicCreated(topic, logTime, batch);
+            }
         }
 
         @Override
@@ -262,6 +273,9 @@ final class CommandApplier {
 
         @Override
         public CommandResult visit(MetadataCommand.Undelete c) {
+            if (c.ofTopic()) {
+                beforeCreating(c.name());
+            }
             return trash.undelete(c, at());
         }
 
@@ -337,6 +351,9 @@ final class CommandApplier {
             if (lost) {
                 losses.add(index.ends(), position, logTime, batch);
                 locks.fenceLostOwners(batch);
+                if (featureLevel >= Feature.BROADCAST_POSITIONS.level()) {
+                    offsets.broadcasts.recordsBeginAfter(index.ends().keySet(), batch);
+                }
             }
             return DONE;
         }
@@ -371,6 +388,10 @@ final class CommandApplier {
 
         @Override
         public CommandResult visit(GroupCommand.RaiseFeatureLevel c) {
+            int level = Feature.BROADCAST_POSITIONS.level();
+            if (featureLevel < level && c.level() >= level && c.level() <= FeatureLevel.KNOWN) {
+                offsets.broadcasts.recordsBeginAfter(index.ends().keySet(), batch);
+            }
             return raiseFeatureLevel(c, batch);
         }
 

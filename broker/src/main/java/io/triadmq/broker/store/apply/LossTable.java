@@ -7,11 +7,15 @@ import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.model.QueueId;
+import io.triadmq.broker.store.readers.FormerReaderTable;
+import io.triadmq.broker.store.readers.LossesWithDeletion;
 import io.triadmq.broker.store.state.Losses;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,7 @@ final class LossTable implements Losses {
 
     private final GaplessLogTime gaplessTime;
     private final ResumptionTable resumptions = new ResumptionTable();
+    private final FormerReaderTable formerReaders = new FormerReaderTable();
 
     /** Oldest first. */
     private volatile List<Loss> losses = List.of();
@@ -66,6 +71,7 @@ final class LossTable implements Losses {
         losses = List.copyOf(loaded);
         lastToken = MetaRow.LAST_TOKEN.get(store, 0);
         resumptions.load(store);
+        formerReaders.load(store);
     }
 
     /**
@@ -110,13 +116,48 @@ final class LossTable implements Losses {
         resumptions.add(command.group(), command.queue(), command.client(), resumption, batch);
     }
 
-    void endEntry(long logTime, StoreBatch batch) {
-        if (lastToken != 0) {
-            now = gaplessTime.at(logTime);
-            if (!anyWithin(TRACKED)) {
-                resumptions.clear(batch);
-            }
+    /** @param groups with offsets in the topic. Those of a recent deletion stay, because they may still be cut off */
+    void topicDeleted(String topic, Set<String> groups, long logIndex, long logTime, StoreBatch batch) {
+        Set<String> all = new HashSet<>(groups);
+        FormerReaderTable.Deletion before = formerReaders.get(topic);
+        long time = gaplessTime.at(logTime);
+        if (before != null && time - before.gaplessTime() <= TRACKED.toMillis()) {
+            all.addAll(before.groups());
         }
+        formerReaders.put(topic, token(logIndex, batch), time, all, batch);
+    }
+
+    /** Call it before the topic appears. */
+    void topicCreated(String topic, long logTime, StoreBatch batch) {
+        FormerReaderTable.Deletion before = formerReaders.get(topic);
+        if (before != null) {
+            formerReaders.put(topic, before.number(), gaplessTime.at(logTime), before.groups(), batch);
+        }
+    }
+
+    void endEntry(long logTime, StoreBatch batch) {
+        now = gaplessTime.at(logTime);
+        if (!anyWithin(TRACKED) && now - formerReaders.newestTime() > TRACKED.toMillis()) {
+            resumptions.clear(batch);
+        }
+    }
+
+    @Override
+    public Losses of(String group, String topic) {
+        FormerReaderTable.Deletion deletion = trackedDeletion(topic);
+        return deletion != null && deletion.groups().contains(group)
+                ? new LossesWithDeletion(this, deletion.number(), now - deletion.gaplessTime())
+                : this;
+    }
+
+    @Override
+    public boolean isReused(String topic) {
+        return trackedDeletion(topic) != null;
+    }
+
+    private FormerReaderTable.@Nullable Deletion trackedDeletion(String topic) {
+        FormerReaderTable.Deletion deletion = formerReaders.get(topic);
+        return deletion != null && now - deletion.gaplessTime() <= TRACKED.toMillis() ? deletion : null;
     }
 
     @Override

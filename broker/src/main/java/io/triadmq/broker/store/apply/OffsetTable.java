@@ -1,6 +1,5 @@
 package io.triadmq.broker.store.apply;
 
-import io.triadmq.broker.store.broadcast.BroadcastTable;
 import io.triadmq.broker.store.bytes.BigEndian;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.kv.QueueGroupKey;
@@ -11,6 +10,7 @@ import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.model.BroadcastPosition;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
+import io.triadmq.broker.store.readers.BroadcastTable;
 import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.broker.store.state.Trash;
 import java.util.Arrays;
@@ -80,6 +80,16 @@ final class OffsetTable implements ConsumerOffsets {
     @Override
     public @Nullable BroadcastPosition broadcastPosition(long reader) {
         return broadcasts.get(reader);
+    }
+
+    @Override
+    public boolean recordsAllBroadcasts(int topicId) {
+        return broadcasts.hasRecordedFromTheStart(topicId);
+    }
+
+    @Override
+    public boolean mayHaveForgottenBroadcasters() {
+        return broadcasts.mayHaveForgottenMembers();
     }
 
     private static void put(

@@ -49,4 +49,13 @@ public interface ConsumerOffsets extends GroupRows {
     /** @param reader as in {@code MarkBroadcaster} */
     @Nullable
     BroadcastPosition broadcastPosition(long reader);
+
+    /** Whether each consumer group that has read this topic by broadcast has got a {@link BroadcastPosition}. */
+    default boolean recordsAllBroadcasts(int topicId) {
+        return false;
+    }
+
+    default boolean mayHaveForgottenBroadcasters() {
+        return false;
+    }
 }

@@ -45,6 +45,19 @@ public interface Losses {
     @Nullable
     Resumption resumption(String group, QueueId queue, String client);
 
+    /**
+     * The losses as a consumer group sees them in a topic. If it had offsets in a deleted topic of that name, the deletion is one of
+     * them, until {@link #TRACKED} after the name has come into use again.
+     */
+    default Losses of(String group, String topic) {
+        return this;
+    }
+
+    /** Whether a deleted topic had this name, and the name has been in use again for at most {@link #TRACKED}. */
+    default boolean isReused(String topic) {
+        return false;
+    }
+
     default boolean anyWithin(Duration age) {
         return last() > lastOlderThan(age);
     }

@@ -24,6 +24,7 @@ import io.triadmq.broker.service.outcome.ProposalOutcomes;
 import io.triadmq.broker.service.quota.QuotaLimiter;
 import io.triadmq.broker.service.stats.TrafficMeter;
 import io.triadmq.broker.state.Leadership;
+import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
@@ -53,12 +54,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drives the pull and offset services on an in-memory log, without a frame or a port. */
 final class PullServiceTest {
@@ -331,6 +334,105 @@ final class PullServiceTest {
         restart();
         registerBroadcaster("c2");
         assertEquals(8, valueOf(pull("T", 0, 5, -1)).nextOffset(), "it never read the old topic");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stockConsumerThatWasCutOff_skipsNothingOfARecreatedTopic(boolean purged) throws Exception {
+        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
+        valueOf(commit("G", "c1", 3));
+        replica.propose(new MetadataCommand.DeleteTopic("T"));
+        if (purged) {
+            long id = replica.state().topics().trash().all().iterator().next().id();
+            replica.propose(new MetadataCommand.PurgeTrash(id, true));
+        }
+        QueueId next = new QueueId(replica.createTopic("T", 1), 0);
+        replica.send(new SendRequest(next, Collections.nCopies(8, message), null));
+        restart();
+        clients.register(session, Members.heartbeat(Members.member("G", "c1", Map.of())));
+
+        commit("G", "c1", 5);
+        assertEquals(0, replica.state().offsets().get("G", next).orElse(0));
+        assertEquals(0, valueOf(pull("T", 0, 5, 5)).nextOffset());
+        assertEquals(8, valueOf(pull("T", 0, 0, -1)).nextOffset());
+        valueOf(commit("G", "c1", 6));
+        assertEquals(OptionalLong.of(6), replica.state().offsets().get("G", next));
+
+        valueOf(commit("H", "c2", 5));
+        assertEquals(OptionalLong.of(5), replica.state().offsets().get("H", next), "it never read the old topic");
+
+        restart();
+        clients.register(session, Members.heartbeat(Members.member("G", "c1", Map.of())));
+        assertEquals(PullResult.Status.FOUND, valueOf(pull("T", 0, 7, 7)).status(), "it has resumed");
+        clients.register(session, Members.heartbeat(Members.member("G", "c3", Map.of())));
+        valueOf(commit("G", "c3", 2));
+        assertEquals(Cause.INVALID_PARAMETER, causeOf(commit("G", "c3", 8)), "another member was cut off longer");
+    }
+
+    @Test
+    void stockBroadcastingConsumerFromAWipedStore_isMovedToTheStartOfEachQueue() throws Exception {
+        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
+        int topic = replica.createTopic("N", 3);
+        for (int number = 0; number < 3; number++) {
+            replica.send(new SendRequest(new QueueId(topic, number), Collections.nCopies(8, message), null));
+        }
+        registerBroadcaster("c1");
+        assertEquals(8, valueOf(pull("N", 0, 0, -1)).nextOffset());
+        assertEquals(0, valueOf(pull("N", 1, 5, -1)).nextOffset());
+
+        offsets.tell(session, "N", 2, offsets.maxOffset("N", 2));
+        assertEquals(8, valueOf(pull("N", 2, 8, -1)).nextOffset(), "it starts at the end");
+
+        restart();
+        registerBroadcaster("c1");
+        assertEquals(8, valueOf(pull("N", 0, 6, -1)).nextOffset());
+        registerBroadcaster("c2");
+        assertEquals(0, valueOf(pull("N", 0, 6, -1)).nextOffset(), "a second member with an old file");
+        assertEquals(5, valueOf(pull("T", 0, 3, -1)).nextOffset(), "this topic is older than the records");
+    }
+
+    @Test
+    void stockBroadcastingConsumerWhoseRecordIsForgotten_isMovedOnlyInARecreatedTopic() throws Exception {
+        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
+        replica.send(
+                new SendRequest(new QueueId(replica.createTopic("N", 1), 0), Collections.nCopies(8, message), null));
+        registerBroadcaster("c1");
+        valueOf(pull("T", 0, 0, -1));
+        valueOf(pull("N", 0, 0, -1));
+        replica.propose(new MetadataCommand.DeleteTopic("T"));
+        replica.send(
+                new SendRequest(new QueueId(replica.createTopic("T", 1), 0), Collections.nCopies(8, message), null));
+        for (int first = 0; first < 30_000; first += 1_000) {
+            replica.propose(new GroupCommand.Together(IntStream.range(first, first + 1_000)
+                    .<GroupCommand>mapToObj(other -> new ConsumerCommand.MarkBroadcaster(other, 1, 0, 0))
+                    .toList()));
+        }
+
+        restart();
+        registerBroadcaster("c1");
+        assertEquals(0, valueOf(pull("T", 0, 5, -1)).nextOffset());
+        assertEquals(8, valueOf(pull("N", 0, 5, -1)).nextOffset());
+    }
+
+    @Test
+    void oneWayCommitBeforeTheHeartbeat_keepsTheStartOfALostConsumerGroup() throws Exception {
+        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
+        lose();
+        replica.send(new SendRequest(queue, Collections.nCopies(8, message), null));
+
+        offsets.saveLater(new OffsetUpdate("G", "T", 0, 3, OffsetUpdate.Kind.UNTRACKED_PROGRESS, "", 0, -1));
+        replica.propose(new MetadataCommand.PutSetting("any", "entry"));
+        restart();
+
+        assertEquals(OptionalLong.empty(), replica.state().offsets().get("G", queue), "a heartbeat may lower it");
+        assertEquals(3, valueOf(offsets.startAtEnd("G", "T", 0)));
+        assertEquals(5, valueOf(offsets.startAtEnd("H", "T", 0)));
+    }
+
+    private Outcome<OffsetService.SaveResult> commit(String group, String client, long offset) throws Exception {
+        OffsetUpdate update =
+                new OffsetUpdate(group, "T", 0, offset, OffsetUpdate.Kind.UNTRACKED_PROGRESS, client, 0, -1);
+        return call(done -> offsets.save(update, done));
     }
 
     @ParameterizedTest
