@@ -64,10 +64,24 @@ public final class DuplicateClientIds {
     public boolean admits(ClientSession session, String group, String clientId, boolean locks) {
         Member member = new Member(group, clientId);
         ClientSession rival = admit(member, session, locks);
-        if (rival != null) {
-            conditions.report(refused(member, rival, session), ClientRegistry.RECENT);
+        if (rival == null || (!locks && isSameConsumer(member, rival, session))) {
+            return true;
         }
-        return rival == null;
+        conditions.report(refused(member, rival, session), ClientRegistry.RECENT);
+        return false;
+    }
+
+    /** Old clients lock on a second connection, but send a one-way unlock on the one with their heartbeats. */
+    private boolean isSameConsumer(Member member, ClientSession holder, ClientSession connection) {
+        List<ClientSession> withId = clients.connectionsOf(member.group).stream()
+                .filter(each -> {
+                    ConsumerMember on = clients.memberOn(each, member.group);
+                    return on != null && on.clientId().equals(member.clientId);
+                })
+                .toList();
+        return withId.equals(List.of(connection))
+                && connection.equals(clients.oldestConnectionOf(member.group, member.clientId))
+                && clients.memberOn(holder, member.group) == null;
     }
 
     /** Returns the other connection that has the right to this member's locks; null when this one has it. */

@@ -72,6 +72,18 @@ final class DuplicateClientGuardTest {
     }
 
     @Test
+    void oldClientThatLocksOnASecondConnection_unlocksOnItsFirst_unlessItHasADuplicate() {
+        Command unlock = Command.oneWay(RequestCode.UNLOCK_BATCH_MQ).withBody(lock().body());
+        heartbeat(first);
+        assertTrue(passes(new FakeConnection(3), lock()));
+
+        assertTrue(passes(first, unlock));
+
+        heartbeat(second);
+        assertFalse(passes(second, unlock));
+    }
+
+    @Test
     void consumerThatReconnected_getsItsLocksWhenTheOldConnectionHasBeenSilent() {
         heartbeat(first);
         assertTrue(passes(first, lock()));
