@@ -111,6 +111,14 @@ public final class NodeDisk {
             Mounts.unmount(point);
             mount();
         });
+        try (FileChannel directory = FileChannel.open(point)) {
+            directory.force(true);
+        } catch (IOException e) {
+            throw new IOException(
+                    "the file system at " + point + " is still shut down. A mount namespace that was created during the"
+                            + " run, such as a container's, may hold a copy of the mount",
+                    e);
+        }
     }
 
     /** Every write waits until {@link #thaw}. */
