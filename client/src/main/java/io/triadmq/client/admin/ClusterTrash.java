@@ -117,7 +117,9 @@ public final class ClusterTrash {
         if (answers.values().stream().noneMatch(Optional::isPresent)) {
             throw new RequestFailedException(
                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                    "no running broker group has a trash; it needs feature level 5, see triad upgrade finalize");
+                    answers.isEmpty()
+                            ? "cannot read the trash: no broker group is running"
+                            : "no running broker group has a trash; it needs feature level 5, see triad upgrade finalize");
         }
         List<TrashParts.Part> parts = answers.values().stream()
                 .flatMap(Optional::stream)

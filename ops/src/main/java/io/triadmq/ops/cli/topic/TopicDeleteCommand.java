@@ -38,8 +38,8 @@ final class TopicDeleteCommand implements Callable<Integer> {
     public Integer call() {
         try (Admin admin = nameServers.admin()) {
             onlyCluster.require(admin);
-            TopicDeletion plan =
-                    admin.planTopicDeletion(topic).orElseThrow(() -> new CommandFailure("there is no topic " + topic));
+            TopicDeletion plan = admin.planTopicDeletion(topic)
+                    .orElseThrow(() -> new CommandFailure(admin.catalog().whyNoRoute(topic)));
             nameServers.warnOfOffline(plan.offline());
             if (plan.pendingTransactions()) {
                 nameServers.warn(
