@@ -26,10 +26,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** RocketMQ's consumers run through a restore. The queue has passed their offsets when they reach the broker again. */
+/** RocketMQ's consumers run while their queue begins again. The queue has passed their offsets when they reach the broker again. */
 @Tag("interop")
 @Tag("long")
 final class StockRestoreIT {
@@ -42,8 +43,15 @@ final class StockRestoreIT {
     private final List<StockClient> clients = new ArrayList<>();
     private final Map<String, StockClient.Ongoing> consumers = new TreeMap<>();
 
-    @Test
-    void runningConsumers_getEveryNewMessage() throws Exception {
+    enum Way {
+        RESTORE,
+        DELETE_TOPIC,
+        WIPE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void runningConsumers_getEveryNewMessage(Way way) throws Exception {
         int port = FreePorts.range(8) + 2;
         String backup = directory.resolve("backup").toString();
         try (NameServer usual = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
@@ -64,13 +72,25 @@ final class StockRestoreIT {
                     startConsumers(version, usual);
                 }
                 await("lost", 50);
+                if (way == Way.DELETE_TOPIC) {
+                    awaitOffsets(admin);
+                }
             }
-            Path restored = config("new", hidden, port + 4);
-            backup("restore", backup, "-c", restored.toString());
-            try (Broker unused = start(restored)) {
+            String store = way == Way.DELETE_TOPIC ? "old" : "new";
+            Path unseen = config(store, hidden, port + 4);
+            if (way == Way.RESTORE) {
+                backup("restore", backup, "-c", unseen.toString());
+            }
+            try (Broker unused = start(unseen);
+                    Admin admin = new Admin(address(hidden), TIMEOUT)) {
+                send(hidden, "Warmup", "", 1);
+                if (way == Way.DELETE_TOPIC) {
+                    admin.deleteTopic(TOPIC);
+                }
+                admin.putTopic(TopicSpec.of(TOPIC, 1));
                 send(hidden, TOPIC, "new", 200);
             }
-            try (Broker unused = start(config("new", usual, port))) {
+            try (Broker unused = start(config(store, usual, port))) {
                 await("new", 200);
             }
         } finally {
@@ -91,6 +111,17 @@ final class StockRestoreIT {
         }
         if (version != StockVersion.V4_3_2) {
             consumers.put("lite" + version, client.begin("lite lite" + version + " " + TOPIC + limits));
+        }
+    }
+
+    private static void awaitOffsets(Admin admin) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        for (String group : admin.consumersOf(TOPIC)) {
+            while (!group.startsWith("all")
+                    && admin.progress(group, TOPIC).stream().noneMatch(queue -> queue.savedOffset() > 0)) {
+                assertTrue(System.nanoTime() - deadline < 0, group + " commits nothing");
+                Thread.sleep(200);
+            }
         }
     }
 

@@ -33,6 +33,9 @@ final class PullHandler implements RequestHandler {
     /** Bit of {@code sysFlag}: the pull carries its filter expression. */
     static final int FLAG_SUBSCRIPTION = 4;
 
+    /** Bit of {@code sysFlag}: from a lite pull consumer. Clients before 5.0 have no request code for that. */
+    private static final int FLAG_LITE_PULL = 16;
+
     /** A forwarded long poll must end before the relay times out. */
     static final long RELAYED_WAIT_MILLIS = 3_000;
 
@@ -83,7 +86,10 @@ final class PullHandler implements RequestHandler {
         long subVersion = fields.longOr("subVersion", 0);
         long lastReset = fields.longOr(OffsetField.LAST_RESET, -1);
         // Stock members rely on their registered subscription, and TriadMQ's members name the last reset.
-        boolean fromMember = subscription == null || lastReset >= 0 || request.code() == RequestCode.LITE_PULL_MESSAGE;
+        boolean fromMember = subscription == null
+                || lastReset >= 0
+                || request.code() == RequestCode.LITE_PULL_MESSAGE
+                || (sysFlag & FLAG_LITE_PULL) != 0;
         boolean forwarded = fields.get(SendField.FORWARDED_FOR) != null;
         return new PullRequest(
                 fields.required("consumerGroup"),

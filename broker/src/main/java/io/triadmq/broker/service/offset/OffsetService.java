@@ -146,6 +146,7 @@ public final class OffsetService implements OffsetCommitter {
     Outcome<Optional<SavedOffset>> read(Query query) {
         try {
             return ofQueue(query.topic(), query.queueId(), queue -> {
+                guard.firstOffsets.asked(query.group(), queue);
                 long lastReset = state.offsets().lastReset(query.group(), queue);
                 OptionalLong saved = state.offsets().get(query.group(), queue);
                 if (saved.isPresent()) {
@@ -330,7 +331,11 @@ public final class OffsetService implements OffsetCommitter {
         if (update.kind() == OffsetUpdate.Kind.PROGRESS) {
             return guard.admitTrackedCommit(update.topic(), commit);
         }
-        if (update.kind() != OffsetUpdate.Kind.UNTRACKED_PROGRESS || !guard.appliesTo(update.group(), update.topic())) {
+        if (update.kind() != OffsetUpdate.Kind.UNTRACKED_PROGRESS) {
+            return update.offset();
+        }
+        if (!guard.appliesTo(update.group(), update.topic())) {
+            guard.firstOffsets.commits(update.group(), queue, update.offset());
             return update.offset();
         }
         return guard.admitCommit(update.topic(), commit, oneWay)

@@ -5,7 +5,6 @@ import static io.triadmq.broker.store.model.BroadcastPosition.UNKNOWN_TOPIC;
 
 import io.triadmq.broker.service.group.ClientSession;
 import io.triadmq.broker.service.group.ConsumerMember;
-import io.triadmq.broker.service.group.GroupDirectory;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -56,31 +55,31 @@ final class BroadcastGuard {
     private record Reader(SessionId session, String clientId, String group, QueueId queue) {}
 
     private final ReplicaState state;
-    private final GroupDirectory directory;
+
     private final CommandProposer proposer;
     private final ToldOffsets told;
     private final Set<Reader> admitted = ConcurrentHashMap.newKeySet();
 
-    BroadcastGuard(ReplicaState state, GroupDirectory directory, ToldOffsets told, CommandProposer proposer) {
+    BroadcastGuard(ReplicaState state, ToldOffsets told, CommandProposer proposer) {
         this.told = told;
         this.state = state;
-        this.directory = directory;
+
         this.proposer = proposer;
     }
 
     /**
      * Either runs {@code serve}, or answers {@code done} itself.
      *
-     * @param local the member on this session; null before its heartbeat, and for a forwarded pull
+     * @param member null before its heartbeat
      */
     void admitPull(
             ClientSession session,
             PullRequest request,
-            @Nullable ConsumerMember local,
+            @Nullable ConsumerMember member,
             QueueId queue,
             Consumer<Outcome<PullResult>> done,
             Runnable serve) {
-        ConsumerMember member = request.forwarded() ? directory.member(request.group(), request.savedBy()) : local;
+
         if (member == null && mayBeStaleMember(request, queue)) {
             done.accept(Outcome.refused(
                     Cause.NO_SUBSCRIPTION,

@@ -171,13 +171,7 @@ public final class PullService {
         } else {
             Consumer<Consumer<Outcome<PullResult>>> serve =
                     to -> start(session, request, member, queue, wanted, pendingReset, keepOnLeader(request, to));
-            guard.broadcasts.admitPull(session, request, member, queue, done, () -> {
-                if (guard.appliesTo(request.group(), request.topic())) {
-                    guard.admitPull(session, request, member, queue, answer, serve);
-                } else {
-                    serve.accept(answer);
-                }
-            });
+            guard.admitPull(session, request, member, queue, answer, serve);
         }
     }
 

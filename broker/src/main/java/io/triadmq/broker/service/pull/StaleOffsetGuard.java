@@ -52,7 +52,10 @@ public final class StaleOffsetGuard {
     private record Place(long loss, String group, QueueId queue) {}
 
     /** The guard for broadcasting consumers from a deleted topic. They may return at any time, so its rows do not expire. */
-    final BroadcastGuard broadcasts;
+    private final BroadcastGuard broadcasts;
+
+    /** The guard for other consumers from a wiped store. */
+    public final FirstOffsetGuard firstOffsets;
 
     final RetryStart retryStart;
 
@@ -74,7 +77,8 @@ public final class StaleOffsetGuard {
         this.retryStart = new RetryStart(state, directory, young, proposer);
         this.state = state;
         this.told = new ToldOffsets(state.losses());
-        this.broadcasts = new BroadcastGuard(state, directory, told, proposer);
+        this.broadcasts = new BroadcastGuard(state, told, proposer);
+        this.firstOffsets = new FirstOffsetGuard(state, young, told, proposer);
         this.directory = directory;
         this.proposer = proposer;
     }
@@ -148,7 +152,8 @@ public final class StaleOffsetGuard {
     }
 
     /**
-     * Either runs {@code serve} with the callback for the pull's result, or answers {@code done} itself.
+     * Passes a pull of RocketMQ's client through all guards. Either runs {@code serve} with the callback for the pull's result, or
+     * answers {@code done} itself.
      *
      * @param local the member on this session; null before its heartbeat, and for a forwarded pull
      */
@@ -160,6 +165,22 @@ public final class StaleOffsetGuard {
             Consumer<Outcome<PullResult>> done,
             Consumer<Consumer<Outcome<PullResult>>> serve) {
         ConsumerMember member = request.forwarded() ? directory.member(request.group(), request.savedBy()) : local;
+        broadcasts.admitPull(session, request, member, queue, done, () -> {
+            if (appliesTo(request.group(), request.topic())) {
+                admitAfterLoss(session, request, member, queue, done, serve);
+            } else {
+                firstOffsets.admitPull(session, request, member, queue, done, () -> serve.accept(done));
+            }
+        });
+    }
+
+    private void admitAfterLoss(
+            ClientSession session,
+            PullRequest request,
+            @Nullable ConsumerMember member,
+            QueueId queue,
+            Consumer<Outcome<PullResult>> done,
+            Consumer<Consumer<Outcome<PullResult>>> serve) {
         boolean broadcasting = member != null && member.messageModel() == MessageModel.BROADCASTING;
         Losses losses = broadcasting ? state.losses() : state.losses().of(request.group(), request.topic());
         if (!losses.anyWithin(Losses.TRACKED)) {

@@ -369,6 +369,46 @@ final class PullServiceTest {
         assertEquals(Cause.INVALID_PARAMETER, causeOf(commit("G", "c3", 8)), "another member was cut off longer");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false, 0", "true, false, 0", "false, true, 5", "true, true, 5"})
+    void stockPushConsumerThatNeverAskedForItsOffset_comesFromAWipedStore(boolean commits, boolean asked, long next)
+            throws Exception {
+        youngQueues = true;
+        if (asked) {
+            Outcome<Optional<OffsetService.SavedOffset>> start =
+                    call(done -> offsets.query(new OffsetService.Query("G", "T", 0, true, "c1"), done));
+            valueOf(start);
+        }
+        if (commits) {
+            valueOf(commit("G", "", 3));
+        }
+        PullRequest pull = new PullRequest(
+                "G",
+                "T",
+                0,
+                3,
+                32,
+                0,
+                3,
+                0,
+                "*",
+                "TAG",
+                1,
+                -1,
+                PullRequest.UNTRACKED,
+                PullRequest.ClientKind.COMPARES_TAGS,
+                false,
+                false,
+                null,
+                null);
+
+        Outcome<PullResult> first = call(done -> pulls.pull(session, pull, done));
+        valueOf(first);
+        Outcome<PullResult> second = call(done -> pulls.pull(session, pull, done));
+
+        assertEquals(next, valueOf(second).nextOffset());
+    }
+
     @Test
     void stockBroadcastingConsumerFromAWipedStore_isMovedToTheStartOfEachQueue() throws Exception {
         replica.propose(new GroupCommand.RaiseFeatureLevel(5));
