@@ -80,7 +80,7 @@ final class MqadminIT {
                     "topic.delete",
                     "group.delete",
                     "offset.reset",
-                    "offset.clone",
+                    "offset.set",
                     "config.update",
                     "user.create",
                     "acl.put",
