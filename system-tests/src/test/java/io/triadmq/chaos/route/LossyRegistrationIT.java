@@ -13,6 +13,7 @@ import io.triadmq.chaos.cluster.Network;
 import io.triadmq.chaos.cluster.NetworkKind;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.ops.cluster.ClusterSpec;
+import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.cluster.RpcClients;
@@ -61,7 +62,10 @@ final class LossyRegistrationIT {
     void livingNodes_stayRegistered_andANewNameServerLearnsAllTopics() throws Exception {
         Optional<String> reason = NetworkKind.NAMESPACES.whyNot();
         assumeTrue(reason.isEmpty(), () -> reason.orElse(""));
-        ChaosSpec spec = ChaosSpec.of(ClusterSpec.in(directory).build()).withNetwork(NetworkKind.NAMESPACES);
+        // The default heap's topic budget holds fewer topics.
+        JvmSpec jvm = JvmSpec.likeThisOne().withBrokerHeapMiB(512);
+        ChaosSpec spec =
+                ChaosSpec.of(ClusterSpec.in(directory).jvm(jvm).build()).withNetwork(NetworkKind.NAMESPACES);
         try (ChaosCluster cluster = ChaosCluster.start(spec)) {
             Optional<String> noLoss = cluster.network().whyNot(Network.Effect.LOSS);
             assumeTrue(noLoss.isEmpty(), () -> noLoss.orElse(""));
