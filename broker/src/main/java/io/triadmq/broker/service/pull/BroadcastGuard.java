@@ -50,12 +50,12 @@ final class BroadcastGuard {
     /** At the limit the set is emptied, and the log's rows decide again. */
     private final int maxAdmitted = Environment.current().tableSize(100_000, 160);
 
-    private static final String BEFORE_HEARTBEAT = "";
+    /** In place of the client id of a reader that began anew before its heartbeat, or before the log could record it. */
+    private static final String UNRECORDED = "";
 
     private record Reader(SessionId session, String clientId, String group, QueueId queue) {}
 
     private final ReplicaState state;
-
     private final CommandProposer proposer;
     private final ToldOffsets told;
     private final Set<Reader> admitted = ConcurrentHashMap.newKeySet();
@@ -63,7 +63,6 @@ final class BroadcastGuard {
     BroadcastGuard(ReplicaState state, ToldOffsets told, CommandProposer proposer) {
         this.told = told;
         this.state = state;
-
         this.proposer = proposer;
     }
 
@@ -79,19 +78,17 @@ final class BroadcastGuard {
             QueueId queue,
             Consumer<Outcome<PullResult>> done,
             Runnable serve) {
-
         if (member == null && mayBeStaleMember(request, queue)) {
             done.accept(Outcome.refused(
                     Cause.NO_SUBSCRIPTION,
                     "offset " + request.queueOffset()
                             + " may be from a deleted topic of this name; pull again after the next heartbeat"));
-        } else if (member == null) {
-            if (mayBroadcast(request) && beginsAnew(session, request, queue, false)) {
-                admit(new Reader(SessionId.of(session), BEFORE_HEARTBEAT, request.group(), queue));
-            }
+        } else if (member != null && member.messageModel() != MessageModel.BROADCASTING) {
             serve.run();
-        } else if (member.messageModel() != MessageModel.BROADCASTING
-                || !state.featureLevel().allows(Feature.BROADCAST_POSITIONS)) {
+        } else if (member == null || !state.featureLevel().allows(Feature.BROADCAST_POSITIONS)) {
+            if ((member != null || mayBroadcast(request)) && beginsAnew(session, request, queue, false)) {
+                admit(new Reader(SessionId.of(session), UNRECORDED, request.group(), queue));
+            }
             serve.run();
         } else {
             Reader reader = new Reader(SessionId.of(session), member.clientId(), request.group(), queue);
@@ -101,7 +98,7 @@ final class BroadcastGuard {
                 // After "offset moved", RocketMQ's push consumer would read its offset file again.
                 boolean pushes = member.consumeType() != ConsumeType.CONSUME_ACTIVELY && request.subVersion() > 0;
                 boolean anew = beginsAnew(session, request, queue, member.consumeType() == ConsumeType.CONSUME_ACTIVELY)
-                        || admitted.contains(new Reader(reader.session, BEFORE_HEARTBEAT, reader.group, queue));
+                        || admitted.contains(new Reader(reader.session, UNRECORDED, reader.group, queue));
                 check(
                         reader,
                         request,

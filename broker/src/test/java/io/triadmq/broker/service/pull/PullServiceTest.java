@@ -432,6 +432,17 @@ final class PullServiceTest {
     }
 
     @Test
+    void stockBroadcastingConsumerThatWaitsInAnEmptyTopic_isNotMovedAfterAnUpgrade() throws Exception {
+        QueueId empty = new QueueId(replica.createTopic("N", 1), 0);
+        registerBroadcaster("c1");
+        valueOf(pull("N", 0, 0, -1));
+        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
+        replica.send(new SendRequest(empty, Collections.nCopies(8, message), null));
+
+        assertEquals(8, valueOf(pull("N", 0, 1, -1)).nextOffset());
+    }
+
+    @Test
     void stockBroadcastingConsumerWhoseRecordIsForgotten_isMovedOnlyInARecreatedTopic() throws Exception {
         replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         replica.send(
