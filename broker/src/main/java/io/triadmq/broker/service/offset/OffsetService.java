@@ -26,6 +26,7 @@ import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.broker.threads.PullPool;
 import io.triadmq.protocol.body.ConsumeFromWhere;
 import io.triadmq.protocol.body.FinishedOffsets;
+import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.raftlog.AppendOutcome;
 import java.util.List;
@@ -173,6 +174,10 @@ public final class OffsetService implements OffsetCommitter {
     /** Where RocketMQ's consumer starts without a saved offset; empty if it decides that itself. */
     private Optional<Long> stockStart(Query query, QueueId queue) {
         if (young.contains(queue)) {
+            if (state.leadership().current().leading() && isFromMember(query)) {
+                // The member commits it within seconds. Until then the next leader would suspect a wiped store.
+                var unused = buffer.saveNow(new SaveOffsets.Offset(query.group(), queue, 0));
+            }
             return Optional.of(0L);
         }
         boolean mayOweMessages = state.leadership().current().leading()
@@ -183,6 +188,14 @@ public final class OffsetService implements OffsetCommitter {
                 && !SystemTopic.isRetry(query.topic())
                 && configuredStart(query) == ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET;
         return mayOweMessages ? Optional.of(startAtEnd(query.group(), query.topic(), queue)) : Optional.empty();
+    }
+
+    /** Old clients ask on a connection without heartbeats, so any member that shares the topic counts. */
+    private boolean isFromMember(Query query) {
+        return directory.member(query.group(), query.clientId()) != null
+                || directory.members(query.group()).stream()
+                        .anyMatch(member -> member.messageModel() == MessageModel.CLUSTERING
+                                && member.subscriptions().containsKey(query.topic()));
     }
 
     /** Null if the asking client is no known member. */

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Resets a consumer group of RocketMQ's client that brings its offset from a wiped store.
  *
  * <p>The log has no trace of that store. But a consumer asks for its offset before it starts, and is told 0 in a
- * {@linkplain YoungQueues young queue}. So a consumer group is stale if it has no offset here, has not asked, and is further on. A
- * change of leader before its first commit looks the same, and ends in duplicates. Runs on the leader. Thread-safe.
+ * {@linkplain YoungQueues young queue}. The leader saves that start. So a consumer group is stale if it has no offset here, has not
+ * asked, and is further on. Every doubt ends in duplicates. Runs on the leader. Thread-safe.
  */
 public final class FirstOffsetGuard {
     /** At the limit the map is emptied. */

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ public final class BroadcastTable {
         firstRecordedTopic = first == null ? 0 : (int) BigEndian.getLong(first, 0);
     }
 
-    private TreeMap<Long, Long> orderOf(BroadcastPosition position) {
+    private NavigableMap<Long, Long> orderOf(BroadcastPosition position) {
         return position.isOfGroup() ? groupsByNumber : membersByNumber;
     }
 
@@ -98,7 +99,7 @@ public final class BroadcastTable {
     }
 
     public void put(long reader, BroadcastPosition position, StoreBatch batch) {
-        TreeMap<Long, Long> order = orderOf(position);
+        NavigableMap<Long, Long> order = orderOf(position);
         long number = order.isEmpty() ? 0 : order.lastKey() + 1;
         Row before = rows.put(reader, new Row(number, position));
         order.put(number, reader);

@@ -375,9 +375,14 @@ final class PullServiceTest {
             throws Exception {
         youngQueues = true;
         if (asked) {
+            groups.update("", "c1", List.of(Members.member("G", "c1", Map.of())));
             Outcome<Optional<OffsetService.SavedOffset>> start =
                     call(done -> offsets.query(new OffsetService.Query("G", "T", 0, true, "c1"), done));
             valueOf(start);
+            replica.propose(new MetadataCommand.PutSetting("any", "entry"));
+            // The next leader must know that the consumer group began here.
+            restart();
+            clients.register(session, Members.heartbeat(Members.member("G", "c1", Map.of())));
         }
         if (commits) {
             valueOf(commit("G", "", 3));
