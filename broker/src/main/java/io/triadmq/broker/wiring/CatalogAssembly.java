@@ -256,6 +256,8 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterEntry.Node, Ca
     @Override
     public Member member() {
         Member known = catalog.isStarted() ? catalog.cluster().members().get(standing.group()) : null;
+        // The owner is about to replace that record.
+        cluster.reusedQueues.listedAs(known == null ? 0 : known.store().founded());
         TopicPolicy policy = node.live().topics();
         TopicSettings template = node.state().topics().get(SystemTopic.TEMPLATE);
         return new Member(

@@ -11,6 +11,7 @@ import io.triadmq.broker.cluster.join.SlaveJoiner;
 import io.triadmq.broker.cluster.migration.RocketMqRegistrar;
 import io.triadmq.broker.cluster.nameserver.ClaimService;
 import io.triadmq.broker.cluster.nameserver.NameServerDiscovery;
+import io.triadmq.broker.cluster.nameserver.ReusedQueues;
 import io.triadmq.broker.cluster.nameserver.RouteEligibility;
 import io.triadmq.broker.cluster.peer.FollowerKeys;
 import io.triadmq.broker.cluster.peer.FollowerStates;
@@ -53,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterLayer implements ServiceLayer.OtherNodes {
     final RequestForwarder requestForwarder;
     final ClaimService claims;
+    final ReusedQueues reusedQueues;
     final NameServerDiscovery discovery;
     final FollowerStates followers;
     private final GroupMembership membership;
@@ -111,6 +113,8 @@ final class ClusterLayer implements ServiceLayer.OtherNodes {
                 state.topics(),
                 node.clock().outside(),
                 timer);
+        reusedQueues = new ReusedQueues(state, node.replica().proposals());
+        claims.exchange(reusedQueues);
         claims.advertise(config.network().aliases());
         claims.recordTakeovers(node.replica().log().elections());
         registrar = MigrationAssembly.registrar(node, claims::permissionMask);
@@ -204,6 +208,11 @@ final class ClusterLayer implements ServiceLayer.OtherNodes {
     @Override
     public boolean nameServersKnowNoLeader() {
         return claims.nameServersKnowNoLeader();
+    }
+
+    @Override
+    public boolean mayHoldReplacedTopic() {
+        return reusedQueues.hasMissedOne();
     }
 
     @Override

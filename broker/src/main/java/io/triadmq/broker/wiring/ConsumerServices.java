@@ -92,7 +92,7 @@ final class ConsumerServices {
                 state.offsets(),
                 queue -> state.index().range(queue).next(),
                 others.offsetCourier());
-        StaleOffsetGuard guard = new StaleOffsetGuard(state, directory, young, proposer);
+        StaleOffsetGuard guard = new StaleOffsetGuard(state, directory, young, proposer, others::mayHoldReplacedTopic);
         offsets = new OffsetService(
                 state,
                 offsetBuffer,

@@ -99,6 +99,11 @@ final class ServiceLayer {
             return false;
         }
 
+        /** Whether a NameServer knows of a topic that was created again, and this node has missed its deletion. */
+        default boolean mayHoldReplacedTopic() {
+            return false;
+        }
+
         /** Asks the NameServers for the queues of a topic in all broker groups. */
         CompletableFuture<TopicRouteData> route(String topic);
 
@@ -149,7 +154,7 @@ final class ServiceLayer {
         quotas = new QuotaService(state.settings(), state.featureLevel(), throughOwner);
         survivor = new SurvivorMode(
                 node.leadership(),
-                others::nameServersKnowNoLeader,
+                () -> others.nameServersKnowNoLeader() && !others.mayHoldReplacedTopic(),
                 node.config().store().electionTimeout(),
                 Environment.current()::nanoTime,
                 () -> {

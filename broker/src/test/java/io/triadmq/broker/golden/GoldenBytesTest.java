@@ -130,6 +130,7 @@ final class GoldenBytesTest {
                 new ArchiveCommand.AddSegment(
                         new ArchivedSegment(128, 130, 8, List.of(new ArchivedSegment.Part(200, "cd".repeat(32))))),
                 new ArchiveCommand.DropSegments(90));
+        log.commands("record a wipe", new ConsumerCommand.RecordWipe());
     }
 
     private static void timeSteps(Transcript log) {

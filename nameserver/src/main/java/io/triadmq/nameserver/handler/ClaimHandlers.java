@@ -31,6 +31,7 @@ final class ClaimHandlers {
     private final Registry registry;
     private final RefusedNodes refused;
     private final LeaderClocks clocks = new LeaderClocks();
+    private final NameHistory history = new NameHistory();
 
     ClaimHandlers(Registry registry, RefusedNodes refused) {
         this.refused = refused;
@@ -48,12 +49,14 @@ final class ClaimHandlers {
     private void claim(Connection connection, Command request, Responder responder) {
         Claim claim = parse(request.fields());
         ClusterClaim cluster = ClusterClaim.of(request.fields());
+        long reused = request.fields().longOr(ClaimField.REUSED, 0);
         long held;
         try {
             held = registry.claim(claim, cluster, roster(request.fields()), connection);
         } catch (ClaimRefusedException e) {
             refused.add(claim, String.valueOf(e.getMessage()), e.isGuest());
-            responder.respond(refusal(request, e).with(MachineClock.FIELD, clocks.witnessesFor(claim.group())));
+            responder.respond(history.addTo(refusal(request, e), claim)
+                    .with(MachineClock.FIELD, clocks.witnessesFor(claim.group())));
             return;
         } catch (IllegalArgumentException e) {
             refused.add(claim, String.valueOf(e.getMessage()));
@@ -66,7 +69,8 @@ final class ClaimHandlers {
             refused.add(claim, problem, true);
         }
         clocks.heard(claim.group(), MachineClock.parse(request.fields().get(MachineClock.FIELD)));
-        Command answer = Command.response(request, ResponseCode.SUCCESS)
+        history.accepted(claim, reused);
+        Command answer = history.addTo(Command.response(request, ResponseCode.SUCCESS), claim)
                 .with(MachineClock.FIELD, clocks.witnessesFor(claim.group()))
                 .with(ClaimField.TOPICS, held)
                 .with(ClusterClaim.OUTSIDER, cluster == null ? registry.outsider(claim) : null);

@@ -316,6 +316,13 @@ public final class TriadCode {
         public static final String SINCE = "s";
         /** Of the answer: {@code true} when the NameServer knows no live leader of the group. */
         public static final String LEADERLESS = "leaderless";
+        /**
+         * The number of the last deletion of a topic whose name is in use again; absent if there is none. The answer has the highest
+         * one that any node of the store has claimed.
+         */
+        public static final String REUSED = "reused";
+        /** Of the answer, also of a refusal: {@code true} when a store of another origin has had the broker group's name. */
+        public static final String PREDECESSOR = "predecessor";
         /** Zone label, optional. */
         public static final String ZONE = "z";
         /**

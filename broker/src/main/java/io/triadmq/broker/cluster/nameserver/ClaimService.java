@@ -89,6 +89,7 @@ public final class ClaimService {
 
     private volatile Supplier<@Nullable ClusterClaim> cluster = () -> null;
     private volatile BooleanSupplier copy = () -> false;
+    private volatile @Nullable ReusedQueues reusedQueues;
     private final Admissions admissions = new Admissions();
 
     // Timer thread only.
@@ -148,12 +149,25 @@ public final class ClaimService {
         copy = isCopy;
     }
 
+    /** Call before {@link #start}. */
+    public void exchange(ReusedQueues reused) {
+        reusedQueues = reused;
+    }
+
     public Admissions admissions() {
         return admissions;
     }
 
+    private void answered(String nameServer, @Nullable Command acceptedClaim, @Nullable Command answer) {
+        admissions.record(nameServer, acceptedClaim, answer);
+        ReusedQueues reused = reusedQueues;
+        if (reused != null && answer != null) {
+            reused.heard(answer);
+        }
+    }
+
     private void accepted(String nameServer, Command claim, Command answer) {
-        admissions.record(nameServer, claim, answer);
+        answered(nameServer, claim, answer);
         firstAnswer.complete(true);
         TakeoverSteps steps = takeovers;
         if (steps != null) {
@@ -195,7 +209,7 @@ public final class ClaimService {
     }
 
     private void failed(String nameServer, @Nullable Command answer) {
-        admissions.record(nameServer, null, answer);
+        answered(nameServer, null, answer);
         if (answer != null) {
             refused(answer);
         }
@@ -413,6 +427,10 @@ public final class ClaimService {
         Command claim = fill(Command.request(TriadCode.CLAIM)).with(ClaimField.TOPICS, topics.version());
         if (leadership.current().leading()) {
             claim.with(MachineClock.FIELD, MachineClock.format(List.of(MachineClock.now())));
+        }
+        ReusedQueues reused = reusedQueues;
+        if (reused != null) {
+            reused.addTo(claim);
         }
         ClusterClaim belonging = cluster.get();
         return belonging == null ? claim : belonging.addTo(claim);

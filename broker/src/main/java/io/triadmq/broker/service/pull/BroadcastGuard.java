@@ -188,6 +188,9 @@ final class BroadcastGuard {
     }
 
     private boolean trustsNewMembers(@Nullable BroadcastPosition group, int topicId) {
+        if (state.losses().followsWipe()) {
+            return false;
+        }
         return group == null
                 ? !state.offsets().recordsAllBroadcasts(topicId)
                 : group.topicId() == topicId

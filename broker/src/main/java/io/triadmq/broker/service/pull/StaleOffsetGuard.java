@@ -24,12 +24,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps RocketMQ's clients from pulling or committing at an offset that they reached in a log whose end was lost, or in a deleted
- * topic of the same name ({@link Losses#of}).
+ * Keeps RocketMQ's clients from pulling or committing at an offset that they reached in a log whose end was lost, in a deleted
+ * topic of the same name, or in a wiped store ({@link Losses#of}).
  *
  * <p>Their requests do not say which log an offset belongs to. So for {@link Losses#TRACKED} after a loss, a client's first pull of
  * a queue must be at an offset that skips nothing. The log then records that the client has resumed. Until then its commits do not
@@ -54,7 +55,7 @@ public final class StaleOffsetGuard {
     /** The guard for broadcasting consumers from a deleted topic. They may return at any time, so its rows do not expire. */
     private final BroadcastGuard broadcasts;
 
-    /** The guard for other consumers from a wiped store. */
+    /** The guard for other consumers from a wiped store, if the log has no record of the wipe. */
     public final FirstOffsetGuard firstOffsets;
 
     final RetryStart retryStart;
@@ -63,6 +64,7 @@ public final class StaleOffsetGuard {
     private final ToldOffsets told;
     private final GroupDirectory directory;
     private final CommandProposer proposer;
+    private final BooleanSupplier mayHoldReplacedTopic;
 
     /** The values are the number of the last loss at that time. */
     private final Map<Reader, Long> admitted = new ConcurrentHashMap<>();
@@ -73,7 +75,13 @@ public final class StaleOffsetGuard {
     /** As {@link #reached}, but it does not fall when a consumer is moved back. */
     private final Map<Place, Long> furthest = new ConcurrentHashMap<>();
 
-    public StaleOffsetGuard(ReplicaState state, GroupDirectory directory, YoungQueues young, CommandProposer proposer) {
+    public StaleOffsetGuard(
+            ReplicaState state,
+            GroupDirectory directory,
+            YoungQueues young,
+            CommandProposer proposer,
+            BooleanSupplier mayHoldReplacedTopic) {
+        this.mayHoldReplacedTopic = mayHoldReplacedTopic;
         this.retryStart = new RetryStart(state, directory, young, proposer);
         this.state = state;
         this.told = new ToldOffsets(state.losses());
@@ -164,6 +172,11 @@ public final class StaleOffsetGuard {
             QueueId queue,
             Consumer<Outcome<PullResult>> done,
             Consumer<Consumer<Outcome<PullResult>>> serve) {
+        Leadership.View view = state.leadership().current();
+        if (!view.leading() && mayHoldReplacedTopic.getAsBoolean()) {
+            done.accept(new Outcome.NotLeader<>(view.leaderAddress()));
+            return;
+        }
         ConsumerMember member = request.forwarded() ? directory.member(request.group(), request.savedBy()) : local;
         broadcasts.admitPull(session, request, member, queue, done, () -> {
             if (appliesTo(request.group(), request.topic())) {

@@ -359,6 +359,12 @@ final class CommandApplier {
         }
 
         @Override
+        public CommandResult visit(ConsumerCommand.RecordWipe c) {
+            losses.recordWipe(logIndex, logTime, batch);
+            return DONE;
+        }
+
+        @Override
         public CommandResult visit(ConsumerCommand.MarkBroadcaster c) {
             offsets.broadcasts.put(
                     c.reader(), new BroadcastPosition(c.topicId(), c.lastStale(), c.highestStale()), batch);

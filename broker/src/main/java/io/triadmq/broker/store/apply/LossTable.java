@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,9 @@ final class LossTable implements Losses {
 
     /** More than a broker group uses in a millisecond. Tokens stay below 2^53, so a double holds them exactly. */
     private static final long TOKENS_PER_MILLI = 1_000;
+
+    /** A wipe is stored as the deletion of a topic with this name, which no topic can have. */
+    private static final String ALL_TOPICS = "*";
 
     /** @param ends by packed queue id; lacks the queues that had no message */
     private record Loss(long number, long gaplessTime, SortedMap<Long, Long> ends) {}
@@ -127,6 +131,12 @@ final class LossTable implements Losses {
         formerReaders.put(topic, token(logIndex, batch), time, all, batch);
     }
 
+    void recordWipe(long logIndex, long logTime, StoreBatch batch) {
+        if (!hasWipe()) {
+            topicDeleted(ALL_TOPICS, Set.of(), logIndex, logTime, batch);
+        }
+    }
+
     /** Call it before the topic appears. */
     void topicCreated(String topic, long logTime, StoreBatch batch) {
         FormerReaderTable.Deletion before = formerReaders.get(topic);
@@ -145,9 +155,38 @@ final class LossTable implements Losses {
     @Override
     public Losses of(String group, String topic) {
         FormerReaderTable.Deletion deletion = trackedDeletion(topic);
-        return deletion != null && deletion.groups().contains(group)
-                ? new LossesWithDeletion(this, deletion.number(), now - deletion.gaplessTime())
-                : this;
+        FormerReaderTable.Deletion wipe = formerReaders.get(ALL_TOPICS);
+        if (deletion == null || !deletion.groups().contains(group)) {
+            return wipe != null && followsWipe()
+                    ? new LossesWithDeletion(this, wipe.number(), now - wipe.gaplessTime())
+                    : this;
+        }
+        // The number must not fall when the wipe is no longer tracked.
+        FormerReaderTable.Deletion other = wipe == null ? deletion : wipe;
+        return new LossesWithDeletion(
+                this,
+                Math.max(deletion.number(), other.number()),
+                now - Math.max(deletion.gaplessTime(), other.gaplessTime()));
+    }
+
+    @Override
+    public boolean hasWipe() {
+        return formerReaders.get(ALL_TOPICS) != null;
+    }
+
+    @Override
+    public boolean followsWipe() {
+        return trackedDeletion(ALL_TOPICS) != null;
+    }
+
+    @Override
+    public long lastDeletion(Predicate<String> topics) {
+        return formerReaders.lastNumber(topics);
+    }
+
+    @Override
+    public long lastLossOrDeletion() {
+        return Math.max(last(), formerReaders.lastNumber());
     }
 
     @Override

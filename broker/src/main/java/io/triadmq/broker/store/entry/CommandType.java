@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import io.triadmq.broker.store.entry.ConsumerCommand.ForgetFormerOwner;
 import io.triadmq.broker.store.entry.ConsumerCommand.LockQueues;
 import io.triadmq.broker.store.entry.ConsumerCommand.MarkBroadcaster;
+import io.triadmq.broker.store.entry.ConsumerCommand.RecordWipe;
 import io.triadmq.broker.store.entry.ConsumerCommand.ReleaseLocks;
 import io.triadmq.broker.store.entry.ConsumerCommand.ResumeAfterLoss;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
@@ -83,6 +84,12 @@ public enum CommandType {
             needs(Feature.BROADCAST_POSITIONS),
             CommandType::sendsPass,
             bytes(MarkBroadcaster.class, MarkBroadcaster::encode, MarkBroadcaster::decode)),
+
+    RECORD_WIPE(
+            89,
+            needs(Feature.BROADCAST_POSITIONS),
+            CommandType::sendsWait,
+            bytes(RecordWipe.class, c -> new byte[0], fields -> new RecordWipe())),
 
     REFOUND(
             32,

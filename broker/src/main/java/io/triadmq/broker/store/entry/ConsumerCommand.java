@@ -125,6 +125,19 @@ public sealed interface ConsumerCommand extends GroupCommand {
         }
     }
 
+    /** Records that another store has had this broker group's name, so consumers may hold its offsets. A repeat changes nothing. */
+    record RecordWipe() implements ConsumerCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.RECORD_WIPE;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visit(this);
+        }
+    }
+
     /**
      * Stores a {@code BroadcastPosition}.
      *

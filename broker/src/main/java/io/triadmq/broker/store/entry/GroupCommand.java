@@ -88,6 +88,8 @@ public sealed interface GroupCommand
 
         R visit(ConsumerCommand.MarkBroadcaster command);
 
+        R visit(ConsumerCommand.RecordWipe command);
+
         R visit(ConsumerCommand.SaveProgress command);
 
         R visit(ProducerCommand.FenceProducer command);

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +41,13 @@ public final class FormerReaderTable {
     private volatile Map<String, Deletion> rows = new ConcurrentHashMap<>();
     private int names;
     private long newestTime;
+    private volatile long lastNumber;
 
     public void load(StateStore store) {
         Map<String, Deletion> loaded = new ConcurrentHashMap<>();
         names = 0;
         newestTime = 0;
+        lastNumber = 0;
         try (StoreCursor cursor = store.cursor(Table.META)) {
             for (boolean more = cursor.seek(PREFIX); more && isRow(cursor); more = cursor.next()) {
                 ByteCursor value = new ByteCursor().over(cursor.value(), 0, cursor.valueLength());
@@ -74,6 +77,20 @@ public final class FormerReaderTable {
         return newestTime;
     }
 
+    /** The highest number of all rows; 0 without rows. */
+    public long lastNumber() {
+        return lastNumber;
+    }
+
+    /** The highest number in the rows of these topics; 0 without such rows. */
+    public long lastNumber(Predicate<String> topics) {
+        return rows.entrySet().stream()
+                .filter(row -> topics.test(row.getKey()))
+                .mapToLong(row -> row.getValue().number())
+                .max()
+                .orElse(0);
+    }
+
     public void put(String topic, long number, long gaplessTime, Set<String> groups, StoreBatch batch) {
         Deletion row = new Deletion(number, gaplessTime, new TreeSet<>(groups));
         ByteSink value = new ByteSink(64).putLong(number).putLong(gaplessTime);
@@ -99,6 +116,7 @@ public final class FormerReaderTable {
     private void count(Deletion row) {
         names += 1 + row.groups.size();
         newestTime = Math.max(newestTime, row.gaplessTime);
+        lastNumber = Math.max(lastNumber, row.number);
     }
 
     private void uncount(@Nullable Deletion row) {

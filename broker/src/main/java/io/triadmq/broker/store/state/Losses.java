@@ -3,6 +3,7 @@ package io.triadmq.broker.store.state;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ public interface Losses {
 
     /**
      * The losses as a consumer group sees them in a topic. If it had offsets in a deleted topic of that name, the deletion is one of
-     * them, until {@link #TRACKED} after the name has come into use again.
+     * them, until {@link #TRACKED} after the name has come into use again. A recorded wipe is one for all consumer groups and topics.
      */
     default Losses of(String group, String topic) {
         return this;
@@ -56,6 +57,26 @@ public interface Losses {
     /** Whether a deleted topic had this name, and the name has been in use again for at most {@link #TRACKED}. */
     default boolean isReused(String topic) {
         return false;
+    }
+
+    /** Whether the log records that another store has had this broker group's name. */
+    default boolean hasWipe() {
+        return false;
+    }
+
+    /** Whether that record is at most {@link #TRACKED} old. */
+    default boolean followsWipe() {
+        return false;
+    }
+
+    /** The number of the last deletion of a topic with such a name; 0 if there is none. It reads all deletions. */
+    default long lastDeletion(Predicate<String> topics) {
+        return 0;
+    }
+
+    /** The highest number of any loss or deletion. */
+    default long lastLossOrDeletion() {
+        return last();
     }
 
     default boolean anyWithin(Duration age) {

@@ -103,7 +103,7 @@ final class PullServiceTest {
         SharedBarrier barrier = new SharedBarrier(() -> CompletableFuture.completedFuture(null));
         PropertyFilters filters = new PropertyFilters(true);
         YoungQueues young = new YoungQueues(state.index(), () -> youngQueues ? 0 : Long.MAX_VALUE, 0);
-        StaleOffsetGuard guard = new StaleOffsetGuard(state, groups, young, proposer);
+        StaleOffsetGuard guard = new StaleOffsetGuard(state, groups, young, proposer, () -> false);
         offsets = new OffsetService(
                 state, buffer, replica.replica().stateBudget(), proposer, young, guard, groups, barrier, pool);
         resets = new OffsetResetService(state, membership, groups, buffer, proposer.outcomes());
@@ -434,6 +434,24 @@ final class PullServiceTest {
         registerBroadcaster("c2");
         assertEquals(0, valueOf(pull("N", 0, 6, -1)).nextOffset(), "a second member with an old file");
         assertEquals(5, valueOf(pull("T", 0, 3, -1)).nextOffset(), "this topic is older than the records");
+    }
+
+    @Test
+    void afterARecordedWipe_aNewMemberThatArrivesFirstVouchesForNoOther() throws Exception {
+        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
+        replica.propose(new ConsumerCommand.RecordWipe());
+        QueueId created = new QueueId(replica.createTopic("N", 1), 0);
+        replica.send(new SendRequest(created, Collections.nCopies(8, message), null));
+        registerBroadcaster("new");
+        assertEquals(8, valueOf(pull("N", 0, 0, -1)).nextOffset());
+        restart();
+        registerBroadcaster("stale");
+        assertEquals(0, valueOf(pull("N", 0, 5, -1)).nextOffset());
+
+        replica.propose(
+                new ConsumerCommand.SaveOffsets(List.of(new ConsumerCommand.SaveOffsets.Offset("H", queue, 1)), false));
+        assertEquals(Cause.INVALID_PARAMETER, causeOf(commit("H", "stale", 4)));
+        assertEquals(OptionalLong.of(1), replica.state().offsets().get("H", queue));
     }
 
     @Test

@@ -1,0 +1,165 @@
+package io.triadmq.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
+import io.triadmq.client.produce.Producer;
+import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.sim.kernel.SimProcess;
+import io.triadmq.sim.kernel.Simulation;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests as RocketMQ's pull consumer sends them. They do not say which queue of the name their offset belongs to. */
+final class StockPullIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private Cluster cluster;
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, false", "2, 0, true", "2, 1, true"})
+    void offsetFromAWipedStore_isMovedBack_ifANameServerOrTheCatalogKnewThatStore(
+            int groups, int wiped, boolean nameServerRestarts) {
+        Simulation.run(1, sim -> {
+            start(sim, Collections.nCopies(groups, 1));
+            Cluster.Node node = cluster.nodes().get(wiped);
+            createAndSend(node.group, 50);
+            assertEquals(50, nextOffset(node, 40));
+
+            node.stop();
+            node.wipe();
+            if (nameServerRestarts) {
+                restartNameServer();
+            }
+            node.start();
+            sim.sleep(Duration.ofSeconds(40));
+            createAndSend(node.group, 80);
+            node.stop();
+            restartNameServer();
+            node.start();
+            sim.sleep(Duration.ofSeconds(10));
+
+            assertEquals(0, nextOffset(node, 50));
+            assertEquals(32, nextOffset(node, 0));
+        });
+    }
+
+    @Test
+    void restartedStore_trustsAnyOffset() {
+        Simulation.run(1, sim -> {
+            start(sim, List.of(1, 1));
+            Cluster.Node node = cluster.nodes().get(1);
+            createAndSend(node.group, 50);
+            node.stop();
+            node.start();
+            sim.sleep(Duration.ofSeconds(10));
+
+            assertEquals(50, nextOffset(node, 40));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void survivor_servesNothing_ifItHasMissedADeletionAndTheCreation(boolean createdAgain) {
+        Simulation.run(1, sim -> {
+            start(sim, List.of(3));
+            Cluster.Group group = cluster.groups.get(0);
+            createAndSend(group, 50);
+            sim.sleep(Duration.ofSeconds(2));
+            Cluster.Node behind = group.nodes.get(2);
+            behind.stop();
+            sim.sleep(Duration.ofSeconds(5));
+            assertTrue(cluster.triad("triad topic delete Orders").ok());
+            if (createdAgain) {
+                createAndSend(group, 5);
+            }
+            sim.sleep(Duration.ofSeconds(2));
+            group.nodes.forEach(Cluster.Node::crash);
+            sim.sleep(Duration.ofSeconds(40));
+            behind.start();
+            sim.sleep(Duration.ofSeconds(15));
+
+            assertEquals(!createdAgain, pull(behind, 5).code() == ResponseCode.SUCCESS);
+            assertEquals(
+                    !createdAgain,
+                    ask(behind, about(RequestCode.QUERY_CONSUMER_OFFSET)).code() == ResponseCode.SUCCESS);
+            if (createdAgain) {
+                group.start();
+                sim.sleep(Duration.ofSeconds(10));
+                group.nodes.subList(0, 2).forEach(Cluster.Node::crash);
+                sim.sleep(Duration.ofSeconds(15));
+                assertEquals(5, nextOffset(behind, 0), "it has caught up");
+            }
+        });
+    }
+
+    private void start(Simulation sim, List<Integer> sizes) {
+        cluster = new Cluster(sim, new History.Setup(sizes, 1, false));
+        cluster.nameServers.forEach(Cluster.Machine::start);
+        cluster.groups.forEach(Cluster.Group::start);
+        sim.sleep(Duration.ofSeconds(10));
+    }
+
+    private void restartNameServer() {
+        cluster.nameServers.forEach(Cluster.Machine::crash);
+        cluster.nameServers.forEach(Cluster.Machine::start);
+    }
+
+    private void createAndSend(Cluster.Group group, int count) {
+        assertTrue(cluster.triad("triad topic create Orders --queues 1").ok(), cluster.output::toString);
+        cluster.sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
+            try (Producer producer = Producer.builder("producers")
+                    .nameServers(cluster.addresses())
+                    .build()) {
+                for (int i = 0; i < count; i++) {
+                    producer.send(
+                            new Message("Orders", "body".getBytes(UTF_8)), new MessageQueue("Orders", group.name, 0));
+                }
+            }
+        });
+    }
+
+    private long nextOffset(Cluster.Node node, long offset) {
+        Command answer = pull(node, offset);
+        return answer.fields().longOr("nextBeginOffset", -1);
+    }
+
+    private Command pull(Cluster.Node node, long offset) {
+        return ask(
+                node,
+                about(RequestCode.PULL_MESSAGE)
+                        .with("queueOffset", offset)
+                        .with("maxMsgNums", 32)
+                        .with("sysFlag", 4)
+                        .with("commitOffset", 0)
+                        .with("suspendTimeoutMillis", 0)
+                        .with("subscription", "*")
+                        .with("subVersion", 0));
+    }
+
+    private static Command about(int code) {
+        return Command.request(code)
+                .with("consumerGroup", "readers")
+                .with("topic", "Orders")
+                .with("queueId", 0);
+    }
+
+    private Command ask(Cluster.Node node, Command request) {
+        SimProcess process = cluster.sim.newProcess("consumer", Cluster.CONSUMER_HOST);
+        Command answer = process.call(() ->
+                process.join(process.newRpcClient(TIMEOUT, (connection, push, responder) -> {}, address -> {}, null)
+                        .invoke(node.address(), request, TIMEOUT)));
+        process.crash();
+        return answer;
+    }
+}
