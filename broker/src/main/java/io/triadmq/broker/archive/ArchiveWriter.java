@@ -247,8 +247,8 @@ final class ArchiveWriter {
             }
             trusted.addAll(previous.manifest()
                     .files()
+                    .filter(file -> scrubRound(file) != previous.number() % SCRUB_ROUNDS)
                     .map(StoredFile::path)
-                    .filter(path -> Math.floorMod(path.hashCode(), SCRUB_ROUNDS) != previous.number() % SCRUB_ROUNDS)
                     .collect(Collectors.toSet()));
             trusted.remove(previous.manifest().log().get(0).path()); // it may start with a gap
         }
@@ -278,6 +278,12 @@ final class ArchiveWriter {
         lost = Set.copyOf(nowLost);
         corruptFile = null;
         return manifest;
+    }
+
+    /** A log file goes by its position. After a restore its hash depends on RocksDB's random ids, so a seed would not replay. */
+    private static int scrubRound(StoredFile file) {
+        String key = file instanceof LogPiece piece ? Long.toString(piece.from()) : file.path();
+        return Math.floorMod(key.hashCode(), SCRUB_ROUNDS);
     }
 
     /**
