@@ -2,7 +2,9 @@ package io.triadmq.client.produce;
 
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendException;
+import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.SendResult;
+import io.triadmq.client.SendUnknownException;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SysFlag;
@@ -41,6 +43,9 @@ class PendingSend extends CompletableFuture<SendResult> {
 
     /** SendPipeline: a broker refused it for good, but an earlier attempt may have stored it. */
     private @Nullable Refusal verdict;
+
+    /** SendPipeline: an attempt had no answer, and the broker no longer knows what it stored at that time. */
+    private boolean untraceable;
 
     /** Runner: one of them is set before {@link #publish}. */
     private @Nullable SendResult result;
@@ -293,7 +298,17 @@ class PendingSend extends CompletableFuture<SendResult> {
         }
     }
 
-    void fail(SendException why) {
+    /** No refusal proves any more that the message was never stored, so {@link #fail} reports it as unknown. */
+    void loseTrace() {
+        untraceable = true;
+    }
+
+    void fail(SendException cause) {
+        SendException why = untraceable && cause instanceof SendRefusedException
+                ? new SendUnknownException("message " + msgId
+                        + " may have been stored before its broker group lost messages or its topic; the last attempt: "
+                        + cause.getMessage())
+                : cause;
         failure = why;
         if (ticket != null) {
             ticket.fail(why);

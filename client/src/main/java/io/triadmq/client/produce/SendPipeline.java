@@ -52,6 +52,10 @@ final class SendPipeline {
     private int epoch;
     private long nextSequence;
 
+    // The last message that the broker is known to have stored; -1 if there is none.
+    private int storedEpoch = -1;
+    private long storedSequence = -1;
+
     /** Messages share a request up to so many bytes; falls when a broker takes less than we thought. */
     private int maxRequestBytes;
 
@@ -159,6 +163,7 @@ final class SendPipeline {
             return;
         }
         if (answer instanceof FenceAnswer.Done done) {
+            compareMemories(done);
             openEpoch(done, now);
         } else if (attempt == fenceAttempt) {
             fenceOpen = false;
@@ -175,6 +180,20 @@ final class SendPipeline {
             }
         }
         pump(now);
+    }
+
+    /** After a wipe, a loss or the topic's deletion, a fence does not show whether consumers have got an unanswered attempt. */
+    private void compareMemories(FenceAnswer.Done done) {
+        boolean forgotten = noTopic != null
+                || done.lastEpoch() < storedEpoch
+                || (done.lastEpoch() == storedEpoch && done.lastSequence() < storedSequence);
+        for (PipelineRequest request : inFlight) {
+            if (forgotten && request.mayBeStored()) {
+                request.messages().forEach(PendingSend::loseTrace);
+            }
+        }
+        storedEpoch = done.lastEpoch();
+        storedSequence = done.lastSequence();
     }
 
     /**
@@ -294,6 +313,9 @@ final class SendPipeline {
 
     private void retireStored(PipelineRequest request, Stored stored, long now) {
         inFlight.retire(request);
+        long last = request.firstSequence() + request.numbers() - 1;
+        storedSequence = request.epoch() == storedEpoch ? Math.max(storedSequence, last) : last;
+        storedEpoch = request.epoch();
         List<PendingSend> messages = request.messages();
         for (int i = 0; i < messages.size(); i++) {
             outcomes.stored(messages.get(i), stored, i);

@@ -1,10 +1,13 @@
 package io.triadmq.client.produce;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.MessageQueue;
+import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.SendRefusedException.Reason;
+import io.triadmq.client.SendUnknownException;
 import io.triadmq.client.produce.LaneAnswer.Lost;
 import io.triadmq.client.produce.LaneAnswer.Rejected;
 import io.triadmq.client.produce.LaneAnswer.Retry;
@@ -14,7 +17,10 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A pipeline step by step: what it sends when, in the cases that matter. */
 class SendPipelineTest implements PipelineOutlet {
@@ -261,6 +267,28 @@ class SendPipelineTest implements PipelineOutlet {
         assertEquals(List.of("m4"), ids(sent.get(sent.size() - 1)), "somebody may have allowed it meanwhile");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 0, 0, false", "false, -1, -1, true", "true, -1, -1, true"})
+    void unansweredSend_isNotRefused_byABrokerThatHasForgottenTheProducer(
+            boolean topicWasGone, int lastEpoch, long lastSequence, boolean unknown) {
+        if (!topicWasGone) {
+            offer(1);
+            stored(0, 0);
+        }
+        offer(1);
+        PipelineRequest unanswered = sent.get(sent.size() - 1);
+        pipeline.answered(unanswered, 1, new Lost("closed"), 0);
+        int code = topicWasGone ? ResponseCode.TOPIC_NOT_EXIST : ResponseCode.NO_PERMISSION;
+        pipeline.answered(unanswered, 2, new Rejected(code, "no"), 0);
+        pipeline.fenceAnswered(1, 1, new FenceAnswer.Done(lastEpoch, lastSequence, new long[0]), 0);
+
+        Throwable failure = assertThrows(
+                        CompletionException.class,
+                        () -> unanswered.messages().get(0).getNow(null))
+                .getCause();
+        assertEquals(unknown ? SendUnknownException.class : SendRefusedException.class, failure.getClass());
+    }
+
     /** A broker's answer to a fence. */
     private static FenceAnswer noTopic() {
         return SendCommands.readFence(
@@ -319,6 +347,8 @@ class SendPipelineTest implements PipelineOutlet {
     @Override
     public void refused(PendingSend message, Refusal refusal) {
         outcomes.add(message.msgId() + " " + refusal.reason());
+        message.fail(new SendRefusedException(refusal.reason(), refusal.code(), refusal.why()));
+        message.publish();
     }
 
     @Override
