@@ -15,6 +15,7 @@ import io.triadmq.broker.store.model.BroadcastPosition;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
+import io.triadmq.broker.store.state.Losses;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
@@ -188,7 +189,7 @@ final class BroadcastGuard {
     }
 
     private boolean trustsNewMembers(@Nullable BroadcastPosition group, int topicId) {
-        if (state.losses().followsWipe()) {
+        if (state.losses().hasWipeWithin(Losses.TRACKED)) {
             return false;
         }
         return group == null

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the message id of a begin or a resolution soon after an accepted loss. A new half message can get the position of a lost one, whose
- * producer may still commit or roll back by that position. Thread-safe, never blocks.
+ * Checks the message id of a begin or a resolution soon after an accepted loss or a wipe. A new half message can get the position of a
+ * lost one, whose producer may still commit or roll back by that position. Thread-safe, never blocks.
  */
 public final class ReusedHalfPositions {
     private final ReplicaState state;
@@ -32,7 +32,9 @@ public final class ReusedHalfPositions {
 
     /** Either runs {@code resolve}, or gives {@code done} a refusal. */
     void check(long position, @Nullable String messageId, Consumer<Outcome<TransactionResult>> done, Runnable resolve) {
-        if (messageId == null || messageId.isEmpty() || !state.losses().anyWithin(Losses.RECENT)) {
+        boolean reused =
+                state.losses().anyWithin(Losses.RECENT) || state.losses().hasWipeWithin(Losses.RECENT);
+        if (messageId == null || messageId.isEmpty() || !reused) {
             resolve.run();
         } else if (!pool.test(() -> compare(position, messageId, done, resolve))) {
             done.accept(Outcome.refused(Cause.OVERLOADED, "too many requests are waiting"));

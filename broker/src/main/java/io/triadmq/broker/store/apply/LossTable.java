@@ -157,7 +157,7 @@ final class LossTable implements Losses {
         FormerReaderTable.Deletion deletion = trackedDeletion(topic);
         FormerReaderTable.Deletion wipe = formerReaders.get(ALL_TOPICS);
         if (deletion == null || !deletion.groups().contains(group)) {
-            return wipe != null && followsWipe()
+            return wipe != null && hasWipeWithin(TRACKED)
                     ? new LossesWithDeletion(this, wipe.number(), now - wipe.gaplessTime())
                     : this;
         }
@@ -175,8 +175,9 @@ final class LossTable implements Losses {
     }
 
     @Override
-    public boolean followsWipe() {
-        return trackedDeletion(ALL_TOPICS) != null;
+    public boolean hasWipeWithin(Duration age) {
+        FormerReaderTable.Deletion wipe = formerReaders.get(ALL_TOPICS);
+        return wipe != null && now - wipe.gaplessTime() <= age.toMillis();
     }
 
     @Override

@@ -64,8 +64,8 @@ public interface Losses {
         return false;
     }
 
-    /** Whether that record is at most {@link #TRACKED} old. */
-    default boolean followsWipe() {
+    /** Whether that record is at most this old, not counting time without a leader. */
+    default boolean hasWipeWithin(Duration age) {
         return false;
     }
 

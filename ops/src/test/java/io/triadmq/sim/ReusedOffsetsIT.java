@@ -10,6 +10,7 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.sim.kernel.SimProcess;
 import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
@@ -20,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests as RocketMQ's pull consumer sends them. They do not say which queue of the name their offset belongs to. */
-final class StockPullIT {
+/** Requests as RocketMQ's clients send them. They do not say which store or topic of the name an offset belongs to. */
+final class ReusedOffsetsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private Cluster cluster;
@@ -51,6 +52,39 @@ final class StockPullIT {
 
             assertEquals(0, nextOffset(node, 50));
             assertEquals(32, nextOffset(node, 0));
+        });
+    }
+
+    @Test
+    void commitOfAHalfMessageFromAWipedStore_doesNotHitTheOneAtItsPosition() {
+        Simulation.run(1, sim -> {
+            start(sim, List.of(1));
+            Cluster.Node node = cluster.nodes().get(0);
+            node.stop();
+            node.wipe();
+            node.start();
+            sim.sleep(Duration.ofSeconds(10));
+            createAndSend(node.group, 1);
+            Command half = Command.request(RequestCode.SEND_MESSAGE)
+                    .with("producerGroup", "payers")
+                    .with("topic", "Orders")
+                    .with("defaultTopic", "TBW102")
+                    .with("defaultTopicQueueNums", 4)
+                    .with("queueId", 0)
+                    .with("sysFlag", SysFlag.TRANSACTION_PREPARED)
+                    .with("bornTimestamp", 1)
+                    .with("flag", 0)
+                    .with("properties", "TRAN_MSG\u0001true\u0002PGROUP\u0001payers\u0002UNIQ_KEY\u0001NEW\u0002")
+                    .withBody(new byte[1]);
+            Command commit = Command.request(RequestCode.END_TRANSACTION)
+                    .with("producerGroup", "payers")
+                    .with("commitLogOffset", ask(node, half).fields().requiredLong("queueOffset"))
+                    .with("commitOrRollback", SysFlag.TRANSACTION_COMMIT);
+
+            ask(node, commit.copy().with("msgId", "WIPED"));
+            assertEquals(1, nextOffset(node, 0));
+            ask(node, commit.copy().with("msgId", "NEW"));
+            assertEquals(2, nextOffset(node, 0));
         });
     }
 
