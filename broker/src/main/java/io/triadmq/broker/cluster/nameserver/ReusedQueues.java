@@ -52,7 +52,7 @@ public final class ReusedQueues {
         recordWipe();
     }
 
-    Command addTo(Command claim) {
+    void addTo(Command claim) {
         long version = state.topics().version();
         Newest known = newest;
         if (known.topicsVersion != version) {
@@ -60,7 +60,9 @@ public final class ReusedQueues {
                     version, state.losses().lastDeletion(topic -> state.topics().get(topic) != null));
             newest = known;
         }
-        return known.deletion == 0 ? claim : claim.with(ClaimField.REUSED, known.deletion);
+        if (known.deletion != 0) {
+            claim.with(ClaimField.REUSED, known.deletion);
+        }
     }
 
     /** @param answer to a claim, also a refusal */
