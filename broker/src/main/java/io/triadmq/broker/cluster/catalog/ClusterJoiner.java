@@ -202,7 +202,7 @@ public final class ClusterJoiner {
     private void foundCluster(boolean used) {
         CatalogCopy copy = node.alone(used);
         Version before = membershipState.version();
-        CatalogFailure.await(writer.install(copy, draft -> {
+        CatalogFailure.await(writer.found(copy, draft -> {
             if (!membershipState.version().equals(before)) {
                 throw CatalogFailure.retryable("the catalog has changed");
             }

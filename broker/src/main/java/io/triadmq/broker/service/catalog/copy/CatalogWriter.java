@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link #decide} and {@link #takeOver} store the owner's decision as a new version.
- *   <li>{@link #install} stores a version that was copied from another member.
+ *   <li>{@link #install} stores a version that was copied from another member, and {@link #found} a first version.
  *   <li>{@link #writeLocal} stores records without a new version.
  * </ul>
  *
@@ -182,28 +182,50 @@ public final class CatalogWriter {
                     .filter(record -> record instanceof CatalogRecord.Rule rule
                             && rule.text().equals(users.keys().open(rule.key(), rules.getOrDefault(rule.key(), ""))))
                     .forEach(record -> draft.keys().remove(record.key()));
-            if (copy.whole()) {
+            // An unused cluster lacks only a topic that was created during its founding. The next report adds that one.
+            if (copy.whole() && (!catalog.hasOwner() || catalog.cluster().used())) {
                 effects.unrecordedTopics().forEach(topic -> draft.reapplyEffects(Topic.PREFIX + topic.name()));
             }
-            draft.put(copy.cluster());
-            draft.remove(LocalRecord.keyOf(LocalRecord.Transfer.class));
-            List<String> keys = keysInApplyOrder(draft);
-            keys.removeIf(key -> key.equals(Cluster.KEY) || key.startsWith(LocalRecord.PREFIX));
-            do {
-                Batch batch = new Batch(draft, copy.awaited());
-                keys = batch.fill(keys);
-                if (keys.isEmpty()) {
-                    draft.keys().stream()
-                            .filter(key -> key.startsWith(LocalRecord.PREFIX))
-                            .forEach(key -> batch.row(key, draft.get(key)));
-                    batch.row(LocalRecord.keyOf(LocalRecord.Transfer.class), null);
-                    batch.put(copy.cluster());
-                } else {
-                    batch.put(new LocalRecord.Transfer(copy.cluster().version()));
-                }
-                batch.store();
-            } while (!keys.isEmpty());
+            storeCopy(copy, draft);
         });
+    }
+
+    /**
+     * Stores a catalog that was built from this broker group's own tables. Requests may have changed those tables since,
+     * so the users and other rules stay as they are, and a topic that the catalog lacks stays for the next report.
+     *
+     * @param prepare as for {@link #install}
+     */
+    public CompletableFuture<Version> found(CatalogCopy copy, Consumer<Draft> prepare) {
+        return withDraft(draft -> {
+            prepare.accept(draft);
+            draft.removeAll(sharedRecords());
+            copy.records().stream()
+                    .filter(record -> !(record instanceof CatalogRecord.Rule))
+                    .forEach(draft::put);
+            storeCopy(copy, draft);
+        });
+    }
+
+    private void storeCopy(CatalogCopy copy, Draft draft) {
+        draft.put(copy.cluster());
+        draft.remove(LocalRecord.keyOf(LocalRecord.Transfer.class));
+        List<String> keys = keysInApplyOrder(draft);
+        keys.removeIf(key -> key.equals(Cluster.KEY) || key.startsWith(LocalRecord.PREFIX));
+        do {
+            Batch batch = new Batch(draft, copy.awaited());
+            keys = batch.fill(keys);
+            if (keys.isEmpty()) {
+                draft.keys().stream()
+                        .filter(key -> key.startsWith(LocalRecord.PREFIX))
+                        .forEach(key -> batch.row(key, draft.get(key)));
+                batch.row(LocalRecord.keyOf(LocalRecord.Transfer.class), null);
+                batch.put(copy.cluster());
+            } else {
+                batch.put(new LocalRecord.Transfer(copy.cluster().version()));
+            }
+            batch.store();
+        } while (!keys.isEmpty());
     }
 
     private static List<String> keysInApplyOrder(Draft draft) {
