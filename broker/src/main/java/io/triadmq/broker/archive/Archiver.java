@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the archive on one node. The leader writes it through an {@link ArchiveWriter}. Every node runs the {@link ArchiveChecks}, so a follower
+ * Runs the archive on one node. The leader writes it through an {@link ArchiveWriter}. Every node runs the {@link CheckpointRounds}, so a follower
  * keeps the rest of the log for the next leader, and knows how far a restore would go. Every node reads archived segments through a {@link BlockCache}. Thread-safe.
  */
 public final class Archiver {
@@ -51,20 +51,15 @@ public final class Archiver {
 
     private static final int CACHE_PART_OF_HEAP = 32;
 
-    private static final Duration INSPECT_INTERVAL = Duration.ofMinutes(10);
-
-    /** A listing of a large archive has megabytes, and a follower needs it less urgently. */
-    private static final Duration FOLLOWER_INSPECT_INTERVAL = Duration.ofHours(1);
-
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-    private interface Round {
+    interface Round {
         void run() throws IOException, InterruptedException;
     }
 
     /** @param atLevel whether the broker group had the archive's feature level when the attempt began */
-    private record Failure(String text, boolean needsOperator, boolean atLevel) {}
+    record Failure(String text, boolean needsOperator, boolean atLevel) {}
 
     /** The tables that name the current timeline: a new founding or a loss starts another one. */
     public record History(TermHistory terms, Losses losses) {}
@@ -84,11 +79,7 @@ public final class Archiver {
     private final TermHistory terms;
     private final FeatureLevel featureLevel;
     private final Losses losses;
-    private final BackupService snapshots;
-    private final Supplier<List<String>> addresses;
-    private final LongSupplier expiryMillis;
     private final ArchivePlace place;
-    private final Supplier<Duration> keep;
     private final Environment environment = Environment.current();
     private final BackgroundLoop tailLoop = new BackgroundLoop();
     private final BackgroundLoop checkpointLoop = new BackgroundLoop();
@@ -96,19 +87,14 @@ public final class Archiver {
     private final ArchiveLocations locations;
     private final BlockCache cache;
     private final ArchiveChecks checks;
+    private final CheckpointRounds rounds;
     private final RestorableTracker restorable = new RestorableTracker();
 
     private volatile @Nullable Failure segmentFailure;
     private volatile long storedUpTo;
     private volatile @Nullable ArchiveWriter writer;
     private volatile @Nullable Failure tailFailure;
-    private volatile @Nullable Failure checkpointFailure;
-    private volatile @Nullable Failure surveyFailure;
-    private volatile @Nullable Failure scrubFailure;
-    private volatile @Nullable String pruneFailure;
-    private volatile @Nullable String repaired;
     private volatile @Nullable String lacking;
-    private volatile long neededFrom;
     private volatile boolean finishing;
 
     /** Everything that was applied at this time can be restored, or this node did not lead then. */
@@ -122,17 +108,6 @@ public final class Archiver {
 
     /** Owned by the segment thread. A segment that does not come back intact is uploaded again only after a pause. */
     private long nextSegmentNanos = completeNanos;
-
-    // Owned by the checkpoint thread.
-    private @Nullable ArchiveWriter inspected;
-    private boolean inspectedWithoutWriter;
-    private long nextNanos = completeNanos;
-    private boolean backingOff;
-
-    /** Grows with each repair that has not helped, as when the store makes every new object cold. 0 after one that has. */
-    private long repairPauseNanos;
-
-    private long nextRepairNanos = completeNanos;
 
     /**
      * @param addresses the client addresses of the nodes; may block for seconds
@@ -149,7 +124,6 @@ public final class Archiver {
             Expiry expiry,
             ArchivePlace place) {
         this.place = place;
-        this.keep = expiry.keep();
         this.archive = archive;
         this.config = config;
         this.replica = replica;
@@ -157,9 +131,6 @@ public final class Archiver {
         this.terms = history.terms();
         this.featureLevel = featureLevel;
         this.losses = history.losses();
-        this.snapshots = snapshots;
-        this.addresses = addresses;
-        this.expiryMillis = expiry.expiryMillis();
         this.locations = new ArchiveLocations(
                 archive.url(), config.identity().group(), replica.wholeLog().archived());
         this.cache = new BlockCache(
@@ -169,6 +140,8 @@ public final class Archiver {
                 BlockSpill.in(
                         config.store().stateDirectory(), config.retention().cleanForcibly()));
         this.checks = new ArchiveChecks(archive, replica, config.store().segmentBytes(), staging());
+        this.rounds = new CheckpointRounds(
+                new Uploads(), archive, replica, featureLevel, checks, restorable, snapshots, addresses, expiry);
         replica.wholeLog().readArchiveFrom(cache);
     }
 
@@ -202,57 +175,9 @@ public final class Archiver {
                 if (unreadable != null && writer != null) {
                     checks.scrubber.suspect(unreadable);
                 }
-                ArchiveWriter current = writer;
-                boolean withoutWriter = leadsWithoutWriter();
-                boolean urgent = current != inspected
-                        || (withoutWriter && !inspectedWithoutWriter)
-                        || (current != null && !current.isConnected() && !backingOff);
-                inspectedWithoutWriter = withoutWriter;
-                if (urgent || environment.nanoTime() - nextNanos >= 0) {
-                    inspected = current;
-                    runRound(current);
-                }
+                rounds.runIfDue();
             }
         });
-    }
-
-    /** Checks the archive, repairs it, and on the leader adds a checkpoint if one is due. */
-    private void runRound(@Nullable ArchiveWriter current) {
-        if (current == null) {
-            pruneFailure = null;
-            scrubFailure = null;
-            checkpointFailure = null;
-            repairPauseNanos = 0;
-            nextRepairNanos = environment.nanoTime();
-        }
-        boolean canCheck = current != null
-                || (recordsLosses()
-                        && terms.founded() != 0
-                        && (!leadership.current().leading() || leadsWithoutWriter()));
-        surveyFailure = canCheck ? attempt(() -> checkAndMaintain(current)) : null;
-        checks.endRound();
-        if (surveyFailure != null) {
-            restorable.surveyFailed();
-        }
-        backingOff = surveyFailure != null || checkpointFailure != null || repairPauseNanos > 0;
-        Duration usual = checksFully(current) ? INSPECT_INTERVAL : FOLLOWER_INSPECT_INTERVAL;
-        long pause = Math.min(usual.toNanos(), archive.checkpointInterval().toNanos());
-        if (current != null && surveyFailure != null) {
-            pause = 0; // the restorable moment stands still meanwhile
-        } else if (backingOff || neededFrom == 0 || restorable().problem() != null) {
-            pause = Math.min(pause, lateNanos());
-        }
-        nextNanos = environment.nanoTime() + pause;
-    }
-
-    /** A follower checks as a leader does while its leader may be of an older release, which makes no such checks. */
-    private boolean checksFully(@Nullable ArchiveWriter current) {
-        return current != null || leadsWithoutWriter() || !featureLevel.allows(Feature.AGREED_SETTINGS);
-    }
-
-    /** Such a leader has failed to begin its uploads. It still checks the archive, whose damage may be the cause. */
-    private boolean leadsWithoutWriter() {
-        return writer == null && tailFailure != null && leadership.current().leading();
     }
 
     private long lateNanos() {
@@ -345,7 +270,7 @@ public final class Archiver {
     private void requireOlderSegments() throws IOException {
         long start = replica.log().minPosition();
         if (!locations.continuesArchiveBefore(start)) {
-            neededFrom = start; // lets the older segments expire
+            rounds.releaseLogBefore(start); // lets the older segments expire
             throw new BackupException(
                     "it lacks the older segments that the nodes have deleted from their disks, so nothing is"
                             + " written there; correct archiveUrl, or copy the former archive's objects. If those are lost for good,"
@@ -368,7 +293,7 @@ public final class Archiver {
             return;
         }
         for (ArchivedSegment segment;
-                !segmentLoop.isStopped() && (segment = current.storeSegment(line -> repaired = line)) != null; ) {
+                !segmentLoop.isStopped() && (segment = current.storeSegment(rounds::noteRepair)) != null; ) {
             CompletableFuture<AppendOutcome<CommandResult>> outcome = new CompletableFuture<>();
             replica.proposals().propose(new ArchiveCommand.AddSegment(segment), outcome::complete);
             if (!(environment.join(outcome) instanceof AppendOutcome.Applied)) {
@@ -412,115 +337,9 @@ public final class Archiver {
         }
     }
 
-    /** @param current null on a follower */
-    private ArchiveChecks.Round round(@Nullable ArchiveWriter current) throws IOException {
-        Timeline timeline = timeline(); // another broker group may have begun to write at the same moment
-        return new ArchiveChecks.Round(
-                timeline,
-                () -> ArchiveLayout.timelines(
-                                locations.root().child(config.identity().group()))
-                        .stream()
-                        .filter(other -> other.sinceMillis() < timeline.sinceMillis())
-                        .toList(),
-                () -> current == null ? 0 : current.uploadedTo(),
-                result -> {
-                    RestorePoint newest = result.newest();
-                    neededFrom = newest == null ? 0 : newest.manifest().endPosition();
-                    if (current != null) {
-                        current.surveyed(result);
-                    }
-                    restorable.surveyed(result.moment(), current);
-                });
-    }
-
-    /** A failed survey stops the restorable moment. A failure of a later step does not. */
-    private void checkAndMaintain(@Nullable ArchiveWriter current) throws IOException, InterruptedException {
-        ArchiveChecks.Round round = round(current);
-        RestoreSurvey.Result surveyed = checks.survey(round);
-        RestoreSurvey.Result verified = checksFully(current) ? checks.verify(round, surveyed) : surveyed;
-        surveyFailure = null;
-        checkpointFailure = attempt(() -> {
-            if (current == null) {
-                if (checks.uploadAgain(round, verified, false, line -> LOG.warn("in the archive, {}", line))) {
-                    checks.survey(round);
-                }
-            } else {
-                maintain(current, round, verified);
-            }
-        });
-    }
-
-    private void maintain(ArchiveWriter current, ArchiveChecks.Round round, RestoreSurvey.Result verified)
-            throws IOException, InterruptedException {
-        scrubFailure = attempt(() -> checks.scrub(round, verified, current.isConnected()));
-        RestoreSurvey.Result survey = checks.latest();
-        boolean repairs = !current.isConnected();
-        if (repairs && environment.nanoTime() - nextRepairNanos < 0) {
-            return;
-        }
-        RestorePoint newest = survey.newest();
-        boolean due = newest == null
-                || (current.lacksContent(neededFrom)
-                        && Math.abs(replica.clock().millis() - newest.manifest().logTime())
-                                >= archive.checkpointInterval().toMillis());
-        if (due) {
-            repaired = null;
-        }
-        if (checks.uploadAgain(round, survey, true, line -> repaired = line)) {
-            survey = checks.survey(round);
-        }
-        if (due || !current.isConnected()) {
-            checkpoint(current, survey);
-            String replaced = survey.moment().problem();
-            // While the newest checkpoint is unusable, the older ones and their tails may be all that a restore has.
-            if (checks.survey(round).moment().problem() == null) {
-                if (replaced != null && newest != null) {
-                    repaired = replaced + "; a new checkpoint has repaired that";
-                }
-                prune(current);
-            }
-            tailLoop.wake();
-        }
-        long longest = archive.checkpointInterval().toNanos();
-        boolean inVain = repairs && !current.isConnected();
-        repairPauseNanos =
-                inVain ? Math.min(longest, Math.max(archive.interval().toNanos(), 4 * repairPauseNanos)) : 0;
-        nextRepairNanos = environment.nanoTime() + repairPauseNanos;
-    }
-
-    private void checkpoint(ArchiveWriter current, RestoreSurvey.Result survey)
-            throws IOException, InterruptedException {
-        List<String> nodes = addresses.get();
-        long needed = neededFrom;
-        neededFrom = 0; // the checkpoint may read any of the log
-        try (LocalSnapshot snapshot = new LocalSnapshot(replica.wholeLog().waiting(), snapshots)) {
-            Manifest manifest = current.checkpoint(
-                    snapshot, survey, replica.log().roster().groupId(), nodes, line -> repaired = line);
-            needed = manifest.endPosition();
-            LOG.info(
-                    "event=archive-checkpoint index={} bytes={} in={}",
-                    manifest.logIndex(),
-                    manifest.bytes(),
-                    current.points);
-        } finally {
-            neededFrom = needed;
-        }
-    }
-
-    private void prune(ArchiveWriter current) {
-        Duration kept = keep.get();
-        if (!kept.isZero()) {
-            long oldest = expiryMillis.getAsLong() - kept.toMillis();
-            Failure failure = attempt(() -> current.points.prune(
-                    (manifest, count) -> manifest.logTime() <= oldest,
-                    replica.wholeLog().minPosition()));
-            pruneFailure = failure == null ? null : failure.text();
-        }
-    }
-
     /** The log from this position on is in no restore point yet, as far as this node knows. */
     public long neededFrom() {
-        return neededFrom;
+        return rounds.neededFrom();
     }
 
     /** This node has seen the files of the archived segments on its disk up to this position, and knows of no fault in them. */
@@ -579,7 +398,7 @@ public final class Archiver {
     public List<NodeCondition> conditions() {
         String node = config.identity().nodeId();
         String name = "the archive " + archive.url();
-        Failure failure = Stream.of(tailFailure, surveyFailure, checkpointFailure, segmentFailure, scrubFailure)
+        Failure failure = Stream.of(tailFailure, rounds.failure(), segmentFailure, rounds.scrubFailure())
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -634,12 +453,14 @@ public final class Archiver {
                     name + " has no intact copy of " + lost + ", and neither has " + node,
                     "put an earlier version of the file back; its messages cannot be read until then"));
         }
+        String pruneFailure = rounds.pruneFailure();
         if (pruneFailure != null) {
             found.add(ConditionKind.ARCHIVE_NOT_PRUNED.of(
                     node,
                     name + " keeps its expired files: " + pruneFailure,
                     "allow deletions, or set " + ArchiveConfig.KEEP + "=0"));
         }
+        String repaired = rounds.repaired();
         if (repaired != null) {
             found.add(ConditionKind.ARCHIVE_CORRUPT.of(node, "in " + name + ", " + repaired));
         }
@@ -659,5 +480,55 @@ public final class Archiver {
         segmentLoop.stop(STOP_TIMEOUT.dividedBy(4));
         cache.close();
         locations.close();
+    }
+
+    private final class Uploads implements CheckpointRounds.Node {
+        @Override
+        public @Nullable ArchiveWriter writer() {
+            return writer;
+        }
+
+        @Override
+        public boolean leadsWithoutWriter() {
+            return writer == null && tailFailure != null && leadership.current().leading();
+        }
+
+        @Override
+        public boolean checksWithoutWriter() {
+            return recordsLosses()
+                    && terms.founded() != 0
+                    && (!leadership.current().leading() || leadsWithoutWriter());
+        }
+
+        @Override
+        public Timeline timeline() throws IOException {
+            return Archiver.this.timeline();
+        }
+
+        @Override
+        public List<Timeline> timelines() throws IOException {
+            return ArchiveLayout.timelines(
+                    locations.root().child(config.identity().group()));
+        }
+
+        @Override
+        public RestorableMoment restorable() {
+            return Archiver.this.restorable();
+        }
+
+        @Override
+        public long lateNanos() {
+            return Archiver.this.lateNanos();
+        }
+
+        @Override
+        public @Nullable Failure attempt(Round round) {
+            return Archiver.this.attempt(round);
+        }
+
+        @Override
+        public void checkpointed() {
+            tailLoop.wake();
+        }
     }
 }
