@@ -40,7 +40,7 @@ final class SessionCounter {
         OPEN,
         /** The session answered, and has no such transaction. */
         NOT_OPEN,
-        /** The connection is closed or broken, or leads to a session that has never had a counter. */
+        /** The connection is closed or broken, or may lead to another session than the transaction's. */
         UNKNOWN
     }
 
@@ -191,10 +191,12 @@ final class SessionCounter {
             if (count > 0) {
                 Sql.execute(session, "RESET " + SETTING);
             }
+            boolean mayBeOtherSession = count == 0 && wasIdle && !PooledSessions.keepsItsSession(session);
             if (wasBegunByInspection(session, wasIdle)) {
                 session.commit();
             }
-            return new SessionInspection(TransactionState.NOT_OPEN, committedMessages);
+            return new SessionInspection(
+                    mayBeOtherSession ? TransactionState.UNKNOWN : TransactionState.NOT_OPEN, committedMessages);
         } catch (SQLException e) {
             if (wasBegunByInspection(session, wasIdle)) {
                 rollBackQuietly(session);

@@ -254,6 +254,41 @@ class JdbcOnPostgresIT extends JdbcServerContract {
         expectDelivered("a");
     }
 
+    @Test
+    void behindPgBouncer_anApplicationThatNeverPrepares_getsTheOutcomeRow() throws Exception {
+        assumeTrue(PgBouncer.isInstalled(), "pgbouncer is not installed");
+        try (JdbcProducer sender = builder(topic, pool).build();
+                PgBouncer bouncer = PgBouncer.start(server());
+                Connection connection = DriverManager.getConnection(bouncer.inFrontOf(url));
+                Connection other = DriverManager.getConnection(bouncer.inFrontOf(url))) {
+            connection.setAutoCommit(false);
+            other.setAutoCommit(false);
+            // Both sessions know the setting, as on a server that has run for a while.
+            Sql.execute(connection, "SET triadmq.sent = ''");
+            Sql.execute(other, "SET triadmq.sent = ''");
+            connection.commit();
+            other.commit();
+
+            Sql.execute(connection, REPEATABLE_READ);
+            try (JdbcTransaction tx = sender.join(connection)) {
+                tx.send(message("only in the log's warning"));
+                connection.commit();
+                occupySessionOf(tx, other);
+            }
+            other.rollback();
+
+            Sql.execute(connection, REPEATABLE_READ);
+            JdbcTransaction next = sender.join(connection);
+            next.send(message("a"));
+            String count = String.valueOf(Sql.text(connection, "SHOW triadmq.sent"));
+            assertFalse(count.startsWith(next.id()), "the count still depends on the session");
+            connection.commit();
+            assertThrows(IllegalStateException.class, next::close);
+        }
+
+        expectDelivered("a");
+    }
+
     /** Leaves the connection in the session that holds the transaction's count, so that PgBouncer gives its other clients another. */
     private static void occupySessionOf(JdbcTransaction tx, Connection connection) throws Exception {
         await("the session", () -> {
