@@ -102,7 +102,11 @@ final class RestorableJudge implements StepMenu.Source {
 
     private void run(Cluster.Group group, Damage damage, Meanwhile meanwhile) {
         stepsLeft--;
-        // A second fault could hide a rotten file from the scrub for one more round.
+        // A second fault puts the scrub off by a round, also an earlier fault that the leader has yet to repair.
+        NodeStatus earlier = leaderOf(group);
+        if (damage == Damage.ROT && earlier != null && momentOf(earlier).problem() != null) {
+            sim.sleep(ROUND);
+        }
         for (int left = damage == Damage.ROT ? 1 : 1 + random.nextInt(3); left > 0; left--) {
             List<String> keys = victims(group.archiveUrl());
             keys.forEach(key -> bucket.damage(key, damage));
