@@ -23,7 +23,7 @@ public final class KeyOrderOptions {
             names = "--settle",
             paramLabel = "SECONDS",
             description =
-                    "When order is kept, how long the brokers refuse RocketMQ's remoting producers. Default: 35, because they read routes every 30 s. Other producers are not paused.")
+                    "When order is kept, how long the brokers refuse RocketMQ's remoting producers. Default: 35, because they read routes every 30 s; a drain takes --grace if that is shorter. Other producers are not paused.")
     private @Nullable Integer settleSeconds;
 
     /** Whether to keep order; empty if the topic's consumers decide. */
