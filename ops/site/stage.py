@@ -126,8 +126,21 @@ def unpack_javadoc(repository: Path, destination: Path) -> navigation.Navigation
                 extracted = Path(jar.extract(name, destination / "javadoc" / artifact))
                 if extracted.suffix == ".md":
                     extracted.rename(extracted.with_suffix(".txt"))
+        repair_javadoc(destination / "javadoc" / artifact)
         entries.append({title: f"javadoc/{artifact}/index.html"})
     return entries
+
+
+def repair_javadoc(directory: Path) -> None:
+    """Javadoc 17 links to an anchor that it does not write, and imports fonts that it does not copy."""
+    repairs = {
+        "constant-values.html": ('href="#io.triadmq"', 'href="#"'),
+        "stylesheet.css": ("@import url('resources/fonts/dejavu.css');", ""),
+    }
+    for name, (broken, repaired) in repairs.items():
+        file = directory / name
+        if file.is_file():
+            file.write_text(file.read_text(encoding="utf-8").replace(broken, repaired), encoding="utf-8")
 
 
 def main() -> None:
