@@ -1,6 +1,7 @@
 package io.triadmq.ops.cli.message;
 
 import io.triadmq.client.Message;
+import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.input.NameServerOption;
@@ -9,6 +10,7 @@ import io.triadmq.ops.cli.output.Details;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.OutputOption;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -18,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "cancel",
         description = {
             "Cancel a delayed message by its name.",
-            "The command succeeds also if no message of that name is pending."
+            "The command succeeds also if no message of that name is pending, and says so."
         },
         footer = "triad message cancel Timeouts order-42",
         mixinStandardHelpOptions = true)
@@ -38,6 +40,7 @@ final class MessageCancelCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Message cancel = Message.cancellation(topic, name);
+        Boolean wasPending;
         try (Admin admin = nameServers.admin();
                 Producer producer = Producer.builder("triad-admin")
                         .nameServers(nameServers.addresses())
@@ -46,11 +49,23 @@ final class MessageCancelCommand implements Callable<Integer> {
             if (admin.topic(topic).isEmpty()) {
                 throw new CommandFailure(admin.catalog().whyNoRoute(topic));
             }
+            wasPending = isPending(admin);
             producer.send(cancel);
         }
         output.show(
-                "topic " + topic + " will deliver no pending message named " + name,
-                new Details().with("topic", topic).with("name", name));
+                Boolean.FALSE.equals(wasPending)
+                        ? "topic " + topic + " had no pending message named " + name
+                        : "cancelled the message named " + name + " in topic " + topic + ", if it was still pending",
+                new Details().with("topic", topic).with("name", name).with("wasPending", wasPending));
         return ExitCode.OK;
+    }
+
+    /** Null if the brokers do not tell, as for a user who may only send. The cancel does not depend on the answer. */
+    private @Nullable Boolean isPending(Admin admin) {
+        try {
+            return !admin.messages().byName(topic, name).isEmpty();
+        } catch (RequestFailedException unknown) {
+            return null;
+        }
     }
 }

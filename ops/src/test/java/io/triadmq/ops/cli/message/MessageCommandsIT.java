@@ -317,7 +317,10 @@ final class MessageCommandsIT extends OneBrokerFixture {
         done("message", "pending", "Timeouts", "order-42");
         assertLine("broker-a \\d{4}-.* second");
 
+        done("message", "cancel", "Timeouts", "order-24");
+        assertSaid("had no pending message named order-24");
         done("message", "cancel", "Timeouts", "order-42");
+        assertSaid("cancelled the message named order-42");
 
         assertFails("has no pending message named order-42", "message", "pending", "Timeouts", "order-42");
         assertFails("Misspelt", "message", "cancel", "Misspelt", "order-42");
