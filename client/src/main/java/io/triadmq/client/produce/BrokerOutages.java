@@ -51,7 +51,8 @@ final class BrokerOutages {
                         .refresh(SystemTopic.SELF_TEST)
                         .thenApply(Optional::isPresent))) {
             throw refusal(
-                    Reason.NO_ROUTE, "no NameServer of " + runtime.nameServers().addresses() + " knows a broker");
+                    Reason.NO_ROUTE,
+                    "no NameServer of " + runtime.nameServers().addresses() + " answers and knows a broker");
         }
     }
 
