@@ -8,8 +8,10 @@ import io.triadmq.chaos.history.Values;
 import io.triadmq.chaos.nemesis.Deployable;
 import io.triadmq.chaos.workload.LoadSpec.ClientKind;
 import io.triadmq.chaos.workload.RolloutVersion.Event;
+import io.triadmq.client.Message;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupSpec;
+import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.text.Texts;
 import java.io.IOException;
 import java.time.Duration;
@@ -73,6 +75,7 @@ final class RolloutLoad implements Workload.Load, Deployable {
                     .put(GroupSpec.of(RolloutWorkload.consumerGroup(ClientKind.GRPC))
                             .withOrderly(true));
         }
+        sendOlderMessage(target);
         for (ClientKind client : ClientKind.values()) {
             applications.put(client, open(target, client));
         }
@@ -86,6 +89,19 @@ final class RolloutLoad implements Workload.Load, Deployable {
             senders.add(sender);
             sender.start();
         });
+    }
+
+    /**
+     * In a topic without messages, the brokers rely on young queues for a new consumer group's start. The profile {@code deploy} lets a
+     * queue grow old before the gRPC SDK's first receive, so the first topic gets a message with a tag that nobody wants.
+     */
+    private static void sendOlderMessage(Target target) {
+        try (Producer producer = Producer.builder("chaos-rollouts-setup")
+                .nameServers(target.nameServers())
+                .sendTimeout(TIMEOUT)
+                .build()) {
+            producer.send(new Message(RolloutVersion.ORDERS, new byte[1]).withTag("OLDER"));
+        }
     }
 
     private Application open(Target target, ClientKind client) throws IOException {
