@@ -22,8 +22,10 @@ compile_tests() {
     ./mvnw -B -ntp -q -Dmaven.compiler.useIncrementalCompilation=false test-compile
 }
 
+# An abstract class has no report of its own.
 classes_matching() { # regular expression
-    grep -rlE --include='*.java' --exclude-dir=target --exclude-dir=node_modules "$1" . | sed 's,.*/,,; s,\.java$,,'
+    grep -rlE --include='*.java' --exclude-dir=target --exclude-dir=node_modules "$1" . |
+        xargs grep -LE '^(public )?abstract class' | sed 's,.*/,,; s,\.java$,,'
 }
 
 # Maven succeeds when a test's JVM has run without a report. This checks the last run_tests.
