@@ -271,9 +271,14 @@ public final class Archiver {
         long start = replica.log().minPosition();
         if (!locations.continuesArchiveBefore(start)) {
             rounds.releaseLogBefore(start); // lets the older segments expire
+            String parent = replica.wholeLog().archived().parent();
             throw new BackupException(
-                    "it lacks the older segments that the nodes have deleted from their disks, so nothing is"
-                            + " written there; correct archiveUrl, or copy the former archive's objects. If those are lost for good,"
+                    "it lacks the older segments that the nodes have deleted from their disks, so nothing is written there; "
+                            + (parent == null
+                                    ? "correct archiveUrl, or copy the former archive's objects"
+                                    : "make " + parent
+                                            + " readable, from which this broker group was restored, or correct archiveUrl")
+                            + ". If those are lost for good,"
                             + " lower fileReservedTime to their age and run triad broker clean");
         }
     }
