@@ -231,7 +231,10 @@ public final class BackupCommand {
                     Integer point,
             @Option(names = "--rename", description = "Allow a brokerName that differs from the backup's.")
                     boolean rename,
-            @Option(names = "--replace", description = "Supersede the original for good, also if it still serves.")
+            @Option(
+                            names = "--replace",
+                            description =
+                                    "Supersede the original for good, also if it still serves at this node's NameServers.")
                     boolean replace,
             @Option(
                             names = "--drop-oldest",
