@@ -50,11 +50,13 @@ final class Audit {
         this.timeout = cluster.setup.isEveryday() ? EVERYDAY_TIMEOUT : RECOVERY_TIMEOUT;
     }
 
-    void run() {
+    /** @param repeatRepairs repeats the operator's commands that were refused at the end of the faults */
+    void run(Runnable repeatRepairs) {
         long repaired = sim.nanos();
         sim.sleep(Duration.ofSeconds(cluster.setup.isEveryday() ? 1 : 6));
         List<String> failing = awaitSends(repaired);
         if (!failing.isEmpty() && followRemedies()) {
+            repeatRepairs.run();
             failing = awaitSends(sim.nanos());
         }
         failing.forEach(text -> oracle.report(Kind.SENDS_FAIL, text));

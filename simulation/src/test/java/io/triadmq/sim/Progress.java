@@ -30,6 +30,10 @@ final class Progress implements StepMenu.Source {
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
     private static final Duration NAME_SERVER_START = Duration.ofSeconds(4);
+
+    /** How far a new consumer group goes back if a broker group of the route does not answer at its start. */
+    private static final Duration START_IN_DOUBT = Duration.ofMinutes(1);
+
     private static final int MAX_CHECKS = 3;
     private static final int PLAIN_SENDS_PER_SECOND = 6;
 
@@ -78,6 +82,20 @@ final class Progress implements StepMenu.Source {
                 || cluster.reachable().contains(group);
     }
 
+    /** Whether a broker group stays in the routes, because a node of it runs, and has no leader that answers. */
+    private boolean isRoutedButSilent(Group group) {
+        return !group.removed && !group.isDown() && group.servingLeader().isEmpty();
+    }
+
+    /**
+     * A new producer whose route lacks a broker group that is down learns the layout from the leader that it sends a key to. A second
+     * broker group that has lost its majority cannot tell it.
+     */
+    private boolean mayNotLearnLayout() {
+        return cluster.groups.stream().anyMatch(group -> !group.removed && group.isDown())
+                && cluster.groups.stream().anyMatch(group -> isRoutedButSilent(group) && !isHealthy(group));
+    }
+
     private boolean isOnHealthyGroup(Sent message) {
         return message.queue != null
                 && cluster.groups.stream()
@@ -118,6 +136,9 @@ final class Progress implements StepMenu.Source {
             if (producers.sendsPlainKeys(topic)) {
                 runningKeys.addAll(newKeys);
             }
+            if (mayNotLearnLayout()) {
+                newKeys.clear();
+            }
         }
 
         void run() {
@@ -127,8 +148,11 @@ final class Progress implements StepMenu.Source {
             List<Reader> readers = new ArrayList<>(oracle.readers);
             readers.removeIf(it -> !it.topic.equals(topic) || !consumers.hasMember(it) || mayWaitForOrder(it));
             Style unordered = sim.random("check " + checks).nextBoolean() ? Style.CONCURRENT : Style.SHARED;
+            boolean mayGoBackToChange = sim.nanos() - operator.changes.last < START_IN_DOUBT.toNanos()
+                    && cluster.groups.stream().anyMatch(Progress.this::isRoutedButSilent);
             Reader orderly = consumers.add(new Reader("new-orderly-" + checks, topic, Style.ORDERLY, true));
-            boolean mayStartEarlier = operator.changes.mayHaveRestored || operator.changes.changedQueuesNearAnOutage;
+            boolean mayStartEarlier =
+                    mayGoBackToChange || operator.changes.mayHaveRestored || operator.changes.changedQueuesNearAnOutage;
             if (!(mayStartEarlier && mayWaitForOrder(orderly))) {
                 readers.add(orderly);
             }

@@ -271,7 +271,7 @@ final class Run {
             }
         });
         Audit audit = new Audit(cluster, oracle, trash, producers, consumers);
-        audit.run();
+        audit.run(operator::repair);
         status = audit.status;
         collectViolations(oracle, faults);
         excused = violations.isEmpty() && (excused || !status.isEmpty());
