@@ -50,6 +50,7 @@ final class ArchiveHealthIT {
     private void run(int nodes, Archive archive, Map<String, String> settings, SimProcess.Action script) {
         Simulation.run(1, started -> {
             sim = started;
+            sent = 0;
             bucket = sim.bucket();
             sim.setTimerSlack(Duration.ofMillis(500));
             cluster = new Cluster(sim, new History.Setup(List.of(nodes), 1, false, archive));
@@ -227,6 +228,48 @@ final class ArchiveHealthIT {
             sim.sleep(Duration.ofSeconds(15));
             assertRestores(sent, "");
             assertTrue(status().output().contains("log/00000000000000065536-"), () -> status().output());
+        });
+    }
+
+    @Test
+    void tailsThatEndWithASegmentThatHasLeftTheDisk_areContinuedWithoutAGap() {
+        for (Damage damage : List.of(Damage.VANISH, Damage.FREEZE)) {
+            run(1, Archive.SMALL_DISKS, DEFAULT_INTERVALS, () -> {
+                send(40);
+                await(() -> group.leader().orElseThrow().status().minPosition() == 65_536);
+                keys("/tail/").stream()
+                        .filter(key -> key.substring(key.indexOf("/tail/")).compareTo("/tail/00000000000000065537") > 0)
+                        .forEach(key -> bucket.damage(key, damage));
+                bucket.deniesWrites = true;
+                send(3);
+                restartLeader();
+                int points = keys("/points/").size();
+
+                bucket.deniesWrites = false;
+                send(1);
+                sim.sleep(Duration.ofSeconds(10));
+                assertRestores(sent, "");
+                assertEquals(points, keys("/points/").size());
+            });
+        }
+    }
+
+    @Test
+    void leaderThatStartedWithoutAReadableCheckpoint_failsTheStatusUntilANewOneClosesTheGap() {
+        run(1, Archive.WHOLE_DISKS, DEFAULT_INTERVALS, () -> {
+            keys("/points/").forEach(key -> bucket.damage(key, Damage.FREEZE));
+            bucket.deniesWrites = true;
+            send(3);
+            restartLeader();
+
+            bucket.deniesWrites = false;
+            bucket.undoDamage();
+            send(1);
+            sim.sleep(Duration.ofSeconds(10));
+            assertTrue(rehearse("").output().contains("has a gap"));
+            assertFalse(status().ok());
+            await(() -> status().ok());
+            assertRestores(sent, "");
         });
     }
 

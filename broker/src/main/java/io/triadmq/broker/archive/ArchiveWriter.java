@@ -169,7 +169,7 @@ final class ArchiveWriter {
 
     /** Stores the next tail of the log up to {@code end}. Returns false if there is none. For the tail thread. */
     boolean copyTail(long end) throws IOException, InterruptedException {
-        if (cursor < end && cursor < log.start()) {
+        if (cursor < end && !holdsLogAfter(cursor)) {
             restart();
         }
         if (cursor >= end) {
@@ -180,7 +180,7 @@ final class ArchiveWriter {
                 .findFirst()
                 .orElseThrow();
         long from = Math.max(cursor, segment.basePosition());
-        if (cursor < replica.log().minPosition()) {
+        if (!holdsLogAfter(cursor)) {
             return true; // retention has just deleted the segment in between
         }
         LogPiece piece = log.copy(
@@ -193,6 +193,13 @@ final class ArchiveWriter {
         tails.keep(LogChain.tailPath(cursor, piece));
         cursor = piece.to();
         return true;
+    }
+
+    /** Whether this node's disk has the entry after a position. The end of a segment lies before the base of the next one. */
+    private boolean holdsLogAfter(long position) throws IOException {
+        long start = log.start();
+        ArchivedSegment before = replica.wholeLog().archived().get(start - segmentBytes);
+        return position >= start || (before != null && position == before.end());
     }
 
     /**
