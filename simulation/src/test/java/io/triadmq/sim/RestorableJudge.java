@@ -132,6 +132,20 @@ final class RestorableJudge implements StepMenu.Source {
         judge(group, before);
         bucket.deniesWrites = false;
         bucket.undoDamage();
+        if (meanwhile == Meanwhile.BOTH) {
+            // A new leader that cannot continue the damaged tails begins new ones, which only its next checkpoint
+            // connects.
+            Run.await(sim, ROUND, () -> {
+                NodeStatus status = leaderOf(group);
+                return status != null && !failsOnArchive(status);
+            });
+        }
+    }
+
+    private static boolean failsOnArchive(NodeStatus status) {
+        return status.conditions().stream()
+                .filter(NodeCondition::fails)
+                .anyMatch(condition -> condition.kind().startsWith("archive-"));
     }
 
     /** One object, or all up to one as by a lifecycle rule. State files go together, because their number depends on RocksDB. */
@@ -167,14 +181,11 @@ final class RestorableJudge implements StepMenu.Source {
         bucket.copyAll(group.archiveUrl(), COPY);
         long now = sim.millis();
         RestorableMoment moment = momentOf(status);
-        boolean fails = status.conditions().stream()
-                .filter(NodeCondition::fails)
-                .anyMatch(condition -> condition.kind().startsWith("archive-"));
         String reported = group + " reports " + moment + " at " + Instant.ofEpochMilli(now);
 
         Long newest = restoredTime("");
         boolean fresh = moment.problem() == null && now - moment.untilMillis() <= FRESH.toMillis();
-        if (newest == null && !fails) {
+        if (newest == null && !failsOnArchive(status)) {
             report(reported + ", and its status passes, but a restore fails");
         } else if (moment.untilMillis() > RestorableMoment.NONE) {
             Long reached = fresh ? newest : restoredTime(" --time " + moment.untilMillis());
