@@ -123,7 +123,9 @@ public final class BarrierGate implements ReadLimits {
         long next = index.range(queue).next();
         long end = Math.min(next, limit);
         long now = nanoClock.getAsLong();
-        long start = pulled.get(consumerGroup, queue) == 0 && offset <= next ? offset : 0;
+        // The consumer group may have read from its saved offset up to here at another node.
+        long first = Math.min(offset, offsets.get(consumerGroup, queue).orElse(offset));
+        long start = pulled.get(consumerGroup, queue) == 0 && offset <= next ? first : 0;
         remember(
                 consumerGroup,
                 queue,
@@ -183,7 +185,7 @@ public final class BarrierGate implements ReadLimits {
 
     /**
      * Whether all consumers of a consumer group start at the end, and have read no queue of this broker group before
-     * the last barrier.
+     * the last barrier. The answer holds only if this node has led since the consumer group began.
      */
     boolean beganAtEnd(String consumerGroup, TopicSettings topic, LayoutState layout) {
         List<ConsumerMember> members = directory.members(consumerGroup);

@@ -1,0 +1,126 @@
+package io.triadmq.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.triadmq.client.Message;
+import io.triadmq.client.OrderlyListener;
+import io.triadmq.client.SendRefusedException;
+import io.triadmq.client.StartPosition;
+import io.triadmq.client.consume.PushConsumer;
+import io.triadmq.client.produce.Producer;
+import io.triadmq.sim.kernel.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Keys move while broker-b still has their older messages. Then broker-b stops, and broker-a gets a new leader. */
+@Tag("system")
+final class BarrierAfterFailoverIT {
+    private static final int KEYS = 20;
+
+    private final List<String> received = new ArrayList<>();
+    private Cluster cluster;
+
+    @Test
+    void groupThatBeganBeforeTheBarrier_stillWaitsUnderTheNextLeader() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            // The brokers first hear of the consumer group after the change, but it is owed the older messages.
+            cluster.nameServers.forEach(it -> sim.network().cut(it.host, Cluster.CONSUMER_HOST));
+            consume();
+            send("old");
+            expand();
+            send("new");
+            node(1).stop();
+            cluster.nameServers.forEach(it -> sim.network().heal(it.host, Cluster.CONSUMER_HOST));
+            assertTrue(Run.await(sim, Duration.ofSeconds(60), () -> !received.isEmpty()));
+            sim.sleep(Duration.ofSeconds(10));
+
+            restartBrokerA();
+            assertEquals(
+                    List.of(),
+                    received.stream().filter(it -> it.startsWith("new")).toList());
+
+            node(1).start();
+            assertTrue(Run.await(sim, Duration.ofSeconds(60), () -> received.size() >= 2 * KEYS));
+            for (int key = 0; key < KEYS; key++) {
+                int old = received.indexOf("old" + key);
+                assertTrue(old >= 0 && old < received.indexOf("new" + key), received.toString());
+            }
+        });
+    }
+
+    @Test
+    void groupThatBeginsUnderTheNextLeader_waitsForNoBrokerGroup() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            send("old");
+            expand();
+            node(1).stop();
+            restartBrokerA();
+
+            consume();
+            send("new");
+            sim.sleep(Duration.ofSeconds(10));
+
+            assertFalse(received.isEmpty());
+            assertTrue(received.stream().allMatch(it -> it.startsWith("new")), received.toString());
+        });
+    }
+
+    private void start(Simulation sim) {
+        cluster = new Cluster(sim, new History.Setup(List.of(1, 1), 1, false));
+        cluster.nameServers.forEach(Cluster.Machine::start);
+        cluster.nodes().forEach(Cluster.Node::start);
+        sim.sleep(Duration.ofSeconds(5));
+        assertTrue(cluster.triad("triad topic create Orders --queues 2").ok());
+    }
+
+    private Cluster.Node node(int brokerGroup) {
+        return cluster.nodes().get(brokerGroup);
+    }
+
+    private void expand() {
+        assertTrue(cluster.triad("triad topic expand Orders -q 5").ok());
+        cluster.sim.sleep(Duration.ofSeconds(10));
+    }
+
+    private void restartBrokerA() {
+        node(0).stop();
+        node(0).start();
+        cluster.sim.sleep(Duration.ofSeconds(20));
+    }
+
+    /** Sends one message of each key whose broker group runs. */
+    private void send(String prefix) {
+        cluster.sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
+            try (Producer producer = Producer.builder("producers")
+                    .nameServers(cluster.addresses())
+                    .build()) {
+                for (int key = 0; key < KEYS; key++) {
+                    try {
+                        producer.send(new Message("Orders", (prefix + key).getBytes(UTF_8)).withShardingKey("k" + key));
+                    } catch (SendRefusedException e) {
+                        assertFalse(cluster.isWhole(), e.toString());
+                    }
+                }
+            }
+        });
+    }
+
+    private void consume() {
+        cluster.sim.newProcess("consumer", Cluster.CONSUMER_HOST).run(() -> PushConsumer.builder("readers")
+                .nameServers(cluster.addresses())
+                .subscribe("Orders", "*")
+                .startPosition(StartPosition.last())
+                .startOrderly(all -> {
+                    all.forEach(it -> received.add(new String(it.body(), UTF_8)));
+                    return OrderlyListener.Result.SUCCESS;
+                }));
+    }
+}
