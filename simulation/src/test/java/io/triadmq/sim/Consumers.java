@@ -307,6 +307,7 @@ final class Consumers implements StepMenu.Source {
     private void startMember(Reader reader) {
         SimProcess process = sim.newProcess(reader.name, Cluster.CONSUMER_HOST);
         members.get(reader).add(new Member(process, process.call(() -> new Listener(cluster, oracle, reader).start())));
+        reader.members = members.get(reader).size();
         reader.owedFrom = Math.min(reader.owedFrom, sim.nanos());
         reader.owedFromIn.replaceAll((brokerGroup, from) -> Math.min(from, sim.nanos()));
         reader.membersChanged = sim.nanos();
@@ -341,6 +342,7 @@ final class Consumers implements StepMenu.Source {
     private void end(Reader reader, Member member) {
         member.process().crash();
         members.get(reader).remove(member);
+        reader.members = members.get(reader).size();
         reader.membersChanged = sim.nanos();
         if (reader.firstDelivery == Oracle.NEVER) {
             Oracle.mayHaveLostOffsets(reader);

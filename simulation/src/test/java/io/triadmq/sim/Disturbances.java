@@ -35,9 +35,9 @@ final class Disturbances {
         };
     }
 
-    /** Whether a member has joined or left since shortly before the call. */
+    /** Whether a member has joined or left, or the members have got other queues, since shortly before the call. */
     boolean hasRebalanced(Call call) {
-        long changed = call.reader.membersChanged;
+        long changed = Math.max(call.reader.membersChanged, call.reader.queuesChanged);
         return changed >= call.began - REBALANCE_NANOS
                 || (changed >= Math.max(0, call.began - REBALANCE_IN_FAILOVER_NANOS)
                         && leaders.changedSince(call.queue().brokerName(), changed - REBALANCE_NANOS));

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -123,8 +124,8 @@ final class Operator implements StepMenu.Source {
         });
         menu.offer(DELETIONS, delete, "triad topic delete %s", topic);
         menu.offer(TRASH, delete, "triad topic delete %s", topic);
-        StepMenu.Action resize = changes.of(QUEUES, cluster::triad);
-        StepMenu.Action unnoticed = changes.of(QUEUES, text -> withStaleRoutes(text.replace(STALE_ROUTES, "")));
+        StepMenu.Action resize = changes.of(QUEUES, text -> resize(topic, text));
+        StepMenu.Action unnoticed = changes.of(QUEUES, text -> withStaleRoutes(topic, text.replace(STALE_ROUTES, "")));
         menu.offer(QUEUE_CHANGES, resize, "triad topic create %s --existing -q 1 --read-queues 5", topic);
         for (int queues : List.of(3, 5)) {
             menu.offer(QUEUE_CHANGES, resize, "triad topic expand %s -q %s", topic, queues);
@@ -142,10 +143,25 @@ final class Operator implements StepMenu.Source {
         }
     }
 
+    /** Members that divide the topic's queues among themselves rebalance when the queues change. */
+    private void resize(String topic, String command) {
+        Map<Oracle.Reader, Long> before = new LinkedHashMap<>();
+        for (Oracle.Reader reader : oracle.readers) {
+            boolean dividesQueues =
+                    reader.style == Consumers.Style.CONCURRENT || reader.style == Consumers.Style.ORDERLY;
+            if (reader.topic.equals(topic) && dividesQueues && reader.members > 1) {
+                before.put(reader, reader.queuesChanged);
+                reader.queuesChanged = Oracle.NEVER;
+            }
+        }
+        boolean refused = cluster.triad(command).wasRefused();
+        before.forEach((reader, changed) -> reader.queuesChanged = refused ? changed : cluster.sim.nanos());
+    }
+
     /** NameServers announce a new route within milliseconds, so hardly any send would otherwise use the old one. */
-    private void withStaleRoutes(String command) {
+    private void withStaleRoutes(String topic, String command) {
         cluster.nameServers.forEach(it -> cluster.sim.network().cut(it.host, Cluster.PRODUCER_HOST));
-        cluster.triad(command);
+        resize(topic, command);
         cluster.sim.sleep(Duration.ofSeconds(4));
         cluster.nameServers.forEach(it -> cluster.sim.network().heal(it.host, Cluster.PRODUCER_HOST));
     }

@@ -194,6 +194,12 @@ final class Oracle {
         /** When a member last joined or left. */
         long membersChanged = -1;
 
+        /** The number of running members. */
+        int members;
+
+        /** When a change of the topic's queues last made several members divide them anew. */
+        long queuesChanged = -1;
+
         /** The broker groups in which a saved offset of it has been seen. */
         final Set<String> savedIn = new HashSet<>();
 
