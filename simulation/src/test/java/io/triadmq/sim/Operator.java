@@ -329,7 +329,6 @@ final class Operator implements StepMenu.Source {
         group.archives++;
         boolean restored = group.nodes.get(0).restore(backup.source(), options);
         if (restored) {
-            changes.mayHaveRestored = true;
             storeLost(group, backup.began());
             for (Node node : group.nodes.subList(1, group.nodes.size())) {
                 if (!node.restore(backup.source(), options)) {

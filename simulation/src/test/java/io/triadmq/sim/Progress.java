@@ -31,9 +31,6 @@ final class Progress implements StepMenu.Source {
 
     private static final Duration NAME_SERVER_START = Duration.ofSeconds(4);
 
-    /** How far a new consumer group goes back if a broker group of the route does not answer at its start. */
-    private static final Duration START_IN_DOUBT = Duration.ofMinutes(1);
-
     private static final int MAX_CHECKS = 3;
     private static final int PLAIN_SENDS_PER_SECOND = 6;
 
@@ -143,17 +140,12 @@ final class Progress implements StepMenu.Source {
 
         void run() {
             checks++;
-            // A consumer that gets no route at its start goes back a minute, which may be before a barrier.
             sim.sleep(NAME_SERVER_START);
             List<Reader> readers = new ArrayList<>(oracle.readers);
             readers.removeIf(it -> !it.topic.equals(topic) || !consumers.hasMember(it) || mayWaitForOrder(it));
             Style unordered = sim.random("check " + checks).nextBoolean() ? Style.CONCURRENT : Style.SHARED;
-            boolean mayGoBackToChange = sim.nanos() - operator.changes.last < START_IN_DOUBT.toNanos()
-                    && cluster.groups.stream().anyMatch(Progress.this::isRoutedButSilent);
             Reader orderly = consumers.add(new Reader("new-orderly-" + checks, topic, Style.ORDERLY, true));
-            boolean mayStartEarlier =
-                    mayGoBackToChange || operator.changes.mayHaveRestored || operator.changes.changedQueuesNearAnOutage;
-            if (!(mayStartEarlier && mayWaitForOrder(orderly))) {
+            if (!mayWaitForOrder(orderly)) {
                 readers.add(orderly);
             }
             readers.add(consumers.add(new Reader("new-unordered-" + checks, topic, unordered, true)));

@@ -68,8 +68,7 @@ final class LayoutAssembly {
                     ? catalog.memberClient.ask(group, new PeerCall.Probe(name, topic == null ? 0 : topic.id()))
                     : legacy.layoutPeers.status(group, name);
         };
-        BarrierReleases releases =
-                new BarrierReleases(state.offsets(), state.catalog(), store, services.layouts.placements());
+        BarrierReleases releases = new BarrierReleases(state.offsets(), store, services.layouts.placements());
         LayoutMonitor monitor = new LayoutMonitor(
                 state.topics(),
                 state.catalog(),

@@ -14,7 +14,6 @@ import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.broker.store.state.LayoutRows;
 import io.triadmq.broker.store.state.QueueLocks;
 import io.triadmq.broker.store.state.TopicTable;
-import io.triadmq.protocol.body.ConsumeFromWhere;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.env.Environment;
@@ -27,7 +26,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,22 +179,6 @@ public final class BarrierGate implements ReadLimits {
     Reader reader(String consumerGroup, QueueId queue) {
         Reader reader = readers(queue.topicId()).get(new GroupQueue(consumerGroup, queue.number()));
         return reader == null || reader.lastReset() != offsets.lastReset(consumerGroup, queue) ? null : reader;
-    }
-
-    /**
-     * Whether all consumers of a consumer group start at the end, and have read no queue of this broker group before
-     * the last barrier. The answer holds only if this node has led since the consumer group began.
-     */
-    boolean beganAtEnd(String consumerGroup, TopicSettings topic, LayoutState layout) {
-        List<ConsumerMember> members = directory.members(consumerGroup);
-        LayoutState.Barrier last = layout.barriers().get(layout.barriers().size() - 1);
-        return !members.isEmpty()
-                && members.stream()
-                        .allMatch(member -> member.consumeFromWhere() == ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET)
-                && IntStream.range(0, topic.readQueues()).allMatch(number -> {
-                    Reader reader = reader(consumerGroup, new QueueId(topic.id(), number));
-                    return last.endOf(number) == 0 || (reader != null && reader.start() >= last.endOf(number));
-                });
     }
 
     /** The consumer groups that have offsets in the topic, or have asked for it. */

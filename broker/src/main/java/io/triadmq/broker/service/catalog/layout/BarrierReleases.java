@@ -2,8 +2,6 @@ package io.triadmq.broker.service.catalog.layout;
 
 import io.triadmq.broker.service.catalog.copy.Placements;
 import io.triadmq.broker.service.catalog.topic.GroupValidator;
-import io.triadmq.broker.store.catalog.Catalog;
-import io.triadmq.broker.store.catalog.CatalogRecord;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumerOffsets;
@@ -25,14 +23,11 @@ import java.util.stream.IntStream;
  */
 public final class BarrierReleases {
     private final ConsumerOffsets offsets;
-    private final Catalog catalog;
     private final LayoutStore store;
     private final Supplier<Placements> placements;
 
-    public BarrierReleases(
-            ConsumerOffsets offsets, Catalog catalog, LayoutStore store, Supplier<Placements> placements) {
+    public BarrierReleases(ConsumerOffsets offsets, LayoutStore store, Supplier<Placements> placements) {
         this.offsets = offsets;
-        this.catalog = catalog;
         this.store = store;
         this.placements = placements;
     }
@@ -64,7 +59,6 @@ public final class BarrierReleases {
      * @param asked the state before the broker groups were asked. Their answers say nothing about a later barrier
      * @param resets the consumer groups to check, each with its {@link #lastReset} from before the broker groups were
      *     asked
-     * @param beganAtEnd whether a consumer group is known to have started at the end of the topic here
      * @param waits receives each consumer group that may not pass all barriers, with the reason
      */
     CompletableFuture<Boolean> update(
@@ -72,7 +66,6 @@ public final class BarrierReleases {
             LayoutState asked,
             Map<String, Long> resets,
             Map<String, LayoutStatus> statuses,
-            Predicate<String> beganAtEnd,
             BiConsumer<String, String> waits) {
         Predicate<String> hasLeft = group -> placements.get().hasLeft(topic, group);
         return store.runSerially(topic, now -> {
@@ -94,14 +87,8 @@ public final class BarrierReleases {
             } else {
                 resets.forEach((group, reset) -> {
                     LayoutStore.Release before = store.release(topic, group);
-                    LayoutStatus.Progress progress = progress(
-                            now,
-                            statuses,
-                            status -> status.progressOf(group),
-                            Math.max(
-                                    before.after(reset),
-                                    reset == 0 && beganAtEnd.test(group) ? passedAtStart(topic, group, now) : 0),
-                            hasLeft);
+                    LayoutStatus.Progress progress =
+                            progress(now, statuses, status -> status.progressOf(group), before.after(reset), hasLeft);
                     LayoutStore.Release release = new LayoutStore.Release(progress.passed(), reset, before.forced());
                     if (!release.equals(before)) {
                         writes.add(store.putRelease(topic, group, release));
@@ -117,17 +104,9 @@ public final class BarrierReleases {
     }
 
     /**
-     * The last barrier that existed when a consumer group started at the end. The consumer group needs no message
-     * before that barrier in any broker group.
-     */
-    private long passedAtStart(String topic, String group, LayoutState now) {
-        CatalogRecord.Subscription known =
-                catalog.get(CatalogRecord.Subscription.keyOf(topic, group), CatalogRecord.Subscription.class);
-        return !catalog.hasOwner() ? 0 : known == null ? now.lastBarrier() : 2 * known.epoch() + 1;
-    }
-
-    /**
-     * Combines the broker groups' statuses into the last barrier that a consumer group has reached everywhere.
+     * Combines the broker groups' statuses into the last barrier that a consumer group has reached everywhere. Even a
+     * consumer group that starts at the end waits for a silent broker group, because it may start before the barrier
+     * there.
      *
      * @param before the last barrier passed so far; a broker group that does not answer cannot lower it
      */

@@ -86,14 +86,6 @@ public final class LayoutMonitor {
 
         final Map<String, Observation> resets = new HashMap<>();
 
-        /**
-         * The consumer groups that already read the topic at the first round of {@link #term}. This leader has not seen
-         * where they began: their first pull here may follow messages from before a barrier.
-         */
-        Set<String> inherited = new TreeSet<>();
-
-        long term = -1;
-
         /** These three are also read for the conditions. */
         volatile @Nullable Observation held;
 
@@ -165,11 +157,6 @@ public final class LayoutMonitor {
     private CompletableFuture<Boolean> round(String name, Watch watch) {
         LayoutState now = store.get(name);
         TopicSettings topic = topicTable.get(name);
-        long term = leadership.current().term();
-        if (topic != null && watch.term != term) {
-            watch.term = term;
-            watch.inherited = gate.consumerGroups(topic.id());
-        }
         long pending = reports.pendingId(name, now);
         watch.pending = pending == 0 ? null : observe(watch.pending, pending);
         if (pending != 0 && (now.pending() != null || now.epoch() < moveOf(name).epoch())) {
@@ -200,8 +187,6 @@ public final class LayoutMonitor {
 
     private CompletableFuture<Boolean> poll(TopicSettings topic, LayoutState now, Watch watch) {
         watch.polled = observe(null, now.changeId());
-        // A later consumer group with the name of a deleted one is new.
-        watch.inherited.retainAll(gate.consumerGroups(topic.id()));
         Map<String, Long> resets = settledResets(topic, watch);
         Set<String> groups =
                 new TreeSet<>(QueueLayout.parse(now.layout()).queues().keySet());
@@ -214,17 +199,11 @@ public final class LayoutMonitor {
                     }
 
                     Map<String, Boolean> held = gate.active(topic.id());
-                    return releases.update(
-                            topic.name(),
-                            now,
-                            resets,
-                            statuses,
-                            group -> !watch.inherited.contains(group) && gate.beganAtEnd(group, topic, now),
-                            (group, reason) -> {
-                                if (held.getOrDefault(group, false)) {
-                                    waits.put(group, observe(watch.waits.get(group), reason));
-                                }
-                            });
+                    return releases.update(topic.name(), now, resets, statuses, (group, reason) -> {
+                        if (held.getOrDefault(group, false)) {
+                            waits.put(group, observe(watch.waits.get(group), reason));
+                        }
+                    });
                 })
                 .whenComplete((done, failure) -> watch.waits = waits);
     }

@@ -18,9 +18,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Keys move while broker-b still has their older messages. Then broker-b stops, and broker-a gets a new leader. */
+/** Keys move while broker-b still has their older messages, and an orderly consumer group starts at the end of the topic. */
 @Tag("system")
-final class BarrierAfterFailoverIT {
+final class NewGroupAtBarrierIT {
     private static final int KEYS = 20;
 
     private final List<String> received = new ArrayList<>();
@@ -42,35 +42,64 @@ final class BarrierAfterFailoverIT {
             sim.sleep(Duration.ofSeconds(10));
 
             restartBrokerA();
-            assertEquals(
-                    List.of(),
-                    received.stream().filter(it -> it.startsWith("new")).toList());
+            assertEquals(0, received("new"), received.toString());
 
             node(1).start();
             assertTrue(Run.await(sim, Duration.ofSeconds(60), () -> received.size() >= 2 * KEYS));
-            for (int key = 0; key < KEYS; key++) {
-                int old = received.indexOf("old" + key);
-                assertTrue(old >= 0 && old < received.indexOf("new" + key), received.toString());
-            }
+            assertNoOlderAfterNewer();
         });
     }
 
+    /** The client goes back a minute in broker-b, because it could not ask for the end there. */
     @Test
-    void groupThatBeginsUnderTheNextLeader_waitsForNoBrokerGroup() {
+    void groupThatBeginsWhileABrokerGroupIsDown_getsNoOlderMessageAfterANewerOne() {
         Simulation.run(1, sim -> {
             start(sim);
             send("old");
             expand();
             node(1).stop();
-            restartBrokerA();
+            sim.sleep(Duration.ofSeconds(10));
+
+            consume();
+            int sent = send("new");
+            sim.sleep(Duration.ofSeconds(10));
+            node(1).start();
+            sim.sleep(Duration.ofSeconds(60));
+
+            assertTrue(sent > 0 && received("old") > 0, received.toString());
+            assertEquals(sent, received("new"));
+            assertNoOlderAfterNewer();
+        });
+    }
+
+    @Test
+    void groupThatBeginsWhileAllBrokerGroupsRun_passesAtOnce_andStaysReleasedDuringAnOutage() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            send("old");
+            expand();
 
             consume();
             send("new");
-            sim.sleep(Duration.ofSeconds(10));
+            assertTrue(Run.await(sim, Duration.ofSeconds(3), () -> received("new") == KEYS), received.toString());
 
-            assertFalse(received.isEmpty());
-            assertTrue(received.stream().allMatch(it -> it.startsWith("new")), received.toString());
+            node(1).stop();
+            restartBrokerA();
+            int sent = send("later");
+            assertTrue(sent > 0 && Run.await(sim, Duration.ofSeconds(30), () -> received("later") == sent));
+            assertEquals(0, received("old"));
         });
+    }
+
+    private long received(String prefix) {
+        return received.stream().filter(it -> it.startsWith(prefix)).distinct().count();
+    }
+
+    private void assertNoOlderAfterNewer() {
+        for (int key = 0; key < KEYS; key++) {
+            int newer = received.indexOf("new" + key);
+            assertTrue(newer < 0 || received.indexOf("old" + key) < newer, "key " + key + " in " + received);
+        }
     }
 
     private void start(Simulation sim) {
@@ -96,8 +125,9 @@ final class BarrierAfterFailoverIT {
         cluster.sim.sleep(Duration.ofSeconds(20));
     }
 
-    /** Sends one message of each key whose broker group runs. */
-    private void send(String prefix) {
+    /** Sends one message of each key whose broker group runs, and returns their number. */
+    private int send(String prefix) {
+        List<Integer> stored = new ArrayList<>();
         cluster.sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
             try (Producer producer = Producer.builder("producers")
                     .nameServers(cluster.addresses())
@@ -105,12 +135,14 @@ final class BarrierAfterFailoverIT {
                 for (int key = 0; key < KEYS; key++) {
                     try {
                         producer.send(new Message("Orders", (prefix + key).getBytes(UTF_8)).withShardingKey("k" + key));
+                        stored.add(key);
                     } catch (SendRefusedException e) {
                         assertFalse(cluster.isWhole(), e.toString());
                     }
                 }
             }
         });
+        return stored.size();
     }
 
     private void consume() {
