@@ -40,8 +40,14 @@ final class SessionCounter {
         OPEN,
         /** The session answered, and has no such transaction. */
         NOT_OPEN,
-        /** The connection is closed or broken, or may lead to another session than the transaction's. */
-        UNKNOWN
+        /** The connection works, but a pooler may have given it another session than the transaction's. */
+        OTHER_SESSION,
+        /** The connection is closed or broken. */
+        NO_ANSWER;
+
+        boolean leavesOutcomeUnknown() {
+            return this == OTHER_SESSION || this == NO_ANSWER;
+        }
     }
 
     private record LockMode(String sql, String nameInPgLocks) {}
@@ -196,15 +202,21 @@ final class SessionCounter {
                 session.commit();
             }
             return new SessionInspection(
-                    mayBeOtherSession ? TransactionState.UNKNOWN : TransactionState.NOT_OPEN, committedMessages);
+                    mayBeOtherSession ? TransactionState.OTHER_SESSION : TransactionState.NOT_OPEN, committedMessages);
         } catch (SQLException e) {
             if (wasBegunByInspection(session, wasIdle)) {
                 rollBackQuietly(session);
             }
-            return new SessionInspection(
-                    SQLSTATE_ABORTED.equals(e.getSQLState()) ? TransactionState.NOT_OPEN : TransactionState.UNKNOWN,
-                    committedMessages);
+            return new SessionInspection(stateAfter(e), committedMessages);
         }
+    }
+
+    private static TransactionState stateAfter(SQLException failure) {
+        return switch (String.valueOf(failure.getSQLState())) {
+            case SQLSTATE_ABORTED -> TransactionState.NOT_OPEN;
+            case SQLSTATE_UNKNOWN_SETTING -> TransactionState.OTHER_SESSION;
+            default -> TransactionState.NO_ANSWER;
+        };
     }
 
     private static boolean wasBegunByInspection(Connection session, boolean wasIdle) {

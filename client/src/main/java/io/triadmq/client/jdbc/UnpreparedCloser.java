@@ -118,8 +118,11 @@ final class UnpreparedCloser {
 
     private void closeBySessionCounter(SessionCounter session) {
         SessionInspection inspection = session.inspect();
-        if (inspection.state() == TransactionState.UNKNOWN && !managed) {
+        if (inspection.state().leavesOutcomeUnknown() && !managed) {
             context.counterPolicy().recordUnknownOutcome();
+        }
+        // While the caller holds a working connection, a request for a second one could wait for an exhausted pool.
+        if (inspection.state() == TransactionState.NO_ANSWER && !managed) {
             inspection = inspectPooledSession(session, inspection);
         }
         if (recordOutcome(inspection) == Resolution.COMMIT) {

@@ -23,6 +23,8 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -284,6 +286,33 @@ class JdbcOnPostgresIT extends JdbcServerContract {
             assertFalse(count.startsWith(next.id()), "the count still depends on the session");
             connection.commit();
             assertThrows(IllegalStateException.class, next::close);
+        }
+
+        expectDelivered("a");
+    }
+
+    @Test
+    void behindPgBouncer_closeAfterAPlainRollback_needsNoSecondConnection() throws Exception {
+        assumeTrue(PgBouncer.isInstalled(), "pgbouncer is not installed");
+        Thread caller = Thread.currentThread();
+        AtomicInteger borrowed = new AtomicInteger();
+        DataSource counting = intercept(DataSource.class, pool, "getConnection", () -> {
+            borrowed.addAndGet(Thread.currentThread() == caller ? 1 : 0);
+            return pool.getConnection();
+        });
+        try (JdbcProducer sender = builder(topic, counting).build();
+                PgBouncer bouncer = PgBouncer.start(server());
+                Connection connection = DriverManager.getConnection(bouncer.inFrontOf(url))) {
+            connection.setAutoCommit(false);
+            Sql.execute(connection, REPEATABLE_READ);
+            try (JdbcTransaction tx = sender.join(connection)) {
+                tx.send(message("rolled back"));
+                connection.rollback();
+                borrowed.set(0);
+            }
+            assertEquals(0, borrowed.get());
+
+            sender.run(tx -> tx.send(message("a")));
         }
 
         expectDelivered("a");
