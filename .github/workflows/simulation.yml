@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [new seeds, planted bugs]
+        job: [new seeds, damaged archives, planted bugs]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     env:
@@ -32,5 +32,7 @@ jobs:
       # Each run has its own range of seeds, and a re-run repeats that range.
       - if: matrix.job == 'new seeds'
         run: .ci/sim $((10000000 + GITHUB_RUN_NUMBER * 5000)) 5000
+      - if: matrix.job == 'damaged archives'
+        run: .ci/sim $((10000000 + GITHUB_RUN_NUMBER * 500)) 500 -Dsim.archiveDamage=true
       - if: matrix.job == 'planted bugs'
         run: .ci/plants

@@ -19,11 +19,14 @@ import javax.tools.ToolProvider;
 /**
  * A small edit of the product's source that breaks a guarantee. Its file has free text, and then for each edit a line {@code @ PATH},
  * the old lines behind {@code -} and the new ones behind {@code +}. The old text must occur once; white space does not count.
+ *
+ * @param options the simulation's properties under which the bug is sought; each is a line that starts with {@code with -D}
  */
-record PlantedBug(String name, List<Edit> edits) {
+record PlantedBug(String name, List<Edit> edits, List<String> options) {
     static final Path CATALOGUE = Path.of(".ci", "planted-bugs");
 
     private static final String SUFFIX = ".bug";
+    private static final Pattern OPTION = Pattern.compile("(?m)^with (-D\\S+)");
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
 
     /** @param file relative to the repository's root */
@@ -64,7 +67,9 @@ record PlantedBug(String name, List<Edit> edits) {
             throw new IllegalArgumentException(
                     name + ": expected a line \"@ PATH\", and after it the old text behind \"-\"");
         }
-        return new PlantedBug(name, edits);
+        List<String> options =
+                OPTION.matcher(text).results().map(it -> it.group(1)).toList();
+        return new PlantedBug(name, edits, options);
     }
 
     private static String linesBehind(String mark, String section) {

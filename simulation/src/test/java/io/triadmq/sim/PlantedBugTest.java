@@ -43,6 +43,17 @@ final class PlantedBugTest {
     }
 
     @Test
+    void option_countsOnlyOnItsOwnLine() {
+        PlantedBug bug = PlantedBug.parse("bug", """
+                It is also found with -Dsim.producer=named.
+                with -Dsim.archiveDamage=true
+                @ A.java
+                - c();
+                """);
+        assertEquals(List.of("-Dsim.archiveDamage=true"), bug.options());
+    }
+
+    @Test
     void oldTextThatOccursTwice_isRefused(@TempDir Path root) throws IOException {
         Files.writeString(root.resolve("A.java"), "c(); c();");
         PlantedBug bug = PlantedBug.parse("bug", "@ A.java\n- c();\n");

@@ -21,13 +21,16 @@ import java.util.regex.Pattern;
  * .ci/plants} starts it in the repository's root.
  */
 public final class Plants {
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final Pattern FAILURE = Pattern.compile("(?m)^seed (\\d+): (\\w+)");
 
     private final long first = Long.getLong("plants.first", 1);
     private final int seeds = Integer.getInteger("plants.seeds", 200);
 
-    /** By seed: whether it passes without a planted bug. */
-    private final Map<Long, Boolean> controls = new HashMap<>();
+    private record Control(List<String> options, long seed) {}
+
+    /** Whether a seed passes without a planted bug. */
+    private final Map<Control, Boolean> controls = new HashMap<>();
 
     private Plants() {}
 
@@ -67,16 +70,13 @@ public final class Plants {
     private boolean search(PlantedBug bug, Path classes) throws IOException, InterruptedException {
         long end = first + seeds;
         for (long from = first; from < end; ) {
-            String output = simulate(classes, from, end - from);
+            String output = simulate(classes + File.pathSeparator + CLASS_PATH, bug.options(), from, end - from);
             Matcher failure = FAILURE.matcher(output);
             if (!failure.find()) {
-                if (!output.contains(" seeds failed")) {
-                    throw new IllegalArgumentException("the simulation has ended early:\n" + output);
-                }
                 break;
             }
             long seed = Long.parseLong(failure.group(1));
-            if (controls.computeIfAbsent(seed, it -> Run.random(it).violations.isEmpty())) {
+            if (passes(new Control(bug.options(), seed))) {
                 List<String> kinds =
                         FAILURE.matcher(output).results().map(it -> it.group(2)).toList();
                 System.out.printf(
@@ -93,13 +93,23 @@ public final class Plants {
         return false;
     }
 
+    private boolean passes(Control control) throws IOException, InterruptedException {
+        if (!controls.containsKey(control)) {
+            String output = simulate(CLASS_PATH, control.options(), control.seed(), 1);
+            controls.put(control, !FAILURE.matcher(output).find());
+        }
+        return controls.get(control);
+    }
+
     /** The other JVM gets this one's options, which include the {@code sim.*} properties. */
-    private static String simulate(Path classes, long from, long count) throws IOException, InterruptedException {
+    private static String simulate(String classPath, List<String> options, long from, long count)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Dsim.shrink=0", "-Dsim.failFast=true"));
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of("-cp", classes + File.pathSeparator + System.getProperty("java.class.path")));
+        command.addAll(options);
+        command.addAll(List.of("-cp", classPath));
         command.addAll(List.of(Simulate.class.getName(), Long.toString(from), Long.toString(count)));
         Process simulation =
                 new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -108,6 +118,9 @@ public final class Plants {
         String output = new String(simulation.getInputStream().readAllBytes(), UTF_8);
         simulation.waitFor();
         Runtime.getRuntime().removeShutdownHook(stop);
+        if (!output.contains(" seeds failed") && !FAILURE.matcher(output).find()) {
+            throw new IllegalArgumentException("the simulation has ended early:\n" + output);
+        }
         return output;
     }
 }
