@@ -16,6 +16,9 @@
     <properties>
         <!-- No test here has this tag, so none runs without -Psystem or -Dgroups. -->
         <groups>system</groups>
+        <!-- The release gate raises this for this module alone; -Dtest.jvms would apply to all modules. -->
+        <system.test.jvms>2</system.test.jvms>
+        <test.jvms>${system.test.jvms}</test.jvms>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
     </properties>
