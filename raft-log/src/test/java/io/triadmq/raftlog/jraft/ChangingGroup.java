@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -148,6 +149,14 @@ final class ChangingGroup implements AutoCloseable {
                                 .equals(ids(voters));
             });
         }
+    }
+
+    /** A node writes its roster file in the background, and then tells its listeners. A crash does not wait for that. */
+    void awaitRosterFile(int node) {
+        Roster current = nodes.log(node).roster();
+        AtomicReference<Roster> written = new AtomicReference<>();
+        nodes.log(node).onRosterChange(written::set);
+        Group.awaitTrue("n" + node + " has written its roster file", () -> current.equals(written.get()));
     }
 
     void awaitWait(int node, String words) {

@@ -279,6 +279,8 @@ class MembershipIT {
             group.add(1, 2);
             group.promote(1, 2);
             group.awaitVoters(0, 1, 2);
+            // A real refill writes the roster file before its first entry.
+            group.awaitRosterFile(0);
             group.crash(0, 1, 2);
             DirectoryTrees.delete(nodes.directory(0).resolve("log"));
             copy(root.resolve("early-log"), nodes.directory(0).resolve("log"));
