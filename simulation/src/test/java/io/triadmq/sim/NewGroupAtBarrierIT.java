@@ -91,6 +91,30 @@ final class NewGroupAtBarrierIT {
         });
     }
 
+    @Test
+    void groupThatBeginsDuringAnElection_waitsOnlyForTheNewLeader() {
+        Simulation.run(1, sim -> {
+            start(sim, 3);
+            send("old");
+            expand();
+            Cluster.Group brokerB = cluster.groups.get(1);
+            brokerB.servingLeader().orElseThrow().crash();
+            List<Cluster.Node> survivors =
+                    brokerB.nodes.stream().filter(Cluster.Node::runs).toList();
+            // A simulated election takes no time, so the cut makes it last until the consumer runs.
+            sim.network().cut(survivors.get(0).host, survivors.get(1).host);
+
+            consume();
+            sim.sleep(Duration.ofSeconds(3));
+            assertTrue(brokerB.servingLeader().isEmpty(), "the election has ended too early");
+            sim.network().healAll();
+            assertEquals(KEYS, send("new"));
+
+            assertTrue(Run.await(sim, Duration.ofSeconds(10), () -> received("new") == KEYS), received.toString());
+            assertNoOlderAfterNewer();
+        });
+    }
+
     private long received(String prefix) {
         return received.stream().filter(it -> it.startsWith(prefix)).distinct().count();
     }
@@ -103,7 +127,11 @@ final class NewGroupAtBarrierIT {
     }
 
     private void start(Simulation sim) {
-        cluster = new Cluster(sim, new History.Setup(List.of(1, 1), 1, false));
+        start(sim, 1);
+    }
+
+    private void start(Simulation sim, int nodesOfBrokerB) {
+        cluster = new Cluster(sim, new History.Setup(List.of(1, nodesOfBrokerB), 1, false));
         cluster.nameServers.forEach(Cluster.Machine::start);
         cluster.nodes().forEach(Cluster.Node::start);
         sim.sleep(Duration.ofSeconds(5));
