@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ public final class OneBroker implements AutoCloseable {
     private final List<Broker> brokers = new ArrayList<>();
 
     private final boolean grpc;
+    private final Map<String, String> moreSettings;
 
     public OneBroker(Path directory) throws IOException {
         this(directory, false);
@@ -35,36 +37,31 @@ public final class OneBroker implements AutoCloseable {
 
     /** @param grpc whether the brokers also serve gRPC, on free ports */
     public OneBroker(Path directory, boolean grpc) throws IOException {
+        this(directory, grpc, Map.of());
+    }
+
+    /** @param moreSettings are added to those of each broker */
+    public OneBroker(Path directory, boolean grpc, Map<String, String> moreSettings) throws IOException {
         this.grpc = grpc;
+        this.moreSettings = moreSettings;
         nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5_000));
         join("broker-a", directory);
     }
 
     /** Starts a broker that is a group of its own. */
     public void join(String brokerName, Path directory) throws IOException {
-        brokers.add(Broker.start(
-                BrokerConfig.of(
-                        Map.of(
-                                "brokerName",
-                                brokerName,
-                                "bindAddress",
-                                "127.0.0.1",
-                                "listenPort",
-                                "0",
-                                "raftPort",
-                                Integer.toString(freePort()),
-                                "grpcPort",
-                                Integer.toString(grpc ? freePort() : 0),
-                                "namesrvAddr",
-                                nameServers(),
-                                "mappedFileSizeCommitLog",
-                                "1048576",
-                                "storePathRootDir",
-                                directory.toString()),
-                        directory),
-                cause -> {
-                    throw new AssertionError("broken", cause);
-                }));
+        Map<String, String> settings = new HashMap<>(moreSettings);
+        settings.put("brokerName", brokerName);
+        settings.put("bindAddress", "127.0.0.1");
+        settings.put("listenPort", "0");
+        settings.put("raftPort", Integer.toString(freePort()));
+        settings.put("grpcPort", Integer.toString(grpc ? freePort() : 0));
+        settings.put("namesrvAddr", nameServers());
+        settings.put("mappedFileSizeCommitLog", "1048576");
+        settings.put("storePathRootDir", directory.toString());
+        brokers.add(Broker.start(BrokerConfig.of(settings, directory), cause -> {
+            throw new AssertionError("broken", cause);
+        }));
     }
 
     /** Stops the broker that was started first. */
