@@ -49,7 +49,7 @@ final class Cluster {
             "triad: there is no (topic|consumer group) ",
             "triad: cannot look up topic ",
             "triad: no broker group \\S+ is reported as gone",
-            "triad: the groups: this NameServer has just started",
+            "triad: the list of broker groups: this NameServer has just started",
             "triad: the NameServers know no broker group"));
 
     /** By first word. Building a parser takes longer than most commands, and one command runs at a time. */

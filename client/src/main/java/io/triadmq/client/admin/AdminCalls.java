@@ -86,7 +86,8 @@ final class AdminCalls implements AutoCloseable {
 
     /** All broker groups, by name. */
     List<GroupMembers> groups() {
-        Command answer = askNameServer(() -> Command.request(RequestCode.GET_BROKER_CLUSTER_INFO), "the groups");
+        Command answer =
+                askNameServer(() -> Command.request(RequestCode.GET_BROKER_CLUSTER_INFO), "the list of broker groups");
         nameServerVersion = answer.version();
         guests = guestsIn(answer);
         ClusterInfo info = BodyCodec.decode(answer.body(), ClusterInfo.class);

@@ -34,7 +34,7 @@ class AdminErrorsTest {
         String nobody = addressWhereNobodyListens();
         try (Admin admin = new Admin(nobody, Duration.ofSeconds(2))) {
             String why = ": no NameServer of [" + nobody + "] answers: ";
-            assertOneLine("the groups" + why, admin::groups);
+            assertOneLine("the list of broker groups" + why, admin::groups);
             assertOneLine("the list of topics" + why, admin::topics);
             assertOneLine("the route of orders" + why, () -> admin.topic("orders"));
             assertOneLine("status of " + nobody + ": ", () -> admin.nodeStatus(nobody));
