@@ -195,6 +195,27 @@ final class WrongClockIT {
         });
     }
 
+    /** The NameServer is the other witness. A machine without a working hardware clock boots with a time in the past. */
+    @ParameterizedTest
+    @CsvSource({"-5, 480, false", "-5, 480, true", "0, 480, false", "0, -1, false"})
+    void rebootBesideOneWrongWitnessOfTwo_firesTimersOnTime(
+            int ownMinutes, int witnessMinutes, boolean lateNameServer) {
+        run(List.of(1, 1), Duration.ZERO, () -> {
+            Cluster.Machine nameServer = cluster.nameServers.get(0);
+            send("in two hours", Duration.ofHours(2));
+            send("soon", Duration.ofSeconds(110));
+            pass(1);
+            nodes.forEach(Node::crash);
+            sim.setClockOffset(cluster.groups.get(1).nodes.get(0).host, Duration.ofMinutes(witnessMinutes));
+            pass(80);
+            nameServer.process.pause(Duration.ofSeconds(lateNameServer ? 6 : 0));
+            reboot(Duration.ofMinutes(ownMinutes));
+            pass(35);
+            assertOnTime();
+            assertStampIsRight(send("stamped", null));
+        });
+    }
+
     @Test
     void rebootWithoutNameServers_serves_andCountsTheDowntimeOnceOneAnswers() {
         run(List.of(1), Duration.ZERO, () -> {

@@ -291,8 +291,9 @@ public final class GroupClock extends Clock implements ClockExchange {
         if (mayStep() && (guessedFrom != CERTAIN || (downtime && witnesses.silent()))) {
             chosen = Optional.empty();
         } else if (downtime) {
-            Optional<Long> witness =
-                    witnesses.median(logOffset - stored.witnessOffset()).map(it -> it + stored.witnessOffset());
+            Optional<Long> witness = witnesses
+                    .median(logOffset - stored.witnessOffset(), !own.isEmpty())
+                    .map(it -> it + stored.witnessOffset());
             chosen = witness.flatMap(seen -> own.stream()
                             .filter(it -> ClockComparison.agree(it, seen))
                             .findFirst())
@@ -355,7 +356,11 @@ public final class GroupClock extends Clock implements ClockExchange {
                     guessed ? stored.ownOffset() : Math.abs(own) < 4 * FOLLOWED_MILLIS ? 0 : own,
                     guessed || witnesses.silent()
                             ? stored.witnessOffset()
-                            : witnesses.allow(0) ? 0 : -witnesses.median(-now).orElse(0L));
+                            : witnesses.allow(0)
+                                    ? 0
+                                    : -witnesses
+                                            .median(-now, /* hasOwnClock= */ true)
+                                            .orElse(0L));
             if (!known || next.isNear(stored)) {
                 return;
             }

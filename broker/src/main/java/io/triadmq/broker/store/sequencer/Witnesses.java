@@ -19,11 +19,17 @@ public record Witnesses(List<Long> clocks, boolean silent, boolean pending) {
         return !silent && 2 * agreeing >= clocks.size();
     }
 
-    /** The upper median of the clocks that are not before {@code least}. A node's own clock outvotes one witness of two. */
-    public Optional<Long> median(long least) {
+    /**
+     * The median of the clocks that are not before {@code least}.
+     *
+     * @param hasOwnClock whether the caller takes a clock of the broker group instead, if that is earlier. That clock then
+     *     decides a tie, and the result is the upper median. Otherwise it is the lower one, which makes nothing early.
+     */
+    public Optional<Long> median(long least, boolean hasOwnClock) {
         List<Long> possible = clocks.stream()
                 .filter(clock -> clock >= least - ClockComparison.TOLERANCE_MILLIS)
                 .toList();
-        return possible.stream().skip(possible.size() / 2).findFirst();
+        int middle = hasOwnClock ? possible.size() / 2 : (possible.size() - 1) / 2;
+        return possible.isEmpty() ? Optional.empty() : Optional.of(possible.get(middle));
     }
 }

@@ -110,7 +110,9 @@ public final class ClockService {
                         && (guessed ? -jump : Math.abs(jump)) > LARGE_JUMP_MILLIS);
         if (view.leading() && guessed && opposed && !witnesses.silent()) {
             // As at a start, the earlier of the two times that are possible counts.
-            Stream.concat(Stream.of(jump).filter(it -> it > 0), witnesses.median(0).stream())
+            Stream.concat(
+                            Stream.of(jump).filter(it -> it > 0),
+                            witnesses.median(0, /* hasOwnClock= */ jump > 0).stream())
                     .min(Long::compare)
                     .ifPresent(millis -> move(millis, "", applied -> {}));
         } else if (view.leading()
