@@ -40,13 +40,16 @@ final class LeasedMessage {
     /** When it was taken, or when the listener began with it. */
     private long since;
 
-    /** @param lease how long it is this member's, from now on and from each renewal on */
-    LeasedMessage(ReceivedMessage message, long popTime, LeaseCalls calls, Duration lease, long now) {
+    /**
+     * @param lease the length of the lease, and of each renewal
+     * @param askedAt when the member asked for the message. The lease began no earlier, however late the response came.
+     */
+    LeasedMessage(ReceivedMessage message, long popTime, LeaseCalls calls, Duration lease, long askedAt, long now) {
         this.message = message;
         this.popTime = popTime;
         this.calls = calls;
         this.lease = lease;
-        this.endsAt = now + lease.toMillis();
+        this.endsAt = askedAt + lease.toMillis();
         this.since = now;
     }
 
@@ -107,6 +110,11 @@ final class LeasedMessage {
             renewed(now, failure);
             after.complete(null);
         }));
+    }
+
+    /** Completes when no request about this message is in flight. Never fails. */
+    synchronized CompletableFuture<?> requestsEnded() {
+        return said;
     }
 
     private synchronized void renewed(long askedAt, @Nullable Throwable failure) {

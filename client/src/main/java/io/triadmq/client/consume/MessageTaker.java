@@ -61,6 +61,9 @@ final class MessageTaker {
      */
     record TakeSettings(String consumerGroup, int batch, Duration lease) {}
 
+    /** @param firstAskedAt when the first request with this id was sent; a repeated request may get that one's leases */
+    private record Attempt(String id, long firstAskedAt) {}
+
     private final ClientRuntime runtime;
     private final TakeSettings settings;
     private final String topic;
@@ -75,7 +78,7 @@ final class MessageTaker {
     private long round;
 
     /** The attempt ids of failed requests. An id is never in flight twice, or the member could get a message twice at once. */
-    private final Queue<String> failedAttempts = new ConcurrentLinkedQueue<>();
+    private final Queue<Attempt> failedAttempts = new ConcurrentLinkedQueue<>();
 
     private boolean running;
     private boolean stopped;
@@ -201,15 +204,15 @@ final class MessageTaker {
         }
         if (room > 0 && consumption.asks()) {
             Duration timeout = Duration.ofMillis(HOLD_MILLIS + SLACK_MILLIS);
-            String attempt = Objects.requireNonNullElseGet(
+            Attempt attempt = Objects.requireNonNullElseGet(
                     failedAttempts.poll(),
-                    () -> Environment.current().randomUuid().toString());
+                    () -> new Attempt(Environment.current().randomUuid().toString(), ClientRuntime.monotonicMillis()));
             String asked = runtime.requests().toLeader(group, request(room, attempt), timeout, (answer, failure) -> {
                 if (answer == null
                         || (answer.code() != ResponseCode.SUCCESS && answer.code() != ResponseCode.POLLING_TIMEOUT)) {
                     failedAttempts.add(attempt);
                 }
-                answered(mine, answer, failure);
+                answered(mine, attempt, answer, failure);
                 consumption.heard();
             });
             synchronized (this) {
@@ -220,7 +223,7 @@ final class MessageTaker {
         }
     }
 
-    private Command request(int room, String attempt) {
+    private Command request(int room, Attempt attempt) {
         return Command.request(RequestCode.POP_MESSAGE)
                 .with("consumerGroup", settings.consumerGroup())
                 .with("topic", topic)
@@ -232,18 +235,18 @@ final class MessageTaker {
                 .with("initMode", FROM_FIRST)
                 .with("expType", filter.isSql() ? SubscriptionData.SQL92 : SubscriptionData.TAG)
                 .with("exp", filter.expression())
-                .with("attemptId", attempt)
+                .with("attemptId", attempt.id())
                 .with("order", "false");
     }
 
-    private void answered(long mine, @Nullable Command answer, @Nullable Throwable failure) {
+    private void answered(long mine, Attempt attempt, @Nullable Command answer, @Nullable Throwable failure) {
         long pause;
         if (answer == null) {
             pause = failed(
                     mine, failure == null ? "no answer" : failure.getMessage(), ResponseCode.SERVICE_NOT_AVAILABLE);
         } else {
             pause = switch (answer.code()) {
-                case ResponseCode.SUCCESS -> found(mine, answer);
+                case ResponseCode.SUCCESS -> found(mine, attempt, answer);
                 case ResponseCode.POLLING_TIMEOUT, ResponseCode.PULL_NOT_FOUND -> worked(SHORT_PAUSE_MILLIS);
                 case ResponseCode.POLLING_FULL -> worked(LONG_PAUSE_MILLIS);
                 case ResponseCode.FLOW_CONTROL -> worked(THROTTLED_PAUSE_MILLIS);
@@ -261,12 +264,13 @@ final class MessageTaker {
         }
     }
 
-    private long found(long mine, Command answer) {
+    private long found(long mine, Attempt attempt, Command answer) {
         byte[] body = answer.body();
         try {
             hand(
                     body == null ? List.of() : StoredMessage.decodeAll(body),
-                    answer.fields().requiredLong("popTime"));
+                    answer.fields().requiredLong("popTime"),
+                    attempt.firstAskedAt());
             return worked(0);
         } catch (Throwable e) { // as above
             LOG.error("cannot process messages of {} from {}", topic, group, e);
@@ -274,14 +278,14 @@ final class MessageTaker {
         }
     }
 
-    private void hand(List<StoredMessage> records, long popTime) {
+    private void hand(List<StoredMessage> records, long popTime, long askedAt) {
         long now = ClientRuntime.monotonicMillis();
         List<LeasedMessage> wanted = new ArrayList<>(records.size());
         boolean blocked = false;
         for (StoredMessage record : records) {
             MessageQueue queue = new MessageQueue(topic, group.name(), record.queueId());
             LeasedMessage message = new LeasedMessage(
-                    runtime.namespace().received(record, queue), popTime, calls, settings.lease(), now);
+                    runtime.namespace().received(record, queue), popTime, calls, settings.lease(), askedAt, now);
             if (!filter.acceptsTag(record.tag())) {
                 var unused = message.acknowledge(); // another tag with the same hash
                 continue;

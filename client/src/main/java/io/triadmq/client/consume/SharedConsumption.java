@@ -97,8 +97,14 @@ final class SharedConsumption {
         if (late) {
             messages.forEach(this::giveBack);
         } else {
-            messages.forEach(message -> pool.submit(() -> consume(message)));
+            messages.forEach(this::submit);
         }
+    }
+
+    /** After a long poll or a slow response, only a renewal tells whether another member has got the message since. */
+    private void submit(LeasedMessage message) {
+        message.renewIfDue(ClientRuntime.monotonicMillis(), patienceMillis);
+        var unused = message.requestsEnded().thenRun(() -> pool.submit(() -> consume(message)));
     }
 
     private void consume(LeasedMessage leased) {
