@@ -120,6 +120,10 @@ public record Cluster(
         return memberMatches(group, member -> member.state() != Member.State.FORGOTTEN);
     }
 
+    public boolean isDrained(String group) {
+        return memberMatches(group, member -> member.state() == Member.State.DRAINED);
+    }
+
     public Cluster with(String group, Member member) {
         SortedMap<String, Member> changed = new TreeMap<>(members);
         changed.put(group, member);

@@ -1,5 +1,6 @@
 package io.triadmq.broker.store.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.protocol.attribute.TopicAttributes;
 import io.triadmq.protocol.body.OrderedTopicEntry;
@@ -43,11 +44,24 @@ public record Topic(
      * @param settings with the id 0, because each broker group numbers its topics itself
      * @param drainedQueues the number of write queues that a drain has taken away; else 0
      * @param restores the id of the deletion whose queues it takes from the trash; else 0
+     * @param drainedAtDeletion in the trash, whether the broker group was already drained, and so held nothing unread
      */
-    public record Part(TopicSettings settings, int drainedQueues, long restores) {
+    public record Part(
+            TopicSettings settings,
+            int drainedQueues,
+            long restores,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean drainedAtDeletion) {
+
+        public Part(TopicSettings settings, int drainedQueues, long restores) {
+            this(settings, drainedQueues, restores, false);
+        }
 
         public Part(TopicSettings settings) {
             this(settings.numbered(0, settings.name()), 0, 0);
+        }
+
+        public Part markedDrainedAtDeletion() {
+            return new Part(settings, drainedQueues, restores, true);
         }
     }
 

@@ -26,6 +26,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -166,11 +167,7 @@ public final class LocalEffects {
         TopicSettings local = membershipState.isCatalogTopic(name) ? topics.get(name) : null;
         long id = before == null ? CatalogRecord.derivedId(name) : before.id();
         if (local != null && (part == null || Objects.requireNonNull(after).id() != id)) {
-            commands.add(deleting(
-                    local,
-                    id,
-                    before == null ? "" : CatalogCodec.encode(before.withEntry(catalog.orderEntry(name))),
-                    awaited));
+            commands.add(deleting(local, id, before == null ? "" : recordForTrash(before, draft), awaited));
             local = null;
         }
         if (part != null && (local == null || !local.numbered(0, name).equals(part.settings()))) {
@@ -183,6 +180,18 @@ public final class LocalEffects {
         }
         KeyedTopics.removal(settings, after).ifPresent(commands::add);
         return commands;
+    }
+
+    /** A late copy can bring a drain together with the deletion, so a member must be drained before and after it. */
+    private String recordForTrash(Topic topic, Draft draft) {
+        Topic record = topic.withEntry(catalog.orderEntry(topic.name()));
+        for (Map.Entry<String, Topic.Part> part : topic.parts().entrySet()) {
+            String group = part.getKey();
+            if (catalog.cluster().isDrained(group) && draft.cluster().isDrained(group)) {
+                record = record.with(group, part.getValue().markedDrainedAtDeletion());
+            }
+        }
+        return CatalogCodec.encode(record);
     }
 
     private GroupCommand deleting(TopicSettings topic, long id, String record, boolean awaited) {

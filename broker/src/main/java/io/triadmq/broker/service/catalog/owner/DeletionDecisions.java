@@ -9,7 +9,6 @@ import io.triadmq.broker.service.catalog.copy.Peers;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.CatalogRecord;
-import io.triadmq.broker.store.catalog.Member;
 import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.entry.GroupRow;
 import io.triadmq.protocol.catalog.TopicUpdate;
@@ -114,6 +113,10 @@ public final class DeletionDecisions {
     public void undelete(PeerCall.Trashed deleted, String name, boolean force, boolean dryRun) {
         String what = (deleted.ofTopic() ? "topic " : "consumer group ") + deleted.name();
         Set<String> members = catalog.cluster().active();
+        // A drained member may be switched off, so the owner asks it only if it runs.
+        catalog.cluster().members().keySet().stream()
+                .filter(group -> catalog.cluster().isDrained(group) && peers.isUp(group))
+                .forEach(members::add);
         members.forEach(group -> CatalogFailure.await(CatalogFailure.succeedsWithin(1_000, peers.sync(group))));
         Map<String, PeerCall.Trashed.Part> parts = CatalogFailure.await(peers.askAll(members, deleted));
         Set<String> silent = new TreeSet<>(members);
@@ -187,7 +190,7 @@ public final class DeletionDecisions {
         // If the topic still exists, only one broker group's part was deleted. That part becomes a topic with a new id.
         boolean topicStillExists = draft.all(Topic.PREFIX, Topic.class).anyMatch(topic -> topic.id() == deleted.id());
         Topic topic = Topic.empty(topicStillExists ? LayoutChanger.newId() : deleted.id(), name);
-        Set<String> missing = new TreeSet<>();
+        Set<String> needed = new TreeSet<>();
         for (Topic record : records) {
             for (Map.Entry<String, Topic.Part> each : record.parts().entrySet()) {
                 String group = each.getKey();
@@ -196,14 +199,20 @@ public final class DeletionDecisions {
                         ? each.getValue()
                         : Objects.requireNonNull(
                                 Objects.requireNonNull(there.topic()).parts().get(group));
-                if (there != null || (!topicStillExists && draft.cluster().memberMatches(group, Member::active))) {
+                if (there != null || (!topicStillExists && draft.cluster().hasMember(group))) {
                     topic = topic.with(
                             group,
                             new Topic.Part(part.settings().numbered(0, name), part.drainedQueues(), deleted.id()));
-                    missing.add(group);
+                    if (!each.getValue().drainedAtDeletion() || !draft.cluster().isDrained(group)) {
+                        needed.add(group);
+                    }
                 }
             }
         }
+        if (!force) {
+            requireNoneDrained(draft, deleted.name(), needed);
+        }
+        Set<String> missing = new TreeSet<>(needed);
         missing.removeAll(parts.keySet());
         if (!missing.isEmpty() && !force) {
             String group = missing.iterator().next();
@@ -236,5 +245,19 @@ public final class DeletionDecisions {
         // Under another name or id, an imported topic can no longer be recognised as such.
         boolean keyed = records.stream().anyMatch(topic.isImported() ? Topic::ordered : Topic::mayBeKeyed);
         draft.put((keyed ? topic.markedOrdered() : topic).with(layout, move));
+    }
+
+    /**
+     * A deletion can end a drain, because messages in the trash count as read. No barrier waits for a drained member, so
+     * its unread messages would come out of order, or never.
+     */
+    private static void requireNoneDrained(Draft draft, String topic, Set<String> groups) {
+        for (String group : groups) {
+            if (draft.cluster().isDrained(group)) {
+                throw RefusedException.invalid("cannot undelete topic " + topic + ": broker group " + group
+                        + " has a part of it and was drained since; start it and run triad broker drain " + group
+                        + " --undo, or go on with --force");
+            }
+        }
     }
 }

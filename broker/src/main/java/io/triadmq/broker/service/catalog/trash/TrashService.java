@@ -132,7 +132,10 @@ public final class TrashService {
         }
         List<String> holders = topic == null
                 ? List.copyOf(placements.get().members())
-                : List.copyOf(recordOf(entry, topic).parts().keySet());
+                : recordOf(entry, topic).parts().entrySet().stream()
+                        .filter(part -> !part.getValue().drainedAtDeletion())
+                        .map(Map.Entry::getKey)
+                        .toList();
         return new TrashParts.Part(
                 ownGroup,
                 entry.origin().id(),
