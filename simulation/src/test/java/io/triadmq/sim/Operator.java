@@ -264,6 +264,25 @@ final class Operator implements StepMenu.Source {
         }
     }
 
+    /** Gives up what an earlier drain or {@code forget} has put at risk, if the last step has made that risk real. */
+    void afterStep() {
+        long now = cluster.sim.nanos();
+        for (Group group : cluster.groups) {
+            // A drain may end after its command. No barrier waits for a drained broker group that has stopped
+            // answering.
+            if (!group.removed
+                    && draining.contains(group.name)
+                    && !cluster.reachable().contains(group)) {
+                oracle.giveUpOrder((reader, message) -> message.isOn(group.name) && !reader.hadOffsetsAt(now));
+            }
+            // A forgotten broker group acknowledges sends until another one tells it.
+            boolean alone = cluster.groups.stream().allMatch(other -> other == group || other.isDown());
+            if (forgotten.contains(group.name) && !group.isDown() && alone) {
+                oracle.giveUpForGood(message -> message.isOn(group.name));
+            }
+        }
+    }
+
     private void forget(Group group) {
         Cluster.Result result = oracle.disrupt(
                 queue -> queue.brokerName().equals(group.name), () -> cluster.triad("triad broker forget " + group));

@@ -297,6 +297,7 @@ final class Oracle {
 
     private final Simulation sim;
     private final List<BiPredicate<Reader, Sent>> givenUp = new ArrayList<>();
+    private final List<BiPredicate<Reader, Sent>> unordered = new ArrayList<>();
 
     /** By topic: when its consumer groups may last have been lost. */
     private final Map<String, Long> resets = new HashMap<>();
@@ -435,6 +436,21 @@ final class Oracle {
     void giveUp(BiPredicate<Reader, Sent> which) {
         int count = messages.size();
         givenUp.add((reader, message) -> message.id < count && which.test(reader, message));
+    }
+
+    /** As {@link #giveUp}, but also for later sends. */
+    void giveUpForGood(Predicate<Sent> which) {
+        givenUp.add((reader, message) -> which.test(message));
+    }
+
+    /** As {@link #giveUp}, but the messages stay owed. They may only come after newer ones of their keys. */
+    void giveUpOrder(BiPredicate<Reader, Sent> which) {
+        int count = messages.size();
+        unordered.add((reader, message) -> message.id < count && which.test(reader, message));
+    }
+
+    boolean isOwedInOrder(Reader reader, Sent message) {
+        return isOwed(reader, message) && unordered.stream().noneMatch(rule -> rule.test(reader, message));
     }
 
     /** A consumer group that starts at the end may then start there again, and is owed nothing until its next start. */

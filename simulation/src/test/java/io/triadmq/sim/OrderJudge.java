@@ -31,7 +31,7 @@ final class OrderJudge implements Judge {
     private void judge(Reader reader) {
         Map<String, Sent> previous = new HashMap<>();
         for (Sent next : oracle.messages) {
-            if (next.key == null || next.acknowledged == Oracle.NEVER || !oracle.isOwed(reader, next)) {
+            if (next.key == null || next.acknowledged == Oracle.NEVER || !oracle.isOwedInOrder(reader, next)) {
                 continue;
             }
             Sent first = previous.put(next.key, next);

@@ -258,6 +258,7 @@ final class Run {
                     FaultKind.of(step.get().text()).forEach(reached::add);
                 }
                 take(cluster, step.get().text(), step.get().action());
+                operator.afterStep();
                 collectViolations(oracle, faults);
             }
         });
