@@ -186,7 +186,10 @@ final class Operator implements StepMenu.Source {
 
     /** Whether the operator wants the broker group to take sends. */
     boolean isOpen(Group group) {
-        return !group.removed && !banned.contains(group.name) && !draining.contains(group.name);
+        return !group.removed
+                && !forgotten.contains(group.name)
+                && !banned.contains(group.name)
+                && !draining.contains(group.name);
     }
 
     /** A drain that the command has not seen end may still move keys. */
