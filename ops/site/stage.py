@@ -39,12 +39,19 @@ class Pages:
         self._checkout = checkout.resolve()
         self._destination = destination
         self._staged: dict[Path, Path] = {}
+        self._unwritten_pages: list[Path] = []
 
-    def add(self, path: Path) -> Path:
+    def add(self, path: Path) -> None:
+        """Stages a page. A list holds the linked pages, because recursion through them would overflow the stack."""
+        self._stage(path)
+        while self._unwritten_pages:
+            self._write_page(self._unwritten_pages.pop())
+
+    def _stage(self, path: Path) -> Path:
         """Stages a file or directory once, and returns the path of the staged file."""
         source = self._checkout / path
         if (source / "README.md").is_file():
-            return self.add(path / "README.md")
+            return self._stage(path / "README.md")
         if path in self._staged:
             return self._staged[path]
 
@@ -52,9 +59,8 @@ class Pages:
             self._staged[path] = path
             shutil.copyfile(source, self._output(path))
         elif path.suffix == ".md":
-            # Pages link to each other, so the entry must exist before the links are followed.
             self._staged[path] = path
-            self._write_page(path)
+            self._unwritten_pages.append(path)
         elif source.is_dir():
             self._staged[path] = path / "index.md"
             self._write_listing(path)
@@ -84,7 +90,7 @@ class Pages:
             if child.is_dir():
                 items.append(f"- `{child.name}/`")
             else:
-                items.append(f"- [`{child.name}`]({quote(self.add(path / child.name).name)})")
+                items.append(f"- [`{child.name}`]({quote(self._stage(path / child.name).name)})")
         self._write_appendix(path, "\n".join(items))
 
     def _write_appendix(self, path: Path, body: str) -> None:
@@ -101,7 +107,7 @@ class Pages:
         if not source.exists() or not source.is_relative_to(self._checkout):
             self.broken_links.append(f"{page}: the link {target} leads to no file of the repository")
             return target
-        link = quote(os.path.relpath(self.add(source.relative_to(self._checkout)), page.parent))
+        link = quote(os.path.relpath(self._stage(source.relative_to(self._checkout)), page.parent))
         return f"{link}#{url.fragment}" if url.fragment else link
 
     def _write(self, path: Path, front_matter: object, text: str) -> None:

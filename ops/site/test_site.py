@@ -82,6 +82,16 @@ class BuildTest(unittest.TestCase):
         self.assertIn('href="Main.java.html"', (site / "src/index.html").read_text(encoding="utf-8"))
         self.assertTrue((site / "src/Main.java.html").is_file())
 
+    def test_long_chain_of_links_is_followed_to_its_end(self) -> None:
+        for number in range(500):
+            self.write(Path(f"chain/{number}.md"), f"[next]({number + 1}.md)")
+        self.write(Path("chain/500.md"), "The end.")
+        staged = self.checkout / "staged"
+
+        stage.Pages(self.checkout, staged).add(Path("chain/0.md"))
+
+        self.assertIn("The end.", (staged / "chain/500.md").read_text(encoding="utf-8"))
+
     def test_missing_file_fails_the_build(self) -> None:
         result = self.build("[a](src/Gone.java)")
 
