@@ -237,7 +237,8 @@ public final class Against implements Callable<Integer> {
 
     /** An older load generator lacks the loads of the rows with a link, an orderly consumer or a database. */
     private Build clientOf(Build other, List<Row> wanted) {
-        if (wanted.stream().anyMatch(row -> row.consumesInOrder() || row.needsDatabase())) {
+        if (wanted.stream()
+                .anyMatch(row -> row.exceedsStockClient() || row == Row.KEYED_SYNC_1K || row.needsDatabase())) {
             return other.withThisGenerator();
         }
         return options.hasLink(wanted) ? Build.own() : other;

@@ -107,6 +107,12 @@ public final class Bench implements Callable<Integer> {
     private TimeOptions times = new TimeOptions();
 
     @Option(
+            names = "--windows",
+            paramLabel = "N",
+            description = "Windows of each load; the median counts (default: 1).")
+    private int windows = 1;
+
+    @Option(
             names = "--pre-warm",
             paramLabel = "SECONDS",
             description = "Mixed load on each system before its first row (default: none; targets: 60).")
@@ -251,9 +257,12 @@ public final class Bench implements Callable<Integer> {
         if (quick && targets) {
             throw usage("--quick and --targets exclude each other; shorten --targets with --pre-warm and --window");
         }
+        if (windows < 1) {
+            throw usage("--windows takes 1 or more, got " + windows);
+        }
         Effort preset = targets ? Effort.TARGETS : quick ? Effort.QUICK : Effort.FULL;
         try {
-            return times.applyTo(preset).withKills(kills).withDeepBacklog(deepBacklog());
+            return times.applyTo(preset).withWindows(windows).withKills(kills).withDeepBacklog(deepBacklog());
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }

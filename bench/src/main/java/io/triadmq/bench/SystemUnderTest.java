@@ -157,7 +157,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
         if (peer != null && peer.hasProxy() != row.isGrpc()) {
             return false; // only the proxy serves gRPC, and the plain pair has the other rows
         }
-        if ((row.consumesInOrder() || row.isHotRow()) && !Report.isOurs(name)) {
+        if ((row.exceedsStockClient() || row.isHotRow()) && !Report.isOurs(name)) {
             return false;
         }
         if (isSecure()) {

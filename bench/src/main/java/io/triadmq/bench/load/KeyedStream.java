@@ -5,6 +5,7 @@ import io.triadmq.ops.load.Bodies;
 import io.triadmq.ops.load.Fields;
 import io.triadmq.ops.load.Meter;
 import io.triadmq.ops.load.Schedule;
+import io.triadmq.ops.load.SyncSends;
 import io.triadmq.ops.load.Workload;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends asynchronously with random sharding keys, while an orderly consumer checks the order of each key. A message counts when it is
+ * Sends with random sharding keys, while an orderly consumer checks the order of each key. A message counts when it is
  * consumed. Its latency runs from the send to the listener.
  */
 final class KeyedStream implements Workload {
@@ -56,7 +57,8 @@ final class KeyedStream implements Workload {
     private final Meter meter;
     private final String topic;
     private final byte[] template;
-    private final AsyncSends sends;
+    private final boolean synchronous;
+    private final Workload sends;
     private final List<Key> keys = IntStream.range(0, KEYS).mapToObj(Key::new).toList();
     private final Semaphore room = new Semaphore(MAX_UNCONSUMED);
     private final CountDownLatch firstMessages = new CountDownLatch(FIRST_MESSAGES);
@@ -69,7 +71,11 @@ final class KeyedStream implements Workload {
         this.meter = meter;
         this.topic = command.text("topic");
         this.template = Bodies.random(command.number("bytes"));
-        this.sends = new AsyncSends(this::send, new Meter(), Schedule.unlimited(), command.number("inFlight"));
+        this.synchronous = command.values().containsKey("threads");
+        this.sends = synchronous
+                ? new SyncSends(
+                        due -> send(due, error -> {}), new Meter(), Schedule.unlimited(), command.number("threads"))
+                : new AsyncSends(this::send, new Meter(), Schedule.unlimited(), command.number("inFlight"));
     }
 
     @Override
@@ -105,7 +111,12 @@ final class KeyedStream implements Workload {
                     .putInt(key.lastSent)
                     .putLong(System.nanoTime());
             try {
-                client.sendInOrder(topic, key.name, body, finished);
+                if (synchronous) {
+                    client.sendInOrder(topic, key.name, body);
+                    finished.accept(null);
+                } else {
+                    client.sendInOrder(topic, key.name, body, finished);
+                }
             } catch (Exception e) {
                 finished.accept(e);
             }

@@ -42,6 +42,11 @@ public interface MessagingClient extends AutoCloseable {
         sendAsync(topic, body, done);
     }
 
+    /** As {@link #send}, to the queue of a sharding key. */
+    default void sendInOrder(String topic, String key, byte[] body) throws Exception {
+        throw new UnsupportedOperationException("this client has no row with synchronous keyed sends");
+    }
+
     /** Sends some messages to one queue in one request; returns when all are acknowledged. */
     void sendBatch(String topic, List<byte[]> bodies) throws Exception;
 

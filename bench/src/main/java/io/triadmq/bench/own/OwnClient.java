@@ -75,6 +75,11 @@ public final class OwnClient implements MessagingClient {
                 });
     }
 
+    @Override
+    public void sendInOrder(String topic, String key, byte[] body) {
+        producer.send(new Message(topic, body).withShardingKey(key));
+    }
+
     /** The client puts messages of a queue that wait together into one request by itself. */
     @Override
     public void sendBatch(String topic, List<byte[]> bodies) {

@@ -20,6 +20,7 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
             Map.entry("once-send-1k", "Applied once, and each effect sends, 1 KiB"),
             Map.entry("ordered-sync-1k", "Ordered, one send at a time, 1 KiB"),
             Map.entry("ordered-async-1k", "Ordered, 1,024 in flight, 1 KiB"),
+            Map.entry("keyed-sync-1k", "Ordered, 128 threads, 1 KiB"),
             Map.entry("tx-1k", "Transactional, 128 threads, 1 KiB"));
 
     private static final Map<String, String> SYSTEMS = Map.of(

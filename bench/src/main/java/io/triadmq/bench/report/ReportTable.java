@@ -91,6 +91,7 @@ public final class ReportTable {
         double errors = result.figure("errors").orElse(0);
         return Stream.of(
                         result.isWarm() ? "" : "~",
+                        result.rangeInWords(),
                         result.variantInWords(),
                         result.coresInWords(),
                         eightQueues(result),

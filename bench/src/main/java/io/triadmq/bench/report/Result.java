@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -192,6 +194,45 @@ public final class Result {
     public void cores(double serverCores, double compilerCores) {
         figures.put("serverCores", serverCores);
         figures.put("serverCompilerCores", compilerCores);
+    }
+
+    /**
+     * Takes the figures of the median window, or of the worse of the two middle ones. Keeps the compared figure and the errors of all
+     * windows.
+     */
+    public void medianOf(List<Result> windows) {
+        List<Result> sorted = windows.stream().sorted(compared.worstFirst()).toList();
+        figures.putAll(sorted.get((sorted.size() - 1) / 2).figures);
+        if (windows.size() == 1) {
+            return;
+        }
+        figures.put(
+                "windows",
+                windows.stream()
+                        .map(window -> window.figure(compared.figure()).orElse(0))
+                        .toList());
+        figures.put(
+                "errors",
+                windows.stream()
+                        .mapToLong(window -> (long) window.figure("errors").orElse(0))
+                        .sum());
+        windows.stream()
+                .map(window -> window.figures.get("firstError"))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .ifPresent(first -> figures.put("firstError", first));
+    }
+
+    /** The range of the compared figure; empty for a single window. */
+    String rangeInWords() {
+        if (!(figures.get("windows") instanceof List<?> windows)) {
+            return "";
+        }
+        DoubleSummaryStatistics range = windows.stream()
+                .mapToDouble(value -> ((Number) value).doubleValue())
+                .summaryStatistics();
+        String format = compared.latency().isEmpty() ? "%d windows: %,.0f to %,.0f" : "%d windows: %.2f to %.2f ms";
+        return String.format(Locale.ROOT, format, range.getCount(), range.getMin(), range.getMax());
     }
 
     /** Takes the figures of the best window, names its variant, and keeps the compared figure of every variant. */
@@ -431,6 +472,7 @@ public final class Result {
         figure("serverCpuSecondsPerMillion")
                 .ifPresent(value -> text.append(String.format(Locale.ROOT, ", %.1f server CPU s/M", value)));
         text.append(coresInWords().isEmpty() ? "" : ", " + coresInWords());
+        text.append(rangeInWords().isEmpty() ? "" : ", " + rangeInWords());
         text.append(variantInWords().isEmpty() ? "" : ", " + variantInWords());
         figure("errors").stream()
                 .filter(errors -> errors > 0)

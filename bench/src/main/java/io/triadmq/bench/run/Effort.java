@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstWarmUp longest warm-up of a session's first row
  * @param warmUp longest warm-up of the others
  * @param window of measurement
+ * @param windows of each load; the median one counts
  * @param kills of a failover row
  * @param killSpread a kill comes within this time after its load began: clients poll routes now and then
  * @param backlog messages to consume
@@ -18,6 +19,7 @@ public record Effort(
         Duration firstWarmUp,
         Duration warmUp,
         Duration window,
+        int windows,
         int kills,
         Duration killSpread,
         long backlog,
@@ -42,36 +44,52 @@ public record Effort(
 
     public Effort(
             Duration firstWarmUp, Duration warmUp, Duration window, int kills, Duration killSpread, long backlog) {
-        this(firstWarmUp, warmUp, window, kills, killSpread, backlog, DEEP_BACKLOG);
+        this(firstWarmUp, warmUp, window, 1, kills, killSpread, backlog, DEEP_BACKLOG);
     }
 
     /** The same with another depth of the deep backlog; null: unchanged. */
     public Effort withDeepBacklog(@Nullable Long other) {
-        return other == null ? this : new Effort(firstWarmUp, warmUp, window, kills, killSpread, backlog, other);
+        return other == null
+                ? this
+                : new Effort(firstWarmUp, warmUp, window, windows, kills, killSpread, backlog, other);
     }
 
     /** The same with another limit for every warm-up; null: unchanged. */
     public Effort withWarmUp(@Nullable Duration other) {
-        return other == null ? this : new Effort(other, other, window, kills, killSpread, backlog, deepBacklog);
+        return other == null
+                ? this
+                : new Effort(other, other, window, windows, kills, killSpread, backlog, deepBacklog);
     }
 
     /** The same with another limit for the warm-up of a cold cluster; null: unchanged. */
     public Effort withFirstWarmUp(@Nullable Duration other) {
-        return other == null ? this : new Effort(other, warmUp, window, kills, killSpread, backlog, deepBacklog);
+        return other == null
+                ? this
+                : new Effort(other, warmUp, window, windows, kills, killSpread, backlog, deepBacklog);
     }
 
     /** The same with another backlog to consume; null: unchanged. */
     public Effort withBacklog(@Nullable Long other) {
-        return other == null ? this : new Effort(firstWarmUp, warmUp, window, kills, killSpread, other, deepBacklog);
+        return other == null
+                ? this
+                : new Effort(firstWarmUp, warmUp, window, windows, kills, killSpread, other, deepBacklog);
     }
 
     /** The same with another window; null: unchanged. */
     public Effort withWindow(@Nullable Duration other) {
-        return other == null ? this : new Effort(firstWarmUp, warmUp, other, kills, killSpread, backlog, deepBacklog);
+        return other == null
+                ? this
+                : new Effort(firstWarmUp, warmUp, other, windows, kills, killSpread, backlog, deepBacklog);
+    }
+
+    public Effort withWindows(int other) {
+        return new Effort(firstWarmUp, warmUp, window, other, kills, killSpread, backlog, deepBacklog);
     }
 
     /** The same with another number of kills; null: unchanged. */
     public Effort withKills(@Nullable Integer other) {
-        return other == null ? this : new Effort(firstWarmUp, warmUp, window, other, killSpread, backlog, deepBacklog);
+        return other == null
+                ? this
+                : new Effort(firstWarmUp, warmUp, window, windows, other, killSpread, backlog, deepBacklog);
     }
 }

@@ -35,6 +35,7 @@ public enum Row {
     KEYED_QUEUES_128B("keyed-queues-128b", "async, 1,024 in flight, 128 B, to 1,000 queues by sharding key", 128),
     KEYED_64_128B("keyed-64-128b", "keyed, consumed in order, 64 queues, 128 B", 128),
     KEYED_1000_128B("keyed-1000-128b", "keyed, consumed in order, 1,000 queues, 128 B", 128),
+    KEYED_SYNC_1K("keyed-sync-1k", "keyed, sync, 128 threads, consumed in order, 1 KiB", 1024),
     IDLE("idle", "nobody sends or consumes, 30 s", 1024),
     /** Late, and in no {@link PreWarm}: after transactions, a thread of RocketMQ's broker spins, which slows down later rows. */
     TX_1K("tx-1k", "transactions that commit, 128 threads, 1 KiB", 1024),
@@ -159,8 +160,8 @@ public enum Row {
         return this == QUEUES_128B || this == KEYED_QUEUES_128B;
     }
 
-    /** Whether it has an orderly consumer. TriadMQ runs such a row with its own client only, and RocketMQ does not run it. */
-    public boolean consumesInOrder() {
+    /** Whether it needs pipelined sends in order, or {@code once}. TriadMQ runs such a row with its own client only, and RocketMQ does not run it. */
+    public boolean exceedsStockClient() {
         return this == KEYED_64_128B || this == KEYED_1000_128B || appliesOnce();
     }
 
@@ -265,6 +266,7 @@ public enum Row {
             case KEYED_QUEUES_128B -> start.with("workload", "keys").with("inFlight", 1024);
             case KEYED_64_128B, KEYED_1000_128B ->
                 start.with("workload", "keyed-stream").with("inFlight", 1024);
+            case KEYED_SYNC_1K -> start.with("workload", "keyed-stream").with("threads", 128);
             case ORDERED_ASYNC_1K -> async(start, 0).with("key", "order-1");
             case NARROW_JSON_1K -> async(start, 0).with("json", true);
             case ZONES_1K -> start.with("workload", "independent").with("perSecond", 2_000);

@@ -138,8 +138,7 @@ public final class Session implements AutoCloseable {
             disk.sync(); // or this turn would pay for what the one before left in the page cache
             generator.call(row.workload(topic));
             Thread.sleep(row.runUp().toMillis());
-            Result result = newResult(row, client);
-            measureWindow(row, generator, result);
+            Result result = measureWindow(row, generator);
             generator.call("stop");
             return result;
         };
@@ -168,7 +167,8 @@ public final class Session implements AutoCloseable {
     List<Integer> clientsOf(Row row) {
         boolean needsOwnClient =
                 row.needsDatabase() && clients.stream().anyMatch(client -> !client.isStock() && !client.isGrpc());
-        boolean excludesStockClient = row.hasManyQueues() || (row.consumesInOrder() && cluster instanceof TriadCluster);
+        boolean excludesStockClient =
+                row.hasManyQueues() || (row.exceedsStockClient() && cluster instanceof TriadCluster);
         return IntStream.range(0, clients.size())
                 .filter(i -> row.isGrpc() == clients.get(i).isGrpc())
                 .filter(i -> !row.needsStockClient() || clients.get(i).isStock())
@@ -215,8 +215,10 @@ public final class Session implements AutoCloseable {
 
     private void measure(Row row, String topic, GeneratorProcess generator, Result result) throws Exception {
         switch (row) {
-            case ONCE_1K, ONCE_SEND_1K ->
-                prepareOnce(row, topic, generator, result).measure(result);
+            case ONCE_1K, ONCE_SEND_1K -> {
+                OnceMeasurement backlog = prepareOnce(row, topic, generator, result);
+                measureMedian(() -> backlog.measure(newResult(row, generators.indexOf(generator))), result);
+            }
             case CONSUME_1K, FILTER_1K -> new ConsumeMeasurement(row, this, generator, effort).run(topic, result);
             case GRPC_RECEIVE_1K ->
                 new ReceiveMeasurement(cluster, this, stock(), generator, effort).run(topic, result);
@@ -270,7 +272,7 @@ public final class Session implements AutoCloseable {
         long loggedBefore = cluster.commitLogBytes();
         if (generator.variants(row).isEmpty()) {
             startLoad(row, topic, generator, result);
-            measureWindow(row, generator, result);
+            measureMedian(() -> measureWindow(row, generator), result);
         } else {
             measureVariants(row, topic, generator, result);
         }
@@ -298,7 +300,7 @@ public final class Session implements AutoCloseable {
                 Thread.sleep(row.runUp().toMillis());
             }
             Result window = newResult(row, generators.indexOf(generator));
-            measureWindow(row, generator, window);
+            measureMedian(() -> measureWindow(row, generator), window);
             windows.put(variant, window);
         }
         result.bestOf(windows);
@@ -309,8 +311,18 @@ public final class Session implements AutoCloseable {
         void await() throws Exception;
     }
 
-    private void measureWindow(Row row, GeneratorProcess generator, Result result) throws Exception {
+    private void measureMedian(Trial window, Result result) throws Exception {
+        List<Result> windows = new ArrayList<>();
+        for (int i = 0; i < effort.windows(); i++) {
+            windows.add(window.turn());
+        }
+        result.medianOf(windows);
+    }
+
+    private Result measureWindow(Row row, GeneratorProcess generator) throws Exception {
+        Result result = newResult(row, generators.indexOf(generator));
         measureWindow(generator, () -> Thread.sleep(row.window(effort).toMillis()), result);
+        return result;
     }
 
     void measureWindow(GeneratorProcess generator, WindowEnd end, Result result) throws Exception {
@@ -357,7 +369,8 @@ public final class Session implements AutoCloseable {
         if (serversAreCold) {
             return effort.firstWarmUp();
         }
-        boolean bringsNewCode = clientIsCold || row == Row.KEYED_64_128B || row.appliesOnce();
+        boolean bringsNewCode =
+                clientIsCold || row == Row.KEYED_64_128B || row == Row.KEYED_SYNC_1K || row.appliesOnce();
         return bringsNewCode
                 ? Collections.max(List.of(effort.warmUp(), effort.firstWarmUp().dividedBy(2)))
                 : effort.warmUp();

@@ -15,7 +15,9 @@ import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
@@ -24,6 +26,7 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
+import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -89,6 +92,11 @@ public final class StockClient implements MessagingClient {
     @Override
     public void send(String topic, byte[] body) throws Exception {
         check(producer.send(new Message(topic, body)));
+    }
+
+    @Override
+    public void sendInOrder(String topic, String key, byte[] body) throws Exception {
+        check(producer.send(new Message(topic, body), new SelectMessageQueueByHash(), key));
     }
 
     @Override
@@ -225,6 +233,18 @@ public final class StockClient implements MessagingClient {
         DefaultMQPushConsumer consumer = newConsumer(group);
         consumer.subscribe(topic, "*");
         return start(consumer, sink);
+    }
+
+    @Override
+    public AutoCloseable subscribeInOrder(String topic, String group, Consumer<byte[]> sink) throws Exception {
+        DefaultMQPushConsumer consumer = newConsumer(group);
+        consumer.subscribe(topic, "*");
+        consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
+            messages.forEach(message -> sink.accept(message.getBody()));
+            return ConsumeOrderlyStatus.SUCCESS;
+        });
+        consumer.start();
+        return consumer::shutdown;
     }
 
     @Override
