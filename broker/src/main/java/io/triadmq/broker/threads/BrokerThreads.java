@@ -25,6 +25,7 @@ public final class BrokerThreads implements AutoCloseable {
     private static final int MAX_OWNER_CHANGES = 1_000;
 
     private final ScheduledExecutorService timer = Environment.current().newScheduler("timer");
+    private final ScheduledExecutorService registration = Environment.current().newScheduler("registration");
     private final ScheduledExecutorService delayedDelivery =
             Environment.current().newScheduler("timers");
     private final ScheduledExecutorService checks = Environment.current().newScheduler("checks");
@@ -45,6 +46,13 @@ public final class BrokerThreads implements AutoCloseable {
     /** For timeouts and periodic work in memory. A task must not block. */
     public ScheduledExecutorService timer() {
         return timer;
+    }
+
+    /**
+     * Only for registrations and reports to the NameServers, which drop a node after 5 s of silence. A task must not block.
+     */
+    public ScheduledExecutorService registration() {
+        return registration;
     }
 
     /** For delayed messages only, which are due to within 20 ms. */
@@ -89,7 +97,10 @@ public final class BrokerThreads implements AutoCloseable {
         return pools;
     }
 
-    /** Interrupts the background work, and waits for the threads that read the store. The timer and the pools go on. */
+    /**
+     * Interrupts the background work, and waits for the threads that read the store. The timer, the registration thread
+     * and the pools go on.
+     */
     public void stopBackgroundWork() {
         List.of(retention, discovery, delayedDelivery, checks, catalogOwner, catalogRounds, catalogWriter)
                 .forEach(ExecutorService::shutdownNow);
@@ -108,6 +119,7 @@ public final class BrokerThreads implements AutoCloseable {
     public void close() {
         stopBackgroundWork();
         timer.shutdownNow();
+        registration.shutdownNow();
         pools.close();
     }
 }

@@ -174,7 +174,7 @@ final class ClusterLayer implements ServiceLayer.OtherNodes {
                 state.topics(),
                 node.clock().outside(),
                 node.replica().log().elections(),
-                timer);
+                node.threads().registration());
 
         arrival = MigrationAssembly.arrival(node);
         registrar = MigrationAssembly.registrar(node, arrival, commands::permissionMask);

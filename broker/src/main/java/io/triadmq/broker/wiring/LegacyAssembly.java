@@ -156,7 +156,7 @@ final class LegacyAssembly implements LegacyTasks.Node {
                 stored,
                 new OwnEntry(identity, state.topics(), drain, clock),
                 cluster.rpc(),
-                timer,
+                node.threads().registration(),
                 clock);
 
         LayoutReports reports = services.catalog.layoutReports;

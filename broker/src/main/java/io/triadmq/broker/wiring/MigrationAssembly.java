@@ -35,7 +35,7 @@ final class MigrationAssembly {
                 node.roster(),
                 node.leadership(),
                 MigrationAssembly::plainClient,
-                node.threads().timer());
+                node.threads().registration());
     }
 
     static MemberArrival arrival(NodeBase node) {

@@ -108,7 +108,7 @@ final class ServiceLayer {
         /** Registers the current topics at the NameServers. Completes soon, and never with an error. */
         CompletableFuture<@Nullable Void> announceTopics();
 
-        /** Whether at least one NameServer answers, and none of those that answer knows a leader. Timer thread only. */
+        /** Whether at least one NameServer answers, and none of those that answer knows a leader. Any thread. */
         default boolean nameServersKnowNoLeader() {
             return false;
         }

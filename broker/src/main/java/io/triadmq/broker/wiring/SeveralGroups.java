@@ -62,7 +62,7 @@ final class SeveralGroups {
         this.services = services;
         this.status = status;
         ReplicaState state = node.state();
-        ScheduledExecutorService timer = node.threads().timer();
+        ScheduledExecutorService registration = node.threads().registration();
         Clock clock = node.clock();
         Supplier<Placements> placements = services.layouts.placements();
         drain = new DrainState(state.settings(), clock);
@@ -93,7 +93,7 @@ final class SeveralGroups {
                 () -> cluster.followers.ask(TriadCode.WILLING_TO_LEAD),
                 () -> isAvailable() && node.live().spreadLeaders() && !manual.isRecent(),
                 services.leaderTransfer::start,
-                timer,
+                registration,
                 Environment.current()::nanoTime);
         reporter = new GroupReporter(
                 cluster.rpc(),
@@ -103,7 +103,7 @@ final class SeveralGroups {
                 cluster.clusterIdentity::claim,
                 catalog.legacy.settings,
                 spreading,
-                timer);
+                registration);
     }
 
     private GroupReporter reporter() {
@@ -144,7 +144,8 @@ final class SeveralGroups {
         catalog.ticker.start(node.threads().timer());
         services.conditions.watch(reporter::conditions);
         services.conditions.watch(() -> drains.conditions(node.identity().group()));
-        every(LeaderSpreading.CHECK_MILLIS, spreading::check);
+        // The check shares its state with the reports to the NameServers, and reads no topic or consumer group.
+        var unused = node.threads().registration().scheduleWithFixedDelay(spreading::check, LeaderSpreading.CHECK_MILLIS, LeaderSpreading.CHECK_MILLIS, TimeUnit.MILLISECONDS);
         every(DisplacementPoll.POLL_MILLIS, catalog.displacements::poll);
 
         every(DRAIN_CHECK_MILLIS, () -> {

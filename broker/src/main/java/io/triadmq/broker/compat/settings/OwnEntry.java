@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintains this broker group's entry in the NameServers' list of expected broker groups. The entry exists while the
  * broker group holds topics and is not drained. The other broker groups store the entry too, so tools can tell when
- * this broker group is missing. Owned by the timer thread.
+ * this broker group is missing. Owned by the registration thread.
  */
 public final class OwnEntry {
     /** How many topics the entry names. A full list would change with every new topic. */

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Synchronizes the last-writer-wins cluster settings between this broker group and the NameServers. Owned by the timer
- * thread, except for {@link #change}.
+ * Synchronizes the last-writer-wins cluster settings between this broker group and the NameServers. Owned by the
+ * registration thread, except for {@link #change}.
  *
  * <p>Those settings hold the write bans and the entries of ORDER_TOPIC_CONFIG. They apply until an upgrade moves them
  * into the catalog, the cluster-wide metadata that one broker group owns.

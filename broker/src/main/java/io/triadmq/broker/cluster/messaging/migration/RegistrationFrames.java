@@ -23,7 +23,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds this node's REGISTER_BROKER for RocketMQ's NameServers. Owned by the timer thread.
+ * Builds this node's REGISTER_BROKER for RocketMQ's NameServers. Owned by the registration thread.
  *
  * <p>During a migration from RocketMQ, this node also registers at the old cluster's NameServers, so that the existing
  * clients find it.

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node registered at the NameServers of the RocketMQ cluster that is being migrated. Without a migration it has no
- * thread and no connection, and looks up one setting each second. All work runs on the timer thread.
+ * thread and no connection, and looks up one setting each second. All work runs on the registration thread.
  */
 public final class RocketMqRegistrar {
     private static final Logger LOG = LoggerFactory.getLogger(RocketMqRegistrar.class);
@@ -62,7 +62,7 @@ public final class RocketMqRegistrar {
     /** Why a NameServer does not have this node, by address. */
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
-    // Timer thread only.
+    // Registration thread only.
     private final Map<String, Link> links = new HashMap<>();
     private boolean knewLeader;
 

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * get the name as soon as the owner restarts. A node that has held the name keeps trying, because the rival only
  * reached a restarted NameServer first.
  *
- * <p>The list of NameServers may change while the broker runs. All work runs on the timer thread.
+ * <p>The list of NameServers may change while the broker runs. All work runs on the registration thread.
  */
 public final class ClaimService {
     private static final Logger LOG = LoggerFactory.getLogger(ClaimService.class);
@@ -80,12 +80,15 @@ public final class ClaimService {
     private volatile AfterClaim afterClaim = AfterClaim.NONE;
     private final Admissions admissions = new Admissions();
 
-    // Timer thread only.
+    // Registration thread only.
     private final Map<String, NameServerClaims> nameServers = new LinkedHashMap<>();
 
     private boolean left;
     private boolean claiming;
     private int periodsRegistered;
+
+    /** Updated after the outcome of each claim, and after each round of claims. */
+    private volatile boolean noLeaderKnown;
 
     /** The refusal after which this node stopped claiming; null while it claims. */
     private volatile @Nullable String gaveUp;
@@ -136,7 +139,12 @@ public final class ClaimService {
         takeovers.accepted(nameServer, claim);
     }
 
-    /** Runs on the timer thread after each claim that a NameServer has accepted. */
+    private CompletableFuture<?> beforeTopics(String nameServer, boolean hasNoTopics) {
+        updateNoLeaderKnown();
+        return afterClaim.accepted(nameServer, hasNoTopics);
+    }
+
+    /** Runs on the registration thread after each claim that a NameServer has accepted. */
     public interface AfterClaim {
         AfterClaim NONE = (nameServer, hasNoTopics) -> CompletableFuture.allOf();
 
@@ -164,6 +172,7 @@ public final class ClaimService {
 
     private void failed(String nameServer, @Nullable Command answer) {
         answered(nameServer, null, answer);
+        updateNoLeaderKnown();
         if (answer != null) {
             refused(answer);
         }
@@ -221,12 +230,16 @@ public final class ClaimService {
                         "give this broker group another brokerName or stop the other one, then restart this node"));
     }
 
-    /** Whether at least one NameServer answers, and none of those that answer knows a leader. Timer thread only. */
+    /** Whether at least one NameServer answers, and none of those that answer knows a leader. Any thread. */
     public boolean nameServersKnowNoLeader() {
+        return noLeaderKnown;
+    }
+
+    private void updateNoLeaderKnown() {
         List<NameServerClaims> answering = nameServers.values().stream()
                 .filter(NameServerClaims::isRegistered)
                 .toList();
-        return !answering.isEmpty() && answering.stream().allMatch(NameServerClaims::knowsNoLeader);
+        noLeaderKnown = !answering.isEmpty() && answering.stream().allMatch(NameServerClaims::knowsNoLeader);
     }
 
     /** Replaces the list of NameServers. */
@@ -255,7 +268,7 @@ public final class ClaimService {
                             timer,
                             answer -> failed(added, answer),
                             (claim, answer) -> accepted(added, claim, answer),
-                            hasNoTopics -> afterClaim.accepted(added, hasNoTopics))));
+                            hasNoTopics -> beforeTopics(added, hasNoTopics))));
             claimEverywhere();
         });
     }
@@ -341,6 +354,11 @@ public final class ClaimService {
     }
 
     private void claimEverywhere() {
+        claimOrWithdraw();
+        updateNoLeaderKnown();
+    }
+
+    private void claimOrWithdraw() {
         if (left) {
             return;
         }

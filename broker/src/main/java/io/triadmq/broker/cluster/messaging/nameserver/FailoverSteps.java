@@ -16,7 +16,7 @@ import java.util.Map;
 final class FailoverSteps {
     private final ElectionJournal journal;
 
-    /** By NameServer. The timer thread only. */
+    /** By NameServer. The registration thread only. */
     private final Map<String, Long> routedTerms = new HashMap<>();
 
     FailoverSteps(ElectionJournal journal) {
@@ -32,7 +32,7 @@ final class FailoverSteps {
 
     /**
      * Handles a registration (claim) that a NameServer has accepted. A node registers every second, so only its first
-     * registration as a term's leader (role "L") is recorded. Runs on the timer thread.
+     * registration as a term's leader (role "L") is recorded. Runs on the registration thread.
      */
     void accepted(String nameServer, Command claim) {
         long term = claim.fields().requiredLong(ClaimField.TERM);

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends this node's claims (registrations) to one NameServer for {@link ClaimService}. If a response shows that the
  * NameServer's topic table is outdated, the changes or the whole table follow. One request is in flight at a time.
- * Owned by the timer thread.
+ * Owned by the registration thread.
  */
 final class NameServerClaims {
     private static final Logger LOG = LoggerFactory.getLogger(NameServerClaims.class);

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *   <tr><td>a node that is not added yet, or is removed<td>never
  * </table>
  *
- * <p>Owned by the timer thread.
+ * <p>Owned by the registration thread.
  */
 public final class RouteEligibility {
     /** Long enough for a new node to hear from the members, and for an election. */

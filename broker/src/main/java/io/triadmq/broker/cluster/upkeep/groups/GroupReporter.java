@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * NameServer the rules before the topics, so that no route ignores a ban.
  *
  * <p>A report follows an accepted registration (claim), because a full NameServer closes a connection that begins with
- * anything else. Owned by the timer thread, except where said.
+ * anything else. Owned by the registration thread, except where said.
  */
 public final class GroupReporter {
 
@@ -135,7 +135,7 @@ public final class GroupReporter {
         this.timer = timer;
     }
 
-    /** Fails unless the answer is success. Completes on the timer thread. */
+    /** Fails unless the answer is success. Completes on the registration thread. */
     public static CompletableFuture<Command> call(RpcClient rpc, String address, Command request, Executor timer) {
         return rpc.invoke(address, request, TIMEOUT)
                 .thenApplyAsync(

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Moves this broker group's leadership when too many leaders of the cluster share one machine. The leader reports to
  * the NameServers the machines of the followers that could take over. The NameServers see all broker groups, and may
  * advise one of those machines. The leader hands over when all NameServers keep giving the same advice. Owned by the
- * timer thread.
+ * registration thread.
  */
 public final class LeaderSpreading {
     /** How often to call {@link #check}. */
