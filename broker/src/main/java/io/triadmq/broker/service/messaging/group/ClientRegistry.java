@@ -292,7 +292,7 @@ public final class ClientRegistry {
         long now = nanoClock.getAsLong();
         followerSenders.forEach((sender, last) -> {
             if (now - last > FOLLOWER_SENDER_TIMEOUT.toNanos() && followerSenders.remove(sender, last)) {
-                transactionSenders.forget(sender.group, sender.connection::equals);
+                transactionSenders.forget(sender.group, sender.connection);
             }
         });
     }

@@ -1,11 +1,13 @@
 package io.triadmq.broker.service.messaging.group;
 
 import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 
 /**
  * Tracks the connections that sent half messages, by producer group, as targets for transaction checks. A stock
@@ -19,7 +21,11 @@ final class TransactionSenders {
     /** Bounds the memory, because producers choose the group names. */
     private static final int MAX_GROUPS = 10_000;
 
+    /** By producer group. Changes take the lock; reads do not, because every half message reads. */
     private final Map<String, Set<ClientSession>> connections = new ConcurrentHashMap<>();
+
+    /** The reverse of {@link #connections}, so that a heartbeat need not visit all producers. Guarded by this. */
+    private final Map<ClientSession, Set<String>> groupsByConnection = new HashMap<>();
 
     /** Returns false if too many producer groups are known. */
     boolean sent(String group, ClientSession connection) {
@@ -27,15 +33,16 @@ final class TransactionSenders {
         if (known == null ? connections.size() >= MAX_GROUPS : known.contains(connection)) {
             return known != null;
         }
-        connections.compute(group, (name, old) -> {
-            Set<ClientSession> senders = old == null ? ConcurrentHashMap.newKeySet() : old;
-            senders.add(connection);
-            return senders;
-        });
+        add(group, connection);
         if (!connection.isOpen()) {
             forget(connection); // No second close event will come.
         }
         return true;
+    }
+
+    private synchronized void add(String group, ClientSession connection) {
+        connections.computeIfAbsent(group, name -> ConcurrentHashMap.newKeySet()).add(connection);
+        groupsByConnection.computeIfAbsent(connection, added -> new HashSet<>()).add(group);
     }
 
     Set<ClientSession> of(String group) {
@@ -47,8 +54,8 @@ final class TransactionSenders {
     }
 
     /** Forgets a connection that has closed, or whose heartbeat has just listed its producer groups. */
-    void forget(ClientSession connection) {
-        connections.keySet().forEach(group -> forget(group, connection::equals));
+    synchronized void forget(ClientSession connection) {
+        List.copyOf(groupsByConnection.getOrDefault(connection, Set.of())).forEach(group -> forget(group, connection));
     }
 
     /**
@@ -56,17 +63,26 @@ final class TransactionSenders {
      * on a second connection, which only the host identifies.
      */
     void left(String group, ClientSession connection) {
-        forget(group, sender -> isOfSameHost(sender.remoteAddress(), connection.remoteAddress()));
+        for (ClientSession sender : of(group)) {
+            if (isOfSameHost(sender.remoteAddress(), connection.remoteAddress())) {
+                forget(group, sender);
+            }
+        }
     }
 
     private static boolean isOfSameHost(InetSocketAddress one, InetSocketAddress other) {
         return Objects.equals(one.getAddress(), other.getAddress());
     }
 
-    void forget(String group, Predicate<ClientSession> gone) {
-        connections.computeIfPresent(group, (name, senders) -> {
-            senders.removeIf(gone);
-            return senders.isEmpty() ? null : senders;
+    synchronized void forget(String group, ClientSession connection) {
+        remove(connections, group, connection);
+        remove(groupsByConnection, connection, group);
+    }
+
+    private static <K, V> void remove(Map<K, Set<V>> index, K key, V value) {
+        index.computeIfPresent(key, (same, values) -> {
+            values.remove(value);
+            return values.isEmpty() ? null : values;
         });
     }
 }
