@@ -58,6 +58,7 @@ final class TablesInMemory {
             "store.state.RecentTopics",
             "store.apply.GroupRegistry#deletions",
             "store.apply.SettingRegistry#revision",
+            "store.apply.SharedQueueTable#leaseBalance",
             "store.catalog.Catalog#revision",
             "store.catalog.Catalog#lastChangeByKey",
             "store.catalog.Catalog#knownSequences",

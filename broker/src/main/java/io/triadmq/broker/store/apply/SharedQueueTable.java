@@ -23,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,8 @@ final class SharedQueueTable implements SharedQueues {
 
     /** Per group, per packed queue id. */
     private volatile ConcurrentHashMap<String, ConcurrentHashMap<Long, SharedQueue>> groups = new ConcurrentHashMap<>();
+
+    private final AtomicLong leaseBalance = new AtomicLong();
 
     SharedQueueTable(GaplessLogTime gaplessTime, TopicTable topics) {
         this.topics = topics;
@@ -183,7 +186,9 @@ final class SharedQueueTable implements SharedQueues {
     }
 
     void put(String group, QueueId queue, SharedQueue shared, Lease lease, StoreBatch batch) {
+        int before = shared.count();
         shared.put(lease);
+        leaseBalance.addAndGet(shared.count() - before);
         batch.put(Table.POPS, key(queue.packed(), group, lease.offset()), valueOf(lease));
     }
 
@@ -203,7 +208,9 @@ final class SharedQueueTable implements SharedQueues {
     }
 
     private void remove(String group, QueueId queue, SharedQueue shared, long offset, StoreBatch batch) {
+        int before = shared.count();
         shared.remove(offset);
+        leaseBalance.addAndGet(shared.count() - before);
         batch.delete(Table.POPS, key(queue.packed(), group, offset));
     }
 
@@ -411,6 +418,11 @@ final class SharedQueueTable implements SharedQueues {
     public int leased(String group, QueueId queue) {
         SharedQueue shared = find(group, queue);
         return shared == null ? 0 : shared.count();
+    }
+
+    @Override
+    public long leaseBalance() {
+        return leaseBalance.get();
     }
 
     @Override

@@ -86,6 +86,12 @@ public interface SharedQueues extends GroupRows {
     /** The same for all consumer groups and queues. Visits every queue. */
     long leasedInAll();
 
+    /**
+     * A counter that rises with each new lease and falls with each finished one. The difference of two readings updates
+     * {@link #leasedInAll} without a visit. The counter does not follow deletions, undeletes or snapshot installs.
+     */
+    long leaseBalance();
+
     /** Finished messages after the consumer offset. That offset waits at the first unfinished message. */
     default long acknowledgedAhead(String group, QueueId queue, long consumerOffset) {
         // Apply adds leases before it moves the next offset, so this order of reads never counts an open message.

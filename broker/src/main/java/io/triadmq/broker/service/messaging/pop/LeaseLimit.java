@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the heap that unacknowledged messages take, and reports the queues that the bound stops. A message that waits
@@ -54,10 +55,15 @@ public final class LeaseLimit {
     private final Leadership leadership;
     private final Budget budget;
 
-    /** The limit divided by the queues with leases; 0 until it is first needed. */
-    private volatile long share;
+    /**
+     * The result of a visit of all queues. Pops share it for {@link #COUNT_NANOS}, because a visit is too slow for each pop.
+     *
+     * @param balance the {@link SharedQueues#leaseBalance} at the visit
+     * @param share the limit divided by the queues with leases
+     */
+    private record Count(long leases, long balance, long share, long nanos) {}
 
-    private volatile long countedNanos;
+    private volatile @Nullable Count lastCount;
 
     /** Gives the leases at most an eighth of this JVM's heap. */
     public LeaseLimit(
@@ -97,7 +103,7 @@ public final class LeaseLimit {
 
     /** Whether the consumer group gets only redeliveries from the queue. */
     boolean isReached(String group, QueueId queue) {
-        return isReached(group, queue, sharedQueues::leasedInAll);
+        return isReached(group, queue, this::leasedInAll);
     }
 
     private boolean isReached(String group, QueueId queue, LongSupplier leasedInAll) {
@@ -107,21 +113,35 @@ public final class LeaseLimit {
 
     /** The guarantees of all queues together stay within the limit, so the leases take at most twice that. */
     private long guaranteed(int most) {
+        return Math.min(most, count().share());
+    }
+
+    /** Follows pops and acknowledgements at once, and a deletion or an undelete with the next count. */
+    private long leasedInAll() {
+        Count count = count();
+        return count.leases() + sharedQueues.leaseBalance() - count.balance();
+    }
+
+    private Count count() {
         long now = Environment.current().nanoTime();
-        if (share == 0 || now - countedNanos > COUNT_NANOS) {
+        Count count = lastCount;
+        if (count == null || now - count.nanos() > COUNT_NANOS) {
             long limit = budget.limit();
             long[] queues = {0};
             sharedQueues.forEach((group, queue, leases) -> queues[0]++);
-            // Far from the limit, a small share would only make every pop count all leases.
-            share = sharedQueues.leasedInAll() < limit / 2 ? limit : Math.max(1, limit / Math.max(1, queues[0]));
-            countedNanos = now;
+            long balance = sharedQueues.leaseBalance();
+            long leased = sharedQueues.leasedInAll();
+            // Far from the limit, every queue keeps its whole guarantee.
+            long share = leased < limit / 2 ? limit : Math.max(1, limit / Math.max(1, queues[0]));
+            count = new Count(leased, balance, share, now);
+            lastCount = count;
         }
-        return Math.min(most, share);
+        return count;
     }
 
     /** With order per key: whether the leader reads no further in the queue to find other keys. */
     boolean stopsLookahead(String group, QueueId queue) {
-        return stopsLookahead(group, queue, sharedQueues::leasedInAll);
+        return stopsLookahead(group, queue, this::leasedInAll);
     }
 
     private boolean stopsLookahead(String group, QueueId queue, LongSupplier leasedInAll) {

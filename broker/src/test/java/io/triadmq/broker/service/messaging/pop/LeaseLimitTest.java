@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class LeaseLimitTest {
     @Test
-    void conditions_doNotCountAllLeasesOncePerQueue(@TempDir Path directory) throws Exception {
+    void conditionsAndPops_doNotCountAllLeasesOncePerQueue(@TempDir Path directory) throws Exception {
         int groups = 100;
         try (TestReplica replica = TestReplica.start(directory, new MemoryCommitLog.Stored())) {
             QueueId queue = new QueueId(replica.createTopic("orders", 1), 0);
@@ -46,10 +46,19 @@ final class LeaseLimitTest {
                     groups);
 
             assertEquals(groups, limit.conditions(0).size());
+            for (int group = 0; group < groups; group++) {
+                assertTrue(limit.isReached("G" + group, queue));
+                assertTrue(limit.stopsLookahead("G" + group, queue));
+            }
 
             // Two counts are normal. A pause of the JVM adds one, because the cached share expires.
             int counts = Collections.frequency(calls, "leasedInAll");
             assertTrue(counts < groups / 2, counts + " counts");
+
+            replica.propose(new FinishMessages("G0", List.of(new LeaseId(queue, 0, 1))));
+            assertFalse(limit.isReached("G1", queue), "an acknowledgement makes room at once");
+            replica.propose(new TakeMessages("new", queue, 1, 60_000, 0, 1, List.of(0L), List.of()));
+            assertTrue(limit.isReached("G1", queue), "a pop takes the room at once");
         }
     }
 
