@@ -8,6 +8,7 @@ import io.triadmq.broker.store.kv.StoreCursor;
 import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.QueueLocks;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +33,9 @@ final class LockTable implements QueueLocks {
     /** Per group, per packed queue id. */
     private volatile ConcurrentHashMap<String, ConcurrentHashMap<Long, LockRow>> groups = new ConcurrentHashMap<>();
 
+    /** The number of rows in {@link #groups} by topic id. An expansion or a drain asks about each topic. */
+    private volatile ConcurrentHashMap<Integer, Integer> rowsByTopic = new ConcurrentHashMap<>();
+
     private final LossTable losses;
 
     LockTable(LossTable losses) {
@@ -49,7 +52,14 @@ final class LockTable implements QueueLocks {
                         .put(QueueGroupKey.queueOf(rows.key()), lock);
             }
         }
+        ConcurrentHashMap<Integer, Integer> counts = new ConcurrentHashMap<>();
+        loaded.values().forEach(locks -> locks.keySet().forEach(queue -> countRow(counts, queue, 1)));
+        rowsByTopic = counts;
         groups = loaded;
+    }
+
+    private static void countRow(Map<Integer, Integer> counts, long queue, int change) {
+        counts.merge(QueueId.unpack(queue).topicId(), change, (rows, added) -> rows + added == 0 ? null : rows + added);
     }
 
     /**
@@ -171,16 +181,18 @@ final class LockTable implements QueueLocks {
                 locks.forEach((queue, lock) -> put(group, queue, lock.withEpoch(losses.last()), locks, batch)));
     }
 
-    private static void put(
+    private void put(
             String group, long queue, LockRow lock, ConcurrentHashMap<Long, LockRow> locks, StoreBatch batch) {
         batch.put(Table.LOCKS, QueueGroupKey.of(queue, group), lock.toBytes());
-        locks.put(queue, lock);
+        if (locks.put(queue, lock) == null) {
+            countRow(rowsByTopic, queue, 1);
+        }
     }
 
     void deleteGroup(String group, StoreBatch batch) {
         ConcurrentHashMap<Long, LockRow> locks = groups.remove(group);
         if (locks != null) {
-            locks.keySet().forEach(queue -> batch.delete(Table.LOCKS, QueueGroupKey.of(queue, group)));
+            locks.keySet().forEach(queue -> deleteRow(group, queue, batch));
         }
     }
 
@@ -189,14 +201,20 @@ final class LockTable implements QueueLocks {
             for (long queue : List.copyOf(locks.keySet())) {
                 if (QueueId.unpack(queue).topicId() == topicId) {
                     locks.remove(queue);
-                    batch.delete(Table.LOCKS, QueueGroupKey.of(queue, group));
+                    deleteRow(group, queue, batch);
                 }
             }
             return locks.isEmpty() ? null : locks;
         });
     }
 
+    private void deleteRow(String group, long queue, StoreBatch batch) {
+        batch.delete(Table.LOCKS, QueueGroupKey.of(queue, group));
+        countRow(rowsByTopic, queue, -1);
+    }
+
     void deleteTopic(int topicId, StoreBatch batch) {
+        rowsByTopic.remove(topicId);
         QueueGroupKey.deleteTopic(Table.LOCKS, topicId, batch);
         groups.values().forEach(locks -> locks.keySet()
                 .removeIf(queue -> QueueId.unpack(queue).topicId() == topicId));
@@ -242,11 +260,13 @@ final class LockTable implements QueueLocks {
     }
 
     @Override
+    public boolean isTopicEverLocked(int topicId) {
+        return rowsByTopic.containsKey(topicId);
+    }
+
+    @Override
     public Set<Integer> everLockedTopics() {
-        return groups.values().stream()
-                .flatMap(locks -> locks.keySet().stream())
-                .map(queue -> QueueId.unpack(queue).topicId())
-                .collect(Collectors.toSet());
+        return new HashSet<>(rowsByTopic.keySet());
     }
 
     @Override

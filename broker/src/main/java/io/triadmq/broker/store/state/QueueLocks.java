@@ -31,6 +31,9 @@ public interface QueueLocks extends GroupRows {
     /** Whether a member of the consumer group has ever had the lock. */
     boolean wasEverLocked(String group, QueueId queue);
 
-    /** The ids of the topics in which a queue has ever been locked. Visits every lock. */
+    /** Whether any consumer group has ever locked a queue of the topic. */
+    boolean isTopicEverLocked(int topicId);
+
+    /** The ids of the topics in which a queue has ever been locked. */
     Set<Integer> everLockedTopics();
 }

@@ -59,7 +59,8 @@ public final class KeyedTopics {
         return settings.startingWith(PREFIX).values().stream().filter(name -> has(settings, catalog.topic(name)));
     }
 
-    private static boolean has(Settings settings, @Nullable Topic topic) {
+    /** Whether the topic has a marker. */
+    public static boolean has(Settings settings, @Nullable Topic topic) {
         return topic != null && settings.get(PREFIX + topic.id()) != null;
     }
 

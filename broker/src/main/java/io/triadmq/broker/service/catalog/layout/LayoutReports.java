@@ -107,7 +107,7 @@ public final class LayoutReports {
                 topic == null ? 0 : topic.writeQueues(),
                 part == null ? now.drainedQueues() : part.drainedQueues(),
                 isDraining(),
-                topic != null && (now.epoch() > 0 || isOrdered(topic, orderedReads.topicIds())),
+                topic != null && (now.epoch() > 0 || isOrdered(topic)),
                 topic != null && index.usedQueues(topic.id()) > 0,
                 featureLevel.allows(Feature.KEY_LAYOUTS),
                 obstacle(now),
@@ -137,9 +137,8 @@ public final class LayoutReports {
      */
     public Set<String> orderedTopics() {
         Map<String, String> entries = placements.get().orderEntries();
-        Set<Integer> readInOrder = orderedReads.topicIds();
         return topics.all().stream()
-                .filter(topic -> isOrdered(topic, readInOrder)
+                .filter(topic -> isOrdered(topic)
                         || (hasKeys(topic.name())
                                 && !OrderedTopicEntry.parse(entries.get(topic.name()))
                                         .isEmpty()))
@@ -155,14 +154,14 @@ public final class LayoutReports {
         return !SystemTopic.isSystem(topic) && !SystemTopic.isRetry(topic) && !SystemTopic.isDeadLetter(topic);
     }
 
-    private boolean isOrdered(TopicSettings topic, Set<Integer> readInOrder) {
+    private boolean isOrdered(TopicSettings topic) {
         return hasKeys(topic.name())
                 && (TopicAttributes.isFifo(topic.attributes())
                         || Optional.ofNullable(catalog.topic(topic.name()))
                                 .filter(Topic::keepsOrder)
                                 .isPresent()
                         || store.get(topic.name()).epoch() > 0
-                        || readInOrder.contains(topic.id())
+                        || orderedReads.includes(topic)
                         || hasMessagesFromBeforeTheImport(topic));
     }
 

@@ -3,6 +3,7 @@ package io.triadmq.broker.service.catalog.layout;
 import io.triadmq.broker.service.catalog.copy.KeyedTopics;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.model.GroupSettings;
+import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.broker.store.state.QueueLocks;
@@ -37,6 +38,15 @@ public final class OrderedReads {
         this.locks = locks;
         this.settings = settings;
         this.catalog = catalog;
+    }
+
+    /** Whether {@link #topicIds} has the topic. Reads only the state of that topic. */
+    boolean includes(TopicSettings topic) {
+        return locks.isTopicEverLocked(topic.id())
+                || KeyedTopics.has(settings, catalog.topic(topic.name()))
+                || offsets.groupsOf(topic.id()).stream()
+                        .map(groupTable::get)
+                        .anyMatch(group -> group != null && group.consumeMessageOrderly());
     }
 
     /** The local ids of the topics that have had keyed sends or an orderly consumer in this broker group. */
