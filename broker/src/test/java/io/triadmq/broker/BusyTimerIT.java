@@ -32,13 +32,12 @@ final class BusyTimerIT {
                 BrokerGroup group = new BrokerGroup(directory, 1, Map.of());
                 WireClient client = new WireClient()) {
             group.settled();
-            WAITER.await().ignoreExceptions().untilAsserted(() -> client.sendOk(group.address(0), "Orders", 0, "creates the topic"));
+            WAITER.await()
+                    .ignoreExceptions()
+                    .untilAsserted(() -> client.sendOk(group.address(0), "Orders", 0, "creates the topic"));
             BrokerThreads threads = (BrokerThreads) field(field(field(group.broker(0), "node"), "node"), "threads");
-            List<Executor> periodic = List.of(
-                    threads.timer(),
-                    threads.checks(),
-                    threads.retention(),
-                    threads.delayedDelivery());
+            List<Executor> periodic =
+                    List.of(threads.timer(), threads.checks(), threads.retention(), threads.delayedDelivery());
             CountDownLatch hanging = new CountDownLatch(periodic.size());
             CompletableFuture<Boolean> release = new CompletableFuture<>();
             try {

@@ -145,7 +145,13 @@ final class SeveralGroups {
         services.conditions.watch(reporter::conditions);
         services.conditions.watch(() -> drains.conditions(node.identity().group()));
         // The check shares its state with the reports to the NameServers, and reads no topic or consumer group.
-        var unused = node.threads().registration().scheduleWithFixedDelay(spreading::check, LeaderSpreading.CHECK_MILLIS, LeaderSpreading.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = node.threads()
+                .registration()
+                .scheduleWithFixedDelay(
+                        spreading::check,
+                        LeaderSpreading.CHECK_MILLIS,
+                        LeaderSpreading.CHECK_MILLIS,
+                        TimeUnit.MILLISECONDS);
         every(DisplacementPoll.POLL_MILLIS, catalog.displacements::poll);
 
         every(DRAIN_CHECK_MILLIS, () -> {

@@ -181,8 +181,7 @@ final class LockTable implements QueueLocks {
                 locks.forEach((queue, lock) -> put(group, queue, lock.withEpoch(losses.last()), locks, batch)));
     }
 
-    private void put(
-            String group, long queue, LockRow lock, ConcurrentHashMap<Long, LockRow> locks, StoreBatch batch) {
+    private void put(String group, long queue, LockRow lock, ConcurrentHashMap<Long, LockRow> locks, StoreBatch batch) {
         batch.put(Table.LOCKS, QueueGroupKey.of(queue, group), lock.toBytes());
         if (locks.put(queue, lock) == null) {
             countRow(rowsByTopic, queue, 1);

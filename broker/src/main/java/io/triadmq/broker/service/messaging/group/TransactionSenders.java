@@ -41,7 +41,9 @@ final class TransactionSenders {
     }
 
     private synchronized void add(String group, ClientSession connection) {
-        connections.computeIfAbsent(group, name -> ConcurrentHashMap.newKeySet()).add(connection);
+        connections
+                .computeIfAbsent(group, name -> ConcurrentHashMap.newKeySet())
+                .add(connection);
         groupsByConnection.computeIfAbsent(connection, added -> new HashSet<>()).add(group);
     }
 

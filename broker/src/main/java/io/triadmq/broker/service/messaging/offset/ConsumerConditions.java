@@ -21,6 +21,7 @@ import io.triadmq.protocol.message.NameRules;
 import io.triadmq.protocol.message.SystemTopic;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -107,13 +108,27 @@ public final class ConsumerConditions {
     }
 
     private void addUnreadableQueues(Set<String> broadcastTopics, List<NodeCondition> found) {
-        for (TopicSettings topic : topics.all()) {
-            if (unreadable.mayHaveCondition(topic)) {
-                unreadable
-                        .condition(topic, directory.groupsSharing(topic.name()), broadcastTopics.contains(topic.name()))
-                        .ifPresent(found::add);
-            }
+        List<TopicSettings> suspects =
+                topics.all().stream().filter(unreadable::mayHaveCondition).toList();
+        Map<String, Set<String>> sharing = suspects.isEmpty() ? Map.of() : clusteringGroupsByTopic();
+        for (TopicSettings topic : suspects) {
+            List<String> readers = List.copyOf(sharing.getOrDefault(topic.name(), Set.of()));
+            unreadable
+                    .condition(topic, readers, broadcastTopics.contains(topic.name()))
+                    .ifPresent(found::add);
         }
+    }
+
+    private Map<String, Set<String>> clusteringGroupsByTopic() {
+        Map<String, Set<String>> byTopic = new HashMap<>();
+        for (String group : directory.groups()) {
+            directory.members(group).stream()
+                    .filter(member -> member.messageModel() == MessageModel.CLUSTERING)
+                    .flatMap(member -> member.subscriptions().keySet().stream())
+                    .forEach(topic -> byTopic.computeIfAbsent(topic, name -> new HashSet<>())
+                            .add(group));
+        }
+        return byTopic;
     }
 
     private void addMissingGroups(List<NodeCondition> found) {

@@ -34,7 +34,9 @@ final class TransactionSendersTest {
     private static ClientSession countingCalls(AtomicInteger calls) {
         ClientSession target = new FakeConnection(2_000);
         return (ClientSession) Proxy.newProxyInstance(
-                ClientSession.class.getClassLoader(), new Class<?>[] {ClientSession.class}, (proxy, method, arguments) -> {
+                ClientSession.class.getClassLoader(),
+                new Class<?>[] {ClientSession.class},
+                (proxy, method, arguments) -> {
                     calls.incrementAndGet();
                     return method.getName().equals("equals") ? proxy == arguments[0] : method.invoke(target, arguments);
                 });
