@@ -97,7 +97,7 @@ public final class ClientRuntime implements AutoCloseable {
         this.routes = new RouteCache(nameServers, rpc, new JsonRouteReader(), timer, ClientRuntime::monotonicMillis);
         this.requests = new GroupRequests(rpc, routes);
         this.calls = new RetryingCalls(requests, timer);
-        new RouteWatch(nameServers, routes, timer).start();
+        new RouteWatch(nameServers, routes, namespace, timer).start();
     }
 
     /** Milliseconds of a monotonic clock, which is unrelated to the time of day. */

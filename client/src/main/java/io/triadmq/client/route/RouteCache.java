@@ -8,6 +8,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.env.Environment;
+import io.triadmq.protocol.internal.WatchedRoute;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.RpcClient;
 import java.time.Duration;
@@ -52,10 +53,14 @@ public final class RouteCache {
     /** The route refresh interval while a broker group has no leader. It is short compared with an election. */
     private static final long TROUBLE_POLL_MILLIS = 40;
 
-    /** After so many polls (about ten seconds) the group is not electing but down. */
-    private static final int FAST_POLLS = 250;
+    /** After so many polls (about 4 s) the group is not electing but down. */
+    private static final int FAST_POLLS = 100;
 
+    /** The interval between checks whether a broker group that is down has answered. */
     private static final long SLOW_POLL_MILLIS = 1_000;
+
+    /** In a lasting outage, only one in this many checks asks a NameServer. The watch reports the outage's end. */
+    private static final int CHECKS_PER_REQUEST = 5;
 
     /** The interval between probes of a broker group that is missing from a route. */
     private static final long LOOK_MILLIS = 2_000;
@@ -72,12 +77,20 @@ public final class RouteCache {
     private final Map<String, TopicRoute> routes = new ConcurrentHashMap<>();
     private final Map<String, BrokerGroup> groups = new ConcurrentHashMap<>();
 
+    /** For each cached route, the digest of a NameServer's latest response. */
+    private final Map<String, Long> digests = new ConcurrentHashMap<>();
+
+    private final List<Runnable> digestListeners = new CopyOnWriteArrayList<>();
+
     /** The broker groups that have left all cached routes. */
     private final Set<String> removed = ConcurrentHashMap.newKeySet();
 
     private final Map<String, Attempt<Optional<TopicRoute>>> inFlight = new ConcurrentHashMap<>();
     private final Set<String> troubled = ConcurrentHashMap.newKeySet();
     private final Set<MissingGroups.TopicInGroup> lookedFor = ConcurrentHashMap.newKeySet();
+
+    /** When another NameServer was last asked for each missing broker group. All its topics share that request. */
+    private final Map<String, Long> lastSearch = new ConcurrentHashMap<>();
 
     /** By topic, the silent groups that listeners know of. */
     private final Map<String, Set<String>> notifiedSilent = new ConcurrentHashMap<>();
@@ -230,7 +243,11 @@ public final class RouteCache {
                 if (failure != null) {
                     mine.completeExceptionally(failure);
                 } else {
-                    mine.complete(Optional.ofNullable(accept(topic, answer)));
+                    TopicRoute route = accept(topic, answer);
+                    if (route != null) {
+                        recordDigest(topic, answer);
+                    }
+                    mine.complete(Optional.ofNullable(route));
                 }
             } catch (RequestFailedException e) {
                 mine.completeExceptionally(e);
@@ -243,6 +260,36 @@ public final class RouteCache {
         return attempt;
     }
 
+    private void recordDigest(String topic, Command answer) {
+        Long digest = WatchedRoute.digestOf(answer.body(), answer.fields().get(RouteRules.FORGOTTEN));
+        if (!digest.equals(digests.put(topic, digest))) {
+            digestListeners.forEach(Runnable::run);
+        }
+    }
+
+    /** Adds a listener that runs when a route enters the cache or gets another digest. It must not block. */
+    void onNewDigest(Runnable listener) {
+        digestListeners.add(listener);
+    }
+
+    /** The digest of a cached route; 0 if there is none yet. */
+    long digest(String topic) {
+        return digests.getOrDefault(topic, 0L);
+    }
+
+    /** The topics with a cached route. */
+    List<String> topics() {
+        return List.copyOf(routes.keySet());
+    }
+
+    /** As {@link #refresh}, but waits for a request in flight and asks again: its response may predate the change. */
+    CompletableFuture<Optional<TopicRoute>> refreshAfterChange(String topic) {
+        Attempt<Optional<TopicRoute>> earlier = inFlight.get(topic);
+        return earlier == null
+                ? refresh(topic)
+                : earlier.result().handle((route, failure) -> topic).thenCompose(this::refresh);
+    }
+
     /** Asks for all routes in use. */
     void refreshAll() {
         routes.keySet().forEach(this::refresh);
@@ -251,6 +298,7 @@ public final class RouteCache {
     /** Drops a route because a broker reported that the topic does not exist. The next use requests it again. */
     public void forget(String topic) {
         routes.remove(topic);
+        digests.remove(topic);
         missing.forget(topic);
     }
 
@@ -287,7 +335,7 @@ public final class RouteCache {
             return;
         }
         String topic = topicOn(brokerName);
-        if (topic != null) {
+        if (topic != null && (polls < FAST_POLLS || polls % CHECKS_PER_REQUEST == 0)) {
             refresh(topic);
         }
         if (!timer.isShutdown()) {
@@ -344,6 +392,7 @@ public final class RouteCache {
     private void updateGroup(RouteReader.Group fresh) {
         BrokerGroup group = group(fresh.name());
         removed.remove(fresh.name());
+        lastSearch.remove(fresh.name());
         group.setForgotten(false);
         for (BrokerGroup other : groups.values()) {
             if (other != group) {
@@ -438,8 +487,13 @@ public final class RouteCache {
                 removeIfUnused(location.brokerName());
             }
         });
-        nameServers.next();
-        var unused = refresh(location.topic());
+        long now = clock.getAsLong();
+        Long searched = lastSearch.get(location.brokerName());
+        if (searched == null || now - searched >= LOOK_MILLIS * 3 / 4) { // allows for the timer's jitter
+            lastSearch.put(location.brokerName(), now);
+            nameServers.next();
+            var unused = refresh(location.topic());
+        }
     }
 
     private void giveUp(String brokerName) {

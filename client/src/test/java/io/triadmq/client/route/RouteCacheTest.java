@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +54,8 @@ final class RouteCacheTest {
 
     /** Groups whose nodes do not answer. */
     private final Set<String> dead = new TreeSet<>();
+
+    private int routeRequests;
 
     private final ManualTimer timer = new ManualTimer();
     private final FakeRpc rpc = new FakeRpc(this::answer);
@@ -275,6 +278,19 @@ final class RouteCacheTest {
         assertEquals(List.of("a2:1"), routes.group("a").members());
     }
 
+    @Test
+    void groupThatIsDown_costsFewRouteRequests_howeverManyTopicsItHas() {
+        IntStream.range(0, 20).forEach(index -> routes.refresh("topic" + index).join());
+        reported.remove("b");
+        dead.add("b");
+        routes.refreshAll();
+        routes.failed(routes.group("b"), "b:1");
+        pass(Duration.ofMinutes(2));
+        routeRequests = 0;
+        pass(Duration.ofSeconds(10));
+        assertEquals(5 + 2, routeRequests, "a search every 2 s, and a poll for the leader every 5 s");
+    }
+
     private Set<String> groupsAfterRefresh() {
         assertNotNull(routes.refresh(TOPIC).join().orElse(null));
         return groups();
@@ -296,6 +312,7 @@ final class RouteCacheTest {
                     : Command.response(
                             request, holders.contains(server) ? ResponseCode.SUCCESS : ResponseCode.TOPIC_NOT_EXIST);
         }
+        routeRequests++;
         List<BrokerData> brokers = new ArrayList<>();
         List<QueueData> queues = new ArrayList<>();
         for (String group : reported) {

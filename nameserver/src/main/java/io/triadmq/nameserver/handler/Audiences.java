@@ -19,6 +19,11 @@ record Audiences(int externalPort) {
         return new Audience(isExternal(connection), ownClient);
     }
 
+    /** Only TriadMQ's client watches routes. */
+    Audience ofWatch(Connection connection) {
+        return new Audience(isExternal(connection), /* followsLeader= */ true);
+    }
+
     /** Only tools ask for the cluster's nodes. */
     Audience ofClusterInfo(Connection connection) {
         return new Audience(isExternal(connection), /* followsLeader= */ true);

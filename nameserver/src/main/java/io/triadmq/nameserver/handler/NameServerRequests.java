@@ -18,8 +18,12 @@ import java.util.function.LongSupplier;
  * Builds a NameServer's request handlers around one {@link Registry}, and routes requests to them by code. Thread-safe.
  */
 public final class NameServerRequests {
+    /** The share of the heap for the index of watched topics. */
+    private static final int WATCH_PERCENT = 10;
+
     private final RequestHandler router;
     private final WatchHandler watch;
+    private final TopicWatchHandler topicWatch;
 
     /**
      * @param nanoTime the registry's clock
@@ -41,18 +45,15 @@ public final class NameServerRequests {
         ServedSettings served =
                 new ServedSettings(registry, leaders, Environment.current().clock());
         watch = new WatchHandler(registry, nanoTime, WatchHandler.MAX_WAITERS);
+        RouteHandler routes =
+                new RouteHandler(registry, disclosure.orderConfig() ? served::orderEntry : topic -> null, audiences);
+        long watchBytes = Environment.current().maxHeapBytes() / 100 * WATCH_PERCENT;
+        topicWatch = new TopicWatchHandler(registry, routes, audiences, watch, nanoTime, watchBytes);
         RequestRouter.Builder builder = RequestRouter.builder();
-        builder.on(
-                        RequestCode.GET_ROUTEINFO_BY_TOPIC,
-                        new ReadinessGate(
-                                registry,
-                                new RouteHandler(
-                                        registry,
-                                        disclosure.orderConfig() ? served::orderEntry : topic -> null,
-                                        audiences)))
+        builder.on(RequestCode.GET_ROUTEINFO_BY_TOPIC, new ReadinessGate(registry, routes))
                 .on(TriadCode.TOPIC_TABLE, new TopicTableHandler(registry))
                 .on(TriadCode.TOPIC_CHANGES, new TopicChangesHandler(registry))
-                .onQuestion(TriadCode.WATCH_ROUTES, watch)
+                .on(TriadCode.WATCH_ROUTES, topicWatch)
                 // A no-op: a topic leaves the routes when the brokers delete it.
                 .on(
                         RequestCode.DELETE_TOPIC_IN_NAMESRV,
@@ -75,5 +76,6 @@ public final class NameServerRequests {
     /** Answers long polls whose time is up; to be called about once a second. */
     public void expire() {
         watch.expire();
+        topicWatch.expire();
     }
 }

@@ -1,10 +1,12 @@
 package io.triadmq.nameserver.handler;
 
+import io.triadmq.nameserver.route.Audience;
 import io.triadmq.nameserver.route.GroupView;
 import io.triadmq.nameserver.route.Registry;
 import io.triadmq.protocol.cluster.RouteRules;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.internal.WatchedRoute;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
@@ -35,9 +37,9 @@ final class RouteHandler implements RequestHandler {
     @Override
     public void handle(Connection connection, Command request, Responder responder) {
         String topic = request.fields().required("topic");
-        List<GroupView> groups = registry.routes().hosting(topic);
+        byte[] route = body(topic, audiences.ofRoute(connection, request));
         String forgotten = forgotten();
-        if (groups.isEmpty()) {
+        if (route == null) {
             responder.respond(Command.response(
                             request,
                             ResponseCode.TOPIC_NOT_EXIST,
@@ -45,14 +47,25 @@ final class RouteHandler implements RequestHandler {
                     .with(RouteRules.FORGOTTEN, forgotten));
             return;
         }
-        byte[] route = RouteBodies.route(
-                        groups, topic, orderEntries.apply(topic), audiences.ofRoute(connection, request))
-                .toJson();
         boolean standard =
                 request.version() >= VERSION_4_9_4 || request.fields().booleanOr("acceptStandardJsonOnly", false);
         responder.respond(Command.response(request, ResponseCode.SUCCESS)
                 .with(RouteRules.FORGOTTEN, forgotten)
                 .withBody(standard ? route : RouteBodies.withBareIds(route)));
+    }
+
+    /** The digest of the response that TriadMQ's client would get now. Takes no lock. */
+    long digest(String topic, Audience audience) {
+        return WatchedRoute.digestOf(body(topic, audience), forgotten());
+    }
+
+    /** The route as standard JSON; null if no broker group has the topic. */
+    private byte @Nullable [] body(String topic, Audience audience) {
+        List<GroupView> groups = registry.routes().hosting(topic);
+        return groups.isEmpty()
+                ? null
+                : RouteBodies.route(groups, topic, orderEntries.apply(topic), audience)
+                        .toJson();
     }
 
     /** Lists the broker groups that an operator has declared lost, separated by commas; null if there are none. */

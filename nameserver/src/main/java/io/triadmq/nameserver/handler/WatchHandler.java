@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Handles WATCH_ROUTES, a long poll that returns when the routes' revision differs from the client's.
+ * Handles WATCH_ROUTES, a long poll that returns when the routes' revision differs from the client's. It serves
+ * the watches that {@link TopicWatchHandler} does not take.
  *
  * <p>Above {@link #MAX_WAITERS}, a request gets SYSTEM_BUSY at once, with a retry interval, and the client falls back
  * to polling. Thread-safe.
@@ -36,15 +37,13 @@ final class WatchHandler implements RequestHandler {
         this.registry = registry;
         this.nanoTime = nanoTime;
         this.maxWaiters = maxWaiters;
-        registry.onChange(this::answerAll);
+        registry.onChange(change -> answerAll());
     }
 
     @Override
     public void handle(Connection connection, Command request, Responder responder) {
         String known = request.fields().get("rev");
-        long wait = Math.min(request.fields().longOr("waitMillis", MAX_WAIT_MILLIS), MAX_WAIT_MILLIS);
-        Waiter waiter =
-                new Waiter(connection, request, responder, nanoTime.getAsLong() + Math.max(wait, 0) * 1_000_000);
+        Waiter waiter = new Waiter(connection, request, responder, nanoTime.getAsLong() + waitNanos(request));
         boolean unchanged;
         synchronized (this) {
             // Compare under the lock, so that any later change finds the waiter in the list.
@@ -64,6 +63,11 @@ final class WatchHandler implements RequestHandler {
         } else {
             answer(waiter);
         }
+    }
+
+    static long waitNanos(Command request) {
+        long millis = Math.min(request.fields().longOr("waitMillis", MAX_WAIT_MILLIS), MAX_WAIT_MILLIS);
+        return Math.max(millis, 0) * 1_000_000;
     }
 
     /** Answers the expired long polls, and drops those of closed connections. Call it about once a second. */

@@ -1,6 +1,5 @@
 package io.triadmq.nameserver.route;
 
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,7 @@ public record GroupView(
         long leaderTerm,
         @Nullable String leaderAddress,
         long topicsVersion,
-        Map<String, TopicQueues> topics,
+        TopicMap topics,
         SortedMap<Integer, String> zones,
         boolean writeWiped,
         Set<String> closedTopics,
@@ -37,5 +36,14 @@ public record GroupView(
         TopicQueues queues = topics.get(topic);
         boolean closed = writeWiped || closedTopics.contains(topic);
         return queues == null ? null : (closed ? queues.withoutWrite() : queues).masked(permission);
+    }
+
+    /** Whether the views agree in everything that the routes of all their topics have in common. */
+    boolean servesLike(GroupView other) {
+        return cluster.equals(other.cluster)
+                && book.equals(other.book)
+                && zones.equals(other.zones)
+                && writeWiped == other.writeWiped
+                && permission == other.permission;
     }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -79,7 +80,7 @@ public final class Registry {
     private volatile long startedNanos;
 
     private final long graceNanos;
-    private final List<Runnable> watchers = new ArrayList<>();
+    private final List<Consumer<RouteChange>> watchers = new ArrayList<>();
     private volatile Routes routes;
 
     /** The time from {@link #startedNanos} until this server is ready. */
@@ -147,7 +148,7 @@ public final class Registry {
     }
 
     /** Adds a permanent listener for route changes. It runs under the registry's lock, so it must be quick. */
-    public synchronized void onChange(Runnable watcher) {
+    public synchronized void onChange(Consumer<RouteChange> watcher) {
         watchers.add(watcher);
     }
 
@@ -303,7 +304,9 @@ public final class Registry {
         writeWiped.clear();
         writeWiped.addAll(bannedGroups);
         closedTopics = Ordered.copyOf(bannedTopics);
-        publish();
+        rebuildRoutes();
+        // The caller also serves the queue lists of ordered topics, which may have changed with the bans.
+        watchers.forEach(watcher -> watcher.accept(RouteChange.EVERY_TOPIC));
     }
 
     /** Stores a cluster's route rules, unless newer ones are known. */
@@ -381,9 +384,20 @@ public final class Registry {
     }
 
     private void publish() {
+        Routes before = routes;
+        List<RouteRules> rulesBefore = rules;
+        rebuildRoutes();
+        RouteChange change = RouteChange.between(before, rulesBefore, routes, rules);
+        watchers.forEach(watcher -> watcher.accept(change));
+    }
+
+    private void rebuildRoutes() {
         TreeMap<String, GroupView> views = new TreeMap<>();
-        rules = clusters.rules();
-        room.setRules(rules);
+        List<RouteRules> newest = clusters.rules();
+        if (!newest.equals(rules)) {
+            room.setRules(newest);
+        }
+        rules = newest;
         Set<String> closedEverywhere = union(
                 closedTopics,
                 rules.stream().flatMap(each -> each.closedTopics().stream()).toList());
@@ -398,7 +412,6 @@ public final class Registry {
             }
         });
         routes = new Routes(routes.revision() + 1, Collections.unmodifiableSortedMap(views));
-        watchers.forEach(Runnable::run);
     }
 
     private static Set<String> union(Set<String> names, Collection<String> more) {

@@ -1,11 +1,11 @@
 package io.triadmq.nameserver.route;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -40,7 +40,7 @@ final class TopicTables {
      */
     private static final long STALE_NANOS = Duration.ofSeconds(3).toNanos();
 
-    private Map<String, TopicQueues> topics = Map.of();
+    private TopicMap topics = TopicMap.EMPTY;
     private long topicsBytes;
     private long version = -1;
     private boolean newerThanLeader;
@@ -50,7 +50,7 @@ final class TopicTables {
         return version;
     }
 
-    Map<String, TopicQueues> topics() {
+    TopicMap topics() {
         return topics;
     }
 
@@ -101,7 +101,7 @@ final class TopicTables {
             return false;
         }
         newerThanLeader = false;
-        topics = Map.of();
+        topics = TopicMap.EMPTY;
         topicsBytes = 0;
         version = -1;
         assemblies.clear();
@@ -139,9 +139,9 @@ final class TopicTables {
             }
             return false;
         }
-        Map<String, TopicQueues> assembled = new HashMap<>();
-        assembly.parts.values().forEach(list -> list.forEach(queues -> assembled.put(queues.topic(), queues)));
-        install(assembled, newVersion);
+        List<TopicQueues> assembled =
+                assembly.parts.values().stream().flatMap(List::stream).toList();
+        install(TopicMap.EMPTY.with(assembled, List.of()), newVersion);
         return true;
     }
 
@@ -155,16 +155,15 @@ final class TopicTables {
         if (newVersion <= version || since > version) {
             return false;
         }
-        Map<String, TopicQueues> next = new HashMap<>(topics);
-        changed.forEach(queues -> next.put(queues.topic(), queues));
-        deleted.forEach(next::remove);
-        install(next, newVersion);
+        install(topics.with(changed, deleted), newVersion);
         return true;
     }
 
-    private void install(Map<String, TopicQueues> table, long newVersion) {
-        topics = Collections.unmodifiableMap(table);
-        topicsBytes = bytesOf(table.keySet().stream());
+    private void install(TopicMap table, long newVersion) {
+        Set<String> changed = table.differences(topics);
+        topicsBytes += bytesOf(changed.stream().filter(table::containsKey))
+                - bytesOf(changed.stream().filter(topics::containsKey));
+        topics = table;
         version = newVersion;
         assemblies.values().removeIf(other -> other.version <= newVersion);
     }

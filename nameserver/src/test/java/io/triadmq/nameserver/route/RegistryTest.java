@@ -289,7 +289,7 @@ final class RegistryTest extends RegistryFixture {
     void repeatedClaim_changesNoRevision() {
         allClaim(1, 3);
         AtomicInteger changes = new AtomicInteger();
-        registry.onChange(changes::incrementAndGet);
+        registry.onChange(change -> changes.incrementAndGet());
         long revision = registry.routes().revision();
         allClaim(1, 3);
         assertEquals(revision, registry.routes().revision());

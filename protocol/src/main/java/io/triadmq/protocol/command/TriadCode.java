@@ -27,6 +27,9 @@ public final class TriadCode {
      * {@code waitMillis}. Fields {@code rev} (String, empty at first), {@code waitMillis}. Answer: {@code rev}. A server at
      * its limit of long polls answers SYSTEM_BUSY at once, with {@code rev} and with {@code retryMillis}, before which the
      * client should not ask it again.
+     *
+     * <p>With {@code listed=true}, the body lists the client's routes, and only a change of those ends the long poll. See
+     * docs/reference/protocol.md#route-watches.
      */
     public static final int WATCH_ROUTES = 21003;
 
