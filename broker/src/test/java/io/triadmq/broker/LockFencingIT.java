@@ -5,6 +5,8 @@ import static io.triadmq.broker.WireClient.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.protocol.internal.OffsetCommits.Commit;
+import io.triadmq.protocol.internal.OffsetCommits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.body.LockBatchResponse;
@@ -96,6 +98,16 @@ final class LockFencingIT {
                 .with("commitOffset", offset);
     }
 
+    private static Command saveAll(Commit... commits) {
+        return Command.request(TriadCode.UPDATE_CONSUMER_OFFSETS)
+                .with("consumerGroup", "G")
+                .withBody(new OffsetCommits(List.of(commits)).toJson());
+    }
+
+    private static Commit commit(String topic, long offset, long lockEpoch) {
+        return new Commit(topic, 0, offset, lockEpoch, 0, null, null);
+    }
+
     private static Command query() {
         return Command.request(RequestCode.QUERY_CONSUMER_OFFSET)
                 .with("consumerGroup", "G")
@@ -128,6 +140,14 @@ final class LockFencingIT {
         assertEquals(TriadCode.LOCK_LOST, late.code());
         ok(b.ask(leader(), save(3).with(OffsetField.LOCK_EPOCH, second)));
         assertEquals(3, saved());
+
+        String follower = group.address(group.follower());
+        Command fenced = ok(a.ask(follower, saveAll(commit(TOPIC, 9, first))));
+        assertEquals(TriadCode.LOCK_LOST, fenced.fields().requiredInt(OffsetCommits.CODES_FIELD));
+        Command mixed = ok(b.ask(follower, saveAll(commit("missing", 1, second), commit(TOPIC, 4, second))));
+        assertEquals(
+                ResponseCode.TOPIC_NOT_EXIST + "," + ResponseCode.SUCCESS, mixed.fields().get(OffsetCommits.CODES_FIELD));
+        assertEquals(4, saved());
     }
 
     @Test

@@ -184,6 +184,12 @@ public final class TriadCode {
     public static final int END_TRANSACTIONS = 21094;
 
     /**
+     * Consumer to leader: up to 256 UPDATE_CONSUMER_OFFSET of one {@code consumerGroup}, in the body {@code OffsetCommits}.
+     * The answer's field {@code codes} lists their response codes. After an error, some may be saved.
+     */
+    public static final int UPDATE_CONSUMER_OFFSETS = 21360;
+
+    /**
      * Tool to leader: one page of the half messages that are open, waiting or parked. Optional fields {@code fromPosition}, {@code
      * id}, {@code topic}, {@code producerGroup}, {@code state}. Answer: {@code TransactionPage}.
      */

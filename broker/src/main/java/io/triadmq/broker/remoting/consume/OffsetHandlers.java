@@ -13,6 +13,7 @@ import static io.triadmq.broker.service.access.Need.Action.GET;
 import static io.triadmq.broker.service.access.Need.Action.SUB;
 import static io.triadmq.broker.service.access.Need.Action.UPDATE;
 
+import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.broker.cluster.messaging.forward.RetrySafety;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
@@ -56,6 +57,13 @@ public final class OffsetHandlers {
                     .handledBy(
                             (it, next) -> new ClientIdStamper(it.clients, next),
                             it -> new UpdateOffsetHandler(it.offsets)),
+            traffic(TriadCode.UPDATE_CONSUMER_OFFSETS)
+                    .requires(OffsetBatchHandler.forEachCommit(Rights.consumeOr(UPDATE)))
+                    .retry(IDEMPOTENT)
+                    .runs(LEADER)
+                    .handledBy(
+                            (it, next) -> new ClientIdStamper(it.clients, next),
+                            it -> new OffsetBatchHandler(new UpdateOffsetHandler(it.offsets))),
             change(Audits.offsets("offset.reset", "group"), RequestCode.INVOKE_BROKER_TO_RESET_OFFSET)
                     .requires(Rights.groupAndTopic("group", UPDATE))
                     .retry(UNSAFE_WHEN_LATE)

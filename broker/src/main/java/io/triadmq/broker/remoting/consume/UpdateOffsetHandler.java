@@ -1,5 +1,6 @@
 package io.triadmq.broker.remoting.consume;
 
+import io.triadmq.protocol.internal.OffsetCommits;
 import io.triadmq.broker.remoting.base.RemotingSession;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.messaging.offset.OffsetService;
@@ -104,7 +105,9 @@ final class UpdateOffsetHandler implements RequestHandler {
 
     private static Command encode(Command request, OffsetService.SaveResult result) {
         if (result == OffsetService.SaveResult.SAVED) {
-            return Command.response(request, ResponseCode.SUCCESS);
+            boolean fromTriadClient = request.fields().get(OffsetField.LAST_RESET) != null;
+            return Command.response(request, ResponseCode.SUCCESS)
+                    .with(OffsetCommits.SUPPORTED_FIELD, fromTriadClient ? "true" : null);
         }
         boolean knowsLockLost = request.fields().get(OffsetField.LOCK_EPOCH) != null;
         return Command.response(

@@ -52,7 +52,7 @@ final class RequestRightsTest {
             LOCK_BATCH_MQ UNLOCK_BATCH_MQ = G.Sub+T.Sub
             BACKUP_OPEN BACKUP_READ BACKUP_DIGEST BACKUP_CLOSE = none
             CONSUMER_SEND_MSG_BACK UNREGISTER_CLIENT GET_OLDEST_MESSAGE_TIME = G.Sub
-            UPDATE_CONSUMER_OFFSET = G.Sub+T.Sub | G.Sub+T.Update | G.Update+T.Sub | G.Update+T.Update
+            UPDATE_CONSUMER_OFFSET UPDATE_CONSUMER_OFFSETS = G.Sub+T.Sub | G.Sub+T.Update | G.Update+T.Sub | G.Update+T.Update
             QUERY_CONSUMER_OFFSET POLLING_INFO = G.Sub+T.Sub | G.Sub+T.Get | G.Get+T.Sub | G.Get+T.Get
             GET_CONSUMER_LIST_BY_GROUP = G.Sub | G.Get
             GET_MAX_OFFSET GET_MIN_OFFSET SEARCH_OFFSET_BY_TIMESTAMP GET_EARLIEST_MSG_STORETIME = T.Sub | T.Get
@@ -110,7 +110,7 @@ final class RequestRightsTest {
     /** One body that every request can decode. */
     private static final String BODY = """
             {"groupName":"G","consumerGroup":"G","topic":"T","mqSet":[{"topic":"T"}],"acks":[{"c":"G","t":"T"}],
-             "topicConfigList":[{"topicName":"T"}],"groupConfigList":[{"groupName":"G"}],
+             "topicConfigList":[{"topicName":"T"}],"groupConfigList":[{"groupName":"G"}],"commits":[{"topic":"T"}],
              "consumerDataSet":[{"groupName":"G","subscriptionDataSet":[{"topic":"T"}]}]}
             """;
 

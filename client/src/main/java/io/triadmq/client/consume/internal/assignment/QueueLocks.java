@@ -1,5 +1,10 @@
 package io.triadmq.client.consume.internal.assignment;
 
+import io.triadmq.client.internal.RequestBatcher;
+import org.jspecify.annotations.Nullable;
+import java.util.Collections;
+import java.util.ArrayList;
+import java.util.List;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.consume.internal.fetch.FetchFailures;
@@ -48,6 +53,7 @@ public class QueueLocks {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long UNLOCK_RETRY_MILLIS = 500;
+    private static final int MAX_CHANGES_PER_REQUEST = 256;
 
     /** How long brokers keep a lock without a renewal. */
     private static final Duration LEASE = Duration.ofMinutes(1);
@@ -65,6 +71,11 @@ public class QueueLocks {
     /** Numbers the requests, so that brokers can detect a reordered lock and unlock. */
     private final AtomicLong requests = new AtomicLong();
 
+    /** Locks and unlocks share one batcher, so that their numbers follow the order of the calls. */
+    private final RequestBatcher<Change, Map<MessageQueue, Long>> batcher;
+
+    private record Change(Set<MessageQueue> queues, boolean locks) {}
+
     public QueueLocks(
             ClientRuntime runtime,
             Heartbeats heartbeats,
@@ -76,6 +87,8 @@ public class QueueLocks {
         this.consumerGroup = consumerGroup;
         this.memberTimeout = memberTimeout;
         this.skipsFinished = skipsFinished;
+        this.batcher = new RequestBatcher<>(
+                runtime.timer(), MAX_CHANGES_PER_REQUEST, (one, next) -> one.locks() == next.locks(), this::send);
     }
 
     long trustMillis() {
@@ -114,8 +127,37 @@ public class QueueLocks {
      * @param queues queues of this broker group
      */
     CompletableFuture<Map<MessageQueue, Long>> lock(String brokerName, Set<MessageQueue> queues) {
-        byte[] body = body(queues);
+        return batcher.add(brokerName, new Change(queues, /* locks= */ true), RequestBatcher.LINGER_MILLIS);
+    }
+
+    /** Sends changes of one kind in one request. Returns the locks that each change has gained. */
+    private List<CompletableFuture<Map<MessageQueue, Long>>> send(String brokerName, List<Change> changes) {
         long number = requests.incrementAndGet();
+        Set<MessageQueue> all = new HashSet<>();
+        changes.forEach(change -> all.addAll(change.queues()));
+        if (!changes.get(0).locks()) {
+            long deadline = ClientRuntime.monotonicMillis() + TIMEOUT.plus(LEASE).toMillis();
+            return Collections.nCopies(
+                    changes.size(), unlockUntil(brokerName, all, number, deadline).thenApply(done -> Map.of()));
+        }
+        CompletableFuture<Command> merged = sendLock(brokerName, all, number);
+        CompletableFuture<Map<MessageQueue, Long>> granted = merged.thenApply(this::granted);
+        List<CompletableFuture<Map<MessageQueue, Long>>> results = new ArrayList<>();
+        for (Change change : changes) {
+            // An error may concern only another change, such as a missing right on its topic.
+            results.add(merged.thenCompose(answer -> answer.code() == ResponseCode.SUCCESS || changes.size() == 1
+                            ? granted
+                            : sendLock(brokerName, change.queues(), number).thenApply(this::granted))
+                    .thenApply(epochs -> change.queues().stream()
+                            .filter(epochs::containsKey)
+                            .collect(Collectors.toMap(queue -> queue, epochs::get)))
+                    .whenComplete((epochs, failure) -> logFailure(brokerName, change.queues(), failure)));
+        }
+        return results;
+    }
+
+    private CompletableFuture<Command> sendLock(String brokerName, Set<MessageQueue> queues, long number) {
+        byte[] body = body(queues);
         BrokerGroup group = runtime.routes().group(brokerName);
         // Send a heartbeat first, because brokers release the locks of an unregistered client.
         return heartbeats
@@ -127,16 +169,10 @@ public class QueueLocks {
                                         .with(LockField.WITH_EPOCHS, "true")
                                         .with(LockField.NUMBER, number)
                                         .withBody(body),
-                                TIMEOUT))
-                .thenApply(answer -> {
-                    if (answer.code() != ResponseCode.SUCCESS) {
-                        throw new RequestFailedException(answer.code(), answer.code() + " " + answer.remark());
-                    }
-                    Map<MessageQueue, Long> granted = granted(answer);
-                    granted.keySet().retainAll(queues);
-                    return granted;
-                })
-                .whenComplete((granted, failure) -> {
+                                TIMEOUT));
+    }
+
+    private static void logFailure(String brokerName, Set<MessageQueue> queues, @Nullable Throwable failure) {
                     if (failure != null
                             && failure.getCause() instanceof RequestFailedException refusal
                             && FetchFailures.isRefusal(refusal.code())) {
@@ -147,11 +183,13 @@ public class QueueLocks {
                                 refusal.getMessage());
                     } else if (failure != null) {
                         LOG.info("broker group {} grants no locks: {}", brokerName, failure.getMessage());
-                    }
-                });
+}
     }
 
     private Map<MessageQueue, Long> granted(Command answer) {
+        if (answer.code() != ResponseCode.SUCCESS) {
+            throw new RequestFailedException(answer.code(), answer.code() + " " + answer.remark());
+        }
         Namespace namespace = runtime.namespace();
         LockBatchResponse body = BodyCodec.decode(answer.body(), LockBatchResponse.class);
         Map<MessageQueue, Long> granted = new HashMap<>();
@@ -167,22 +205,26 @@ public class QueueLocks {
      * the background for a whole lease. The next owner would otherwise wait until the lock expires.
      */
     CompletableFuture<Void> unlock(MessageQueue queue) {
-        long deadline = ClientRuntime.monotonicMillis() + TIMEOUT.plus(LEASE).toMillis();
-        return unlockUntil(queue, requests.incrementAndGet(), deadline);
+        Change change = new Change(Set.of(queue), /* locks= */ false);
+        return batcher.add(queue.brokerName(), change, RequestBatcher.LINGER_MILLIS).handle((none, closed) -> null);
     }
 
     /** A retry keeps its number, so it cannot release a lock that this member has acquired since. */
-    private CompletableFuture<Void> unlockUntil(MessageQueue queue, long number, long deadlineMillis) {
-        return sendUnlock(queue, number).handle((answer, failure) -> {
+    private CompletableFuture<Void> unlockUntil(String brokerName, Set<MessageQueue> queues, long number, long deadlineMillis) {
+        return sendUnlock(brokerName, queues, number).handle((answer, failure) -> {
             if (answer == null || answer.code() != ResponseCode.SUCCESS) {
                 LOG.info(
-                        "{} stays locked for now: {}",
-                        queue.describe(),
+                        "the locks of {} stay for now: {}",
+ queues.stream().map(MessageQueue::describe).collect(Collectors.joining(", ")),
                         answer == null ? String.valueOf(failure) : answer.remark());
                 boolean refused = answer != null && FetchFailures.isRefusal(answer.code());
-                if (!refused && ClientRuntime.monotonicMillis() < deadlineMillis) {
+                if (refused && queues.size() > 1) { // The refusal may concern only one topic.
+                    for (MessageQueue queue : queues) {
+                        var unused = unlockUntil(brokerName, Set.of(queue), number, deadlineMillis);
+                    }
+                } else if (!refused && ClientRuntime.monotonicMillis() < deadlineMillis) {
                     retryLater(() -> {
-                        var unused = unlockUntil(queue, number, deadlineMillis);
+                        var unused = unlockUntil(brokerName, queues, number, deadlineMillis);
                     });
                 }
             }
@@ -198,11 +240,11 @@ public class QueueLocks {
         }
     }
 
-    private CompletableFuture<Command> sendUnlock(MessageQueue queue, long number) {
-        byte[] body = body(Set.of(queue));
+    private CompletableFuture<Command> sendUnlock(String brokerName, Set<MessageQueue> queues, long number) {
+        byte[] body = body(queues);
         return runtime.calls()
                 .call(
-                        runtime.routes().group(queue.brokerName()),
+                        runtime.routes().group(brokerName),
                         () -> Command.request(RequestCode.UNLOCK_BATCH_MQ)
                                 .with(LockField.NUMBER, number)
                                 .withBody(body),
