@@ -5,8 +5,6 @@ import static io.triadmq.broker.WireClient.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.protocol.internal.OffsetCommits.Commit;
-import io.triadmq.protocol.internal.OffsetCommits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.body.LockBatchResponse;
@@ -17,6 +15,8 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.LockField;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
+import io.triadmq.protocol.internal.OffsetCommits;
+import io.triadmq.protocol.internal.OffsetCommits.Commit;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +146,8 @@ final class LockFencingIT {
         assertEquals(TriadCode.LOCK_LOST, fenced.fields().requiredInt(OffsetCommits.CODES_FIELD));
         Command mixed = ok(b.ask(follower, saveAll(commit("missing", 1, second), commit(TOPIC, 4, second))));
         assertEquals(
-                ResponseCode.TOPIC_NOT_EXIST + "," + ResponseCode.SUCCESS, mixed.fields().get(OffsetCommits.CODES_FIELD));
+                ResponseCode.TOPIC_NOT_EXIST + "," + ResponseCode.SUCCESS,
+                mixed.fields().get(OffsetCommits.CODES_FIELD));
         assertEquals(4, saved());
     }
 

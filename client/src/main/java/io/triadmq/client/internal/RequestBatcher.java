@@ -73,7 +73,8 @@ public final class RequestBatcher<T, R> {
         for (int end = 1; end <= entries.size(); end++) {
             if (end == entries.size()
                     || end - start == maxSize
-                    || !mergeable.test(entries.get(end - 1).operation(), entries.get(end).operation())) {
+                    || !mergeable.test(
+                            entries.get(end - 1).operation(), entries.get(end).operation())) {
                 send(brokerName, entries.subList(start, end));
                 start = end;
             }
@@ -82,8 +83,8 @@ public final class RequestBatcher<T, R> {
 
     private void send(String brokerName, List<Entry<T, R>> batch) {
         try {
-            List<CompletableFuture<R>> results =
-                    sender.apply(brokerName, batch.stream().map(Entry::operation).toList());
+            List<CompletableFuture<R>> results = sender.apply(
+                    brokerName, batch.stream().map(Entry::operation).toList());
             for (int i = 0; i < batch.size(); i++) {
                 CompletableFuture<R> result = batch.get(i).result();
                 var unused = results.get(i)

@@ -17,11 +17,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Any live member accepts a request, and forwards it if only the leader may execute it. So while there is no leader,
  * requests go to another member, which holds them until there is a new one.
  *
- * <p>Thread-safe; the lock guards a few fields and is never held during a call.
+ * <p>Thread-safe; the lock guards a few fields and is never held during a request.
  */
 public final class BrokerGroup {
     /** How long a failed node is avoided: longer than a reconnect, shorter than a restart. */
     private static final long AVOID_MILLIS = 1_000;
+
+    /** How long an unreachable node is avoided in an outage, so that probes stay at a node that can hold them. */
+    private static final long AVOID_IN_OUTAGE_MILLIS = 10_000;
 
     /** How long a node without a leader is avoided. It may be partitioned, or only in an election. */
     private static final long AVOID_LEADERLESS_MILLIS = 200;
@@ -57,6 +60,7 @@ public final class BrokerGroup {
     private long hintUntil;
     private @Nullable String substitute;
     private boolean troubled;
+    private volatile Runnable leaderRouted = () -> {};
     private String zone = "";
 
     /** @param clock monotonic milliseconds */
@@ -154,6 +158,16 @@ public final class BrokerGroup {
         avoidedUntil.keySet().removeIf(each -> !members.containsValue(each) && !each.equals(address));
     }
 
+    /** Avoids an unreachable node for long. A route that names it as the leader, or its answer to a heartbeat, ends that. */
+    synchronized void avoidInOutage(String address) {
+        avoidedUntil.put(address, clock.getAsLong() + AVOID_IN_OUTAGE_MILLIS);
+    }
+
+    /** Sets the listener for routes that name a leader, new or not. It runs under the lock, and must not block. */
+    void onLeaderRouted(Runnable listener) {
+        leaderRouted = listener;
+    }
+
     /**
      * Records that a node is not the leader.
      *
@@ -188,6 +202,11 @@ public final class BrokerGroup {
         return minority;
     }
 
+    /** Whether the routes have named a {@linkplain #isMinority minority} for longer than a failover takes. */
+    synchronized boolean isLastingMinority() {
+        return minority && clock.getAsLong() - minoritySince >= RetryGate.ELECTION_MILLIS;
+    }
+
     /**
      * Takes the members from a route; a minority of them only when no NameServer has named more for a while.
      *
@@ -196,6 +215,11 @@ public final class BrokerGroup {
      */
     synchronized boolean update(SortedMap<Long, String> routeMembers, String routeZone) {
         long now = clock.getAsLong();
+        if (routeMembers.containsKey(0L)) {
+            avoidedUntil.computeIfPresent(
+                    routeMembers.get(0L), (node, until) -> until > now + AVOID_MILLIS ? null : until);
+            leaderRouted.run();
+        }
         if (!minority && now - namedSince >= SHRINK_MILLIS) {
             size = named;
         }

@@ -95,7 +95,7 @@ public final class ClientRuntime implements AutoCloseable {
         this.rpc = namespace == Namespace.NONE ? signing : new NamespaceRpcClient(signing, namespace);
         this.nameServers = new NameServers(rpc, addresses, random);
         this.routes = new RouteCache(nameServers, rpc, new JsonRouteReader(), timer, ClientRuntime::monotonicMillis);
-        this.requests = new GroupRequests(rpc, routes);
+        this.requests = new GroupRequests(rpc, routes, timer);
         this.calls = new RetryingCalls(requests, timer);
         new RouteWatch(nameServers, routes, namespace, timer).start();
     }

@@ -43,6 +43,7 @@ public final class Heartbeats implements RouteListener {
     private final Supplier<HeartbeatData> content;
     private final @Nullable Duration memberTimeout;
     private final long periodMillis;
+    private final UnreachableNodes unreachable;
 
     /** Address to the time of the last heartbeat that was answered on the present connection. */
     private final Map<String, Long> lastAnswered = new ConcurrentHashMap<>();
@@ -77,6 +78,7 @@ public final class Heartbeats implements RouteListener {
         this.periodMillis = memberTimeout == null ? PERIOD_MILLIS : memberTimeout.toMillis() / 6;
         this.runtime = runtime;
         this.content = content;
+        this.unreachable = new UnreachableNodes(runtime.rpc(), ClientRuntime::monotonicMillis);
     }
 
     /**
@@ -188,6 +190,7 @@ public final class Heartbeats implements RouteListener {
         if (leader != null) {
             lastAnswered.remove(leader);
         }
+        unreachable.clear();
         sendDueHeartbeats();
     }
 
@@ -201,6 +204,7 @@ public final class Heartbeats implements RouteListener {
         long now = ClientRuntime.monotonicMillis();
         Set<String> members = members();
         lastAnswered.keySet().retainAll(members);
+        unreachable.retainAll(members);
         for (String address : members) {
             Long last = lastAnswered.get(address);
             if ((last == null || now - last >= periodMillis) && inFlight.add(address)) {
@@ -209,8 +213,11 @@ public final class Heartbeats implements RouteListener {
         }
     }
 
-    /** Sends one heartbeat. The future never fails. */
+    /** Sends one heartbeat, unless the node is unreachable and not due. The future never fails. */
     private CompletableFuture<Optional<Refusal>> sendHeartbeat(String address, long now) {
+        if (!unreachable.tryAcquire(address)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         int contentVersion = version.get();
         Command heartbeat;
         try {
@@ -224,6 +231,7 @@ public final class Heartbeats implements RouteListener {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return runtime.rpc().invoke(address, heartbeat, TIMEOUT).handle((answer, failure) -> {
+            unreachable.record(address, answer != null);
             if (answer != null && answer.code() == ResponseCode.SUCCESS) {
                 answered(address);
                 refusals.remove(address);

@@ -38,6 +38,7 @@ final class MissingGroups {
 
     private final RpcClient rpc;
     private final LongSupplier clock;
+    private final UnreachableNodes unreachable;
 
     /** When each missing broker group last answered, or else when it went missing. */
     private final Map<TopicInGroup, Long> lastSeen = new ConcurrentHashMap<>();
@@ -49,6 +50,7 @@ final class MissingGroups {
     MissingGroups(RpcClient rpc, LongSupplier clock) {
         this.rpc = rpc;
         this.clock = clock;
+        this.unreachable = new UnreachableNodes(rpc, clock);
     }
 
     /**
@@ -60,6 +62,9 @@ final class MissingGroups {
         lastSeen.keySet()
                 .removeIf(location -> location.topic().equals(known.topic())
                         && (named.contains(location.brokerName()) || forgotten.contains(location.brokerName())));
+        if (lastSeen.isEmpty()) {
+            unreachable.clear();
+        }
         List<TopicInGroup> newly = new ArrayList<>();
         for (String brokerName : known.removableGroups()) {
             TopicInGroup location = new TopicInGroup(known.topic(), brokerName);
@@ -106,10 +111,14 @@ final class MissingGroups {
             return;
         }
         for (String node : nodes) {
+            if (!unreachable.tryAcquire(node)) {
+                continue;
+            }
             Command question = Command.request(RequestCode.GET_MAX_OFFSET)
                     .with("topic", location.topic())
                     .with("queueId", 0);
             rpc.invoke(node, question, ASK_TIMEOUT).whenComplete((answer, failure) -> {
+                unreachable.record(node, answer != null);
                 if (answer != null && answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
                     end(location, left);
                 } else if (answer != null) {

@@ -9,6 +9,7 @@ import io.triadmq.protocol.env.Environment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -115,15 +116,29 @@ public final class RetryingCalls {
             }
             int silent = unanswered + (answer == null ? 1 : 0);
             try {
-                timer.schedule(
-                        () -> attemptAgain(group, request, end, number + 1, silent, result),
+                retry(
+                        group,
+                        command.code(),
                         pause,
-                        TimeUnit.MILLISECONDS);
+                        end,
+                        () -> attemptAgain(group, request, end, number + 1, silent, result),
+                        () -> result.completeExceptionally(failureOf(group, answer, failure)));
             } catch (RejectedExecutionException e) {
                 result.completeExceptionally(new RequestFailedException(
                         "this client is closed, and broker group " + group + " has not answered", e));
             }
         });
+    }
+
+    /** Runs either the attempt or, if an outage gives it no turn before the deadline, {@code expire}. */
+    private void retry(BrokerGroup group, int code, long pauseMillis, long end, Runnable attempt, Runnable expire) {
+        CompletableFuture<Runnable> first = new CompletableFuture<>();
+        var unused = first.thenAccept(Runnable::run);
+        if (requests.gateOf(group).retry(code, pauseMillis, () -> first.complete(attempt))) {
+            long left = end - Environment.current().nanoTime();
+            Future<?> deadline = timer.schedule(() -> first.complete(expire), left, TimeUnit.NANOSECONDS);
+            var unusedCancel = first.thenRun(() -> deadline.cancel(false));
+        }
     }
 
     /** In units of {@link #ATTEMPT_TIMEOUT}. An attempt must outlast the time for which a healthy leader may hold the request. */

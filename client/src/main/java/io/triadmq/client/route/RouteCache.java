@@ -335,7 +335,10 @@ public final class RouteCache {
             return;
         }
         String topic = topicOn(brokerName);
-        if (topic != null && (polls < FAST_POLLS || polls % CHECKS_PER_REQUEST == 0)) {
+        // While the route has a minority of the nodes, askAnother refreshes it every second.
+        if (topic != null
+                && !group(brokerName).isLastingMinority()
+                && (polls < FAST_POLLS || polls % CHECKS_PER_REQUEST == 0)) {
             refresh(topic);
         }
         if (!timer.isShutdown()) {

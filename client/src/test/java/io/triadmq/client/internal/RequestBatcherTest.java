@@ -19,7 +19,9 @@ final class RequestBatcherTest {
         RequestBatcher<Integer, Integer> batcher =
                 new RequestBatcher<>(timer, 2, (one, next) -> one * next > 0, (group, batch) -> {
                     sent.add(batch);
-                    return batch.stream().map(CompletableFuture::completedFuture).toList();
+                    return batch.stream()
+                            .map(CompletableFuture::completedFuture)
+                            .toList();
                 });
         try {
             // The timer cannot flush while it runs this task.
@@ -28,7 +30,9 @@ final class RequestBatcherTest {
                             .toList())
                     .get();
 
-            assertEquals(List.of(1, -1, -2, 2, 3, 4), results.stream().map(CompletableFuture::join).toList());
+            assertEquals(
+                    List.of(1, -1, -2, 2, 3, 4),
+                    results.stream().map(CompletableFuture::join).toList());
             assertEquals(List.of(List.of(1), List.of(-1, -2), List.of(2, 3), List.of(4)), sent);
         } finally {
             timer.shutdownNow();

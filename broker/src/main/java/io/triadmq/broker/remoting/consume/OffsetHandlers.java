@@ -13,7 +13,6 @@ import static io.triadmq.broker.service.access.Need.Action.GET;
 import static io.triadmq.broker.service.access.Need.Action.SUB;
 import static io.triadmq.broker.service.access.Need.Action.UPDATE;
 
-import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.broker.cluster.messaging.forward.RetrySafety;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
@@ -30,6 +29,7 @@ import io.triadmq.broker.service.messaging.offset.QueueOffsets;
 import io.triadmq.broker.service.messaging.offset.SurvivorOffsets;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.transport.RequestHandler;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.triadmq.broker.remoting.consume;
 
-import io.triadmq.protocol.internal.OffsetCommits;
 import io.triadmq.broker.remoting.base.RemotingSession;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.messaging.offset.OffsetService;
@@ -14,6 +13,7 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TakeoverField;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
+import io.triadmq.protocol.internal.OffsetCommits;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;

@@ -21,8 +21,10 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +45,7 @@ public final class SimProcess implements Environment, Executor, ObjectStore.Buck
     final List<Scheduler.Carrier> blocked = new ArrayList<>();
     long pausedUntil;
 
+    private final Map<Integer, Integer> attemptsByCode = new TreeMap<>();
     private final Scheduler scheduler;
     private final String name;
     private final String host;
@@ -77,6 +80,11 @@ public final class SimProcess implements Environment, Executor, ObjectStore.Buck
 
     public String name() {
         return name;
+    }
+
+    /** Counts the two-way requests that this process has tried to send. A test may clear the map. */
+    public Map<Integer, Integer> attemptsByCode() {
+        return attemptsByCode;
     }
 
     public String host() {

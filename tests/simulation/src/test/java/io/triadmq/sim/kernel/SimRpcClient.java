@@ -61,6 +61,7 @@ final class SimRpcClient implements RpcClient {
 
     @Override
     public CompletableFuture<Command> invoke(String address, Command request, Duration timeout) {
+        process.attemptsByCode().merge(request.code(), 1, Integer::sum);
         return with(address, connection -> connection.invoke(request, timeout));
     }
 

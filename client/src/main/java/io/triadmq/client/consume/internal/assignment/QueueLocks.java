@@ -1,13 +1,9 @@
 package io.triadmq.client.consume.internal.assignment;
 
-import io.triadmq.client.internal.RequestBatcher;
-import org.jspecify.annotations.Nullable;
-import java.util.Collections;
-import java.util.ArrayList;
-import java.util.List;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.consume.internal.fetch.FetchFailures;
+import io.triadmq.client.internal.RequestBatcher;
 import io.triadmq.client.route.BrokerGroup;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.Heartbeats;
@@ -23,8 +19,11 @@ import io.triadmq.protocol.command.TriadCode.LockField;
 import io.triadmq.protocol.internal.StallCause;
 import io.triadmq.protocol.internal.explain.FailureReport;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +31,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -136,9 +136,11 @@ public class QueueLocks {
         Set<MessageQueue> all = new HashSet<>();
         changes.forEach(change -> all.addAll(change.queues()));
         if (!changes.get(0).locks()) {
-            long deadline = ClientRuntime.monotonicMillis() + TIMEOUT.plus(LEASE).toMillis();
+            long deadline =
+                    ClientRuntime.monotonicMillis() + TIMEOUT.plus(LEASE).toMillis();
             return Collections.nCopies(
-                    changes.size(), unlockUntil(brokerName, all, number, deadline).thenApply(done -> Map.of()));
+                    changes.size(),
+                    unlockUntil(brokerName, all, number, deadline).thenApply(done -> Map.of()));
         }
         CompletableFuture<Command> merged = sendLock(brokerName, all, number);
         CompletableFuture<Map<MessageQueue, Long>> granted = merged.thenApply(this::granted);
@@ -160,30 +162,28 @@ public class QueueLocks {
         byte[] body = body(queues);
         BrokerGroup group = runtime.routes().group(brokerName);
         // Send a heartbeat first, because brokers release the locks of an unregistered client.
-        return heartbeats
-                .whenTold(group.target())
-                .thenCompose(told -> runtime.calls()
-                        .call(
-                                group,
-                                () -> lockRequest(brokerName)
-                                        .with(LockField.WITH_EPOCHS, "true")
-                                        .with(LockField.NUMBER, number)
-                                        .withBody(body),
-                                TIMEOUT));
+        return heartbeats.whenTold(group.target()).thenCompose(told -> runtime.calls()
+                .call(
+                        group,
+                        () -> lockRequest(brokerName)
+                                .with(LockField.WITH_EPOCHS, "true")
+                                .with(LockField.NUMBER, number)
+                                .withBody(body),
+                        TIMEOUT));
     }
 
     private static void logFailure(String brokerName, Set<MessageQueue> queues, @Nullable Throwable failure) {
-                    if (failure != null
-                            && failure.getCause() instanceof RequestFailedException refusal
-                            && FetchFailures.isRefusal(refusal.code())) {
-                        LOG.warn(
-                                "broker group {} refuses the locks of {}, so they are not consumed: {}",
-                                brokerName,
-                                queues.stream().map(MessageQueue::describe).collect(Collectors.joining(", ")),
-                                refusal.getMessage());
-                    } else if (failure != null) {
-                        LOG.info("broker group {} grants no locks: {}", brokerName, failure.getMessage());
-}
+        if (failure != null
+                && failure.getCause() instanceof RequestFailedException refusal
+                && FetchFailures.isRefusal(refusal.code())) {
+            LOG.warn(
+                    "broker group {} refuses the locks of {}, so they are not consumed: {}",
+                    brokerName,
+                    queues.stream().map(MessageQueue::describe).collect(Collectors.joining(", ")),
+                    refusal.getMessage());
+        } else if (failure != null) {
+            LOG.info("broker group {} grants no locks: {}", brokerName, failure.getMessage());
+        }
     }
 
     private Map<MessageQueue, Long> granted(Command answer) {
@@ -206,16 +206,18 @@ public class QueueLocks {
      */
     CompletableFuture<Void> unlock(MessageQueue queue) {
         Change change = new Change(Set.of(queue), /* locks= */ false);
-        return batcher.add(queue.brokerName(), change, RequestBatcher.LINGER_MILLIS).handle((none, closed) -> null);
+        return batcher.add(queue.brokerName(), change, RequestBatcher.LINGER_MILLIS)
+                .handle((none, closed) -> null);
     }
 
     /** A retry keeps its number, so it cannot release a lock that this member has acquired since. */
-    private CompletableFuture<Void> unlockUntil(String brokerName, Set<MessageQueue> queues, long number, long deadlineMillis) {
+    private CompletableFuture<Void> unlockUntil(
+            String brokerName, Set<MessageQueue> queues, long number, long deadlineMillis) {
         return sendUnlock(brokerName, queues, number).handle((answer, failure) -> {
             if (answer == null || answer.code() != ResponseCode.SUCCESS) {
                 LOG.info(
                         "the locks of {} stay for now: {}",
- queues.stream().map(MessageQueue::describe).collect(Collectors.joining(", ")),
+                        queues.stream().map(MessageQueue::describe).collect(Collectors.joining(", ")),
                         answer == null ? String.valueOf(failure) : answer.remark());
                 boolean refused = answer != null && FetchFailures.isRefusal(answer.code());
                 if (refused && queues.size() > 1) { // The refusal may concern only one topic.

@@ -63,6 +63,11 @@ public final class FetchFailures {
         return count;
     }
 
+    /** Whether the last request failed. */
+    public boolean isFailing() {
+        return count > 0;
+    }
+
     public void succeeded() {
         count = 0;
         if (warnings.over()) {

@@ -205,7 +205,8 @@ public final class QueueFetcher {
             }
             requestRound = ++round;
             nextOffset = sink.readFrom(nextOffset);
-            request = offsets.stamp(request(nextOffset, SYS_FLAG_HOLD | SYS_FLAG_SUBSCRIPTION), queue);
+            boolean probes = failures.isFailing() && runtime.requests().isPaced(group, RequestCode.PULL_MESSAGE);
+            request = offsets.stamp(request(nextOffset, (probes ? 0 : SYS_FLAG_HOLD) | SYS_FLAG_SUBSCRIPTION), queue);
             to = group.reader(suggestedNode == 0 ? null : group.member(suggestedNode));
             target = to;
             sentAt = ClientRuntime.monotonicMillis();
@@ -501,7 +502,11 @@ public final class QueueFetcher {
         }
         suggestedNode = 0;
         int inARow = failures.failed(why, lasting);
-        long pause = lasting ? LONG_PAUSE_MILLIS : Math.min(100, SHORT_PAUSE_MILLIS * (inARow - 1));
-        later(pause);
+        if (lasting) {
+            later(LONG_PAUSE_MILLIS);
+        } else {
+            long pause = Math.min(100, SHORT_PAUSE_MILLIS * (inARow - 1));
+            runtime.requests().retry(group, RequestCode.PULL_MESSAGE, pause, () -> pull(requestRound));
+        }
     }
 }

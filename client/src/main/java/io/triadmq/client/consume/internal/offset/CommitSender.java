@@ -58,7 +58,9 @@ final class CommitSender {
     private List<CompletableFuture<Command>> sendBatch(String brokerName, List<Pending> batch) {
         long start = ClientRuntime.monotonicMillis();
         if (batch.size() == 1 || !takingBatches.contains(brokerName)) {
-            return batch.stream().map(each -> sendAlone(brokerName, each, start)).toList();
+            return batch.stream()
+                    .map(each -> sendAlone(brokerName, each, start))
+                    .toList();
         }
         byte[] body = new OffsetCommits(batch.stream().map(Pending::commit).toList()).toJson();
         Supplier<Command> request = () -> Command.request(TriadCode.UPDATE_CONSUMER_OFFSETS)
@@ -67,8 +69,8 @@ final class CommitSender {
         CompletableFuture<Command> response = call(brokerName, request, start);
         CompletableFuture<List<Boolean>> saved = response.thenApply(answer -> savedIn(answer, batch.size()));
         return IntStream.range(0, batch.size())
-                .mapToObj(i -> saved.thenCompose(
-                        each -> each.get(i) ? response : sendAlone(brokerName, batch.get(i), start)))
+                .mapToObj(i ->
+                        saved.thenCompose(each -> each.get(i) ? response : sendAlone(brokerName, batch.get(i), start)))
                 .toList();
     }
 

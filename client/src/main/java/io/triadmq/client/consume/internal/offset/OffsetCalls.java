@@ -3,6 +3,7 @@ package io.triadmq.client.consume.internal.offset;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.StartPosition;
+import io.triadmq.client.internal.RequestBatcher;
 import io.triadmq.client.route.BrokerGroup;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.protocol.body.FinishedOffsets;
@@ -11,7 +12,9 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TakeoverField;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
+import io.triadmq.protocol.internal.OffsetCommits.Commit;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -35,6 +38,7 @@ public final class OffsetCalls {
     private final String consumerGroup;
     private final Duration timeout;
     private final boolean mayStartStale;
+    private final CommitSender commits;
 
     /** By queue, the last reset that the read offset follows. */
     private final Map<MessageQueue, Long> resets = new ConcurrentHashMap<>();
@@ -68,6 +72,7 @@ public final class OffsetCalls {
         this.runtime = runtime;
         this.consumerGroup = consumerGroup;
         this.timeout = timeout;
+        this.commits = new CommitSender(runtime, consumerGroup, timeout);
     }
 
     Duration timeout() {
@@ -83,18 +88,22 @@ public final class OffsetCalls {
         return call(queue, () -> querying(queue));
     }
 
-    /** Allows a stale answer only after as many failed attempts as there are nodes, so that a reachable leader wins. */
+    /**
+     * Allows a stale answer only after as many failed attempts as there are nodes, so that a reachable leader wins.
+     * In an outage, other requests have made those attempts.
+     */
     private CompletableFuture<Command> queryStart(MessageQueue queue) {
         if (!mayStartStale) {
             return call(queue, () -> querying(queue).with(TakeoverField.WITH_FINISHED, "true"));
         }
         BrokerGroup group = runtime.routes().group(queue.brokerName());
         AtomicInteger attempts = new AtomicInteger();
-        return call(
-                queue,
-                () -> attempts.getAndIncrement() < group.members().size()
-                        ? querying(queue)
-                        : querying(queue).with(OffsetField.ALLOW_STALE, "true"));
+        return call(queue, () -> {
+            boolean inOutage = runtime.requests().isPaced(group, RequestCode.QUERY_CONSUMER_OFFSET);
+            return attempts.getAndIncrement() < (inOutage ? 1 : group.members().size())
+                    ? querying(queue)
+                    : querying(queue).with(OffsetField.ALLOW_STALE, "true");
+        });
     }
 
     private Command querying(MessageQueue queue) {
@@ -165,19 +174,20 @@ public final class OffsetCalls {
      * @param lastReset the result of {@link #lastReset}
      */
     public CompletableFuture<Void> save(MessageQueue queue, long offset, long lockEpoch, long lastReset) {
-        return save(queue, offset, () -> saving(queue, offset, lockEpoch, lastReset));
+        return send(queue, commitOf(queue, offset, lockEpoch, lastReset), /* sought= */ false, /* lingerMillis= */ 0);
     }
 
     /** As {@link #save}, with the later messages that are finished. A broker group that cannot store those saves the offset. */
     CompletableFuture<Void> saveProgress(MessageQueue queue, FinishedOffsets progress, long lockEpoch, long lastReset) {
-        String epoch = epoch(queue);
-        return save(queue, progress.offset(), () -> {
-            Command request =
-                    saving(queue, progress.offset(), lockEpoch, lastReset).with(OffsetField.QUEUE_EPOCH, epoch);
-            return progress.isEmpty()
-                    ? request
-                    : request.with(TakeoverField.WITH_FINISHED, "true").withBody(progress.encode());
-        });
+        Commit commit = new Commit(
+                runtime.namespace().onWire(queue.topic()),
+                queue.queueId(),
+                progress.offset(),
+                lockEpoch,
+                lastReset,
+                epoch(queue),
+                progress.isEmpty() ? null : Base64.getEncoder().encodeToString(progress.encode()));
+        return send(queue, commit, /* sought= */ false, RequestBatcher.LINGER_MILLIS);
     }
 
     /** See {@link OffsetStore#finished}. */
@@ -192,23 +202,22 @@ public final class OffsetCalls {
 
     /** As {@link #save}, after a seek, so the committed offset may move back. */
     public CompletableFuture<Void> saveSought(MessageQueue queue, long offset, long lockEpoch, long lastReset) {
-        return save(
-                queue, offset, () -> saving(queue, offset, lockEpoch, lastReset).with(OffsetField.SOUGHT, "true"));
+        return send(queue, commitOf(queue, offset, lockEpoch, lastReset), /* sought= */ true, /* lingerMillis= */ 0);
     }
 
-    private CompletableFuture<Void> save(MessageQueue queue, long offset, Supplier<Command> request) {
-        return call(queue, request).thenApply(answer -> {
-            require(answer, "saving offset " + offset + " of " + consumerGroup + " in " + queue.describe());
-            return null;
-        });
+    private Commit commitOf(MessageQueue queue, long offset, long lockEpoch, long lastReset) {
+        String topic = runtime.namespace().onWire(queue.topic());
+        return new Commit(
+                topic, queue.queueId(), offset, lockEpoch, lastReset, /* queueEpoch= */ null, /* finished= */ null);
     }
 
-    private Command saving(MessageQueue queue, long offset, long lockEpoch, long lastReset) {
-        Command request = of(RequestCode.UPDATE_CONSUMER_OFFSET, queue)
-                .with("consumerGroup", consumerGroup)
-                .with("commitOffset", offset)
-                .with(OffsetField.LAST_RESET, lastReset);
-        return lockEpoch == 0 ? request : request.with(OffsetField.LOCK_EPOCH, lockEpoch);
+    private CompletableFuture<Void> send(MessageQueue queue, Commit commit, boolean sought, long lingerMillis) {
+        return located(queue)
+                .thenCompose(group -> commits.send(group.name(), commit, sought, lingerMillis))
+                .thenApply(answer -> noteFinishedSupport(queue, answer))
+                .thenAccept(answer -> require(
+                        answer,
+                        "saving offset " + commit.offset() + " of " + consumerGroup + " in " + queue.describe()));
     }
 
     /** The offset of the oldest message; equal to {@link #end} when there is none. */
@@ -282,12 +291,14 @@ public final class OffsetCalls {
     private CompletableFuture<Command> call(MessageQueue queue, Supplier<Command> request) {
         return located(queue)
                 .thenCompose(group -> runtime.calls().call(group, request, timeout))
-                .thenApply(answer -> {
-                    if (answer.fields().booleanOr(TakeoverField.WITH_FINISHED, false)) {
-                        storingFinished.add(queue.brokerName());
-                    }
-                    return answer;
-                });
+                .thenApply(answer -> noteFinishedSupport(queue, answer));
+    }
+
+    private Command noteFinishedSupport(MessageQueue queue, Command answer) {
+        if (answer.fields().booleanOr(TakeoverField.WITH_FINISHED, false)) {
+            storingFinished.add(queue.brokerName());
+        }
+        return answer;
     }
 
     /** The group that holds the queue; its topic's route is asked for if no node of it is known. */

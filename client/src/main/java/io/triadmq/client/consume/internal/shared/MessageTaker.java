@@ -228,6 +228,11 @@ public final class MessageTaker {
         }
     }
 
+    /** Whether the next request is a retry for whose response other retries may wait. */
+    private synchronized boolean probes() {
+        return failures.isFailing() && runtime.requests().isPaced(group, RequestCode.POP_MESSAGE);
+    }
+
     private Command request(int room, Attempt attempt) {
         return Command.request(RequestCode.POP_MESSAGE)
                 .with("consumerGroup", settings.consumerGroup())
@@ -235,7 +240,7 @@ public final class MessageTaker {
                 .with("queueId", ANY_QUEUE)
                 .with("maxMsgNums", Math.min(room, settings.batch()))
                 .with("invisibleTime", settings.lease().toMillis())
-                .with("pollTime", HOLD_MILLIS)
+                .with("pollTime", probes() ? 0 : HOLD_MILLIS)
                 .with("bornTime", Environment.current().currentTimeMillis())
                 .with("initMode", FROM_FIRST)
                 .with("expType", filter.isSql() ? SubscriptionData.SQL92 : SubscriptionData.TAG)
@@ -265,7 +270,12 @@ public final class MessageTaker {
             return;
         }
         synchronized (this) {
-            if (requestRound == round) {
+            if (requestRound != round) {
+                return;
+            }
+            if (answer == null || answer.code() == ResponseCode.SERVICE_NOT_AVAILABLE) {
+                runtime.requests().retry(group, RequestCode.POP_MESSAGE, pause, () -> take(requestRound));
+            } else {
                 later(pause);
             }
         }

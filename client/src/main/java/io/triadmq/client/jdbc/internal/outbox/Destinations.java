@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +59,12 @@ final class Destinations {
     /** Any answer of the leader makes its broker group available again. */
     private void probe(BrokerGroup group) {
         if (probedGroups.add(group.name())) {
-            Command request = Command.request(RequestCode.GET_MAX_OFFSET)
+            Supplier<Command> request = () -> Command.request(RequestCode.GET_MAX_OFFSET)
                     .with("topic", SystemTopic.SELF_TEST)
                     .with("queueId", 0);
-            runtime.requests()
-                    .toLeader(group, request, PROBE_TIMEOUT, (answer, failure) -> probedGroups.remove(group.name()));
+            var unused = runtime.calls()
+                    .call(group, request, PROBE_TIMEOUT)
+                    .whenComplete((answer, failure) -> probedGroups.remove(group.name()));
         }
     }
 
