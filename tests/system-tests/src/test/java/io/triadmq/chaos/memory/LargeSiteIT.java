@@ -9,13 +9,10 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.transport.RpcClient;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,9 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * No budget refuses the ordinary work of a large site, on the heap that the Helm chart gives a broker.
  *
- * <p>{@code -Dsite.groups} and {@code -Dsite.seconds} make the large site smaller. A busy machine needs higher values of
- * {@code -Dsite.slowestSendMillis} and {@code -Dsite.electionTimeout}. {@code -Dsite.measure=true} prints the leader's memory after
- * each kind of consumer has started.
+ * <p>{@code -Dsite.groups} makes the large site smaller. A busy machine needs a higher {@code -Dsite.electionTimeout}.
+ * {@code -Dsite.measure=true} prints the leader's memory after each kind of consumer has started. {@code bench/site} times the sends.
  */
 final class LargeSiteIT {
     private static final int MEMBERS = 2;
@@ -34,7 +30,6 @@ final class LargeSiteIT {
     /** All clients share the cores of one machine with the servers, so they cannot all start at once. */
     private static final int GROUPS_PER_WAVE = 21;
 
-    private static final int SENDS_PER_SECOND = 100;
     private static final int BODY_BYTES = 1_000;
 
     @TempDir
@@ -43,22 +38,18 @@ final class LargeSiteIT {
     /** 2,000 topics of 8 queues, 500 consumer groups and 1,000 consumers. */
     @Test
     @Tag("long")
-    void largeSite_isServedWithoutARefusalOrASlowSend() throws Exception {
+    void largeSite_isServedWithoutARefusal() throws Exception {
         List<Integer> groups = numbers(Integer.getInteger("site.groups", 500));
         try (SiteCluster cluster = startCluster(SiteCluster.chartHeapMiB());
                 SiteClients clients = new SiteClients(cluster, directory)) {
             startSite(cluster, clients, groups);
 
             long busyBefore = cluster.busyResponses();
-            clients.slowestSendNanos.set(0);
-            sendSteadily(clients, groups, Integer.getInteger("site.seconds", 120));
-            long slowestMillis = TimeUnit.NANOSECONDS.toMillis(clients.slowestSendNanos.get());
-            System.out.println("site: the slowest send took " + slowestMillis + " ms");
+            clients.sendToEveryQueue(groups, BODY_BYTES);
 
             assertServed(cluster, clients);
             assertEquals(busyBefore, cluster.busyResponses(), "responses with SYSTEM_BUSY");
             cluster.printMemory("at the end");
-            assertTrue(slowestMillis <= Integer.getInteger("site.slowestSendMillis", 5_000), slowestMillis + " ms");
         }
     }
 
@@ -210,21 +201,6 @@ final class LargeSiteIT {
         int left = clients.unconsumed.size() - groups.size() * SiteClients.TOPICS_PER_GROUP * SiteClients.QUEUES;
         clients.startMembers(groups, MEMBERS);
         cluster.until(() -> "the consumer groups " + groups, () -> clients.unconsumed.size() <= left);
-    }
-
-    private static void sendSteadily(SiteClients clients, List<Integer> groups, int seconds)
-            throws InterruptedException {
-        Random random = new Random(1);
-        List<CompletableFuture<?>> sends = new ArrayList<>();
-        long start = System.nanoTime();
-        for (int n = 0; n < seconds * SENDS_PER_SECOND; n++) {
-            TimeUnit.NANOSECONDS.sleep(start + Duration.ofSeconds(n).toNanos() / SENDS_PER_SECOND - System.nanoTime());
-            sends.add(clients.send(
-                    groups.get(random.nextInt(groups.size())),
-                    random.nextInt(SiteClients.TOPICS_PER_GROUP * SiteClients.QUEUES),
-                    BODY_BYTES));
-        }
-        sends.forEach(CompletableFuture::join);
     }
 
     private static void awaitConsumed(SiteCluster cluster, SiteClients clients) throws Exception {

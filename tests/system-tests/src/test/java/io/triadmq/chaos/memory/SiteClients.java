@@ -33,7 +33,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
@@ -65,8 +64,6 @@ final class SiteClients implements AutoCloseable {
 
     /** Failed sends, and the refusals that gRPC clients got. */
     final Queue<String> failures = new ConcurrentLinkedQueue<>();
-
-    final AtomicLong slowestSendNanos = new AtomicLong();
 
     private final SiteCluster cluster;
     private final Path directory;
@@ -196,12 +193,10 @@ final class SiteClients implements AutoCloseable {
         int number = sent++;
         unconsumed.add(number);
         byte[] body = (number + " ".repeat(bodyBytes)).getBytes(StandardCharsets.UTF_8);
-        long start = System.nanoTime();
         return producers
                 .get(group % PRODUCERS)
                 .sendAsync(new Message(topic, body), new MessageQueue(topic, SiteCluster.GROUP, queue % QUEUES))
                 .handle((result, failure) -> {
-                    slowestSendNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
                     if (failure != null) {
                         failures.add(failure.toString());
                     }
