@@ -28,7 +28,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Compares the cost of ordinary events at two sizes of a site. Main class of {@code bench/site}. */
-@Command(name = "bench/site", mixinStandardHelpOptions = true, showDefaultValues = true,
+@Command(
+        name = "bench/site",
+        mixinStandardHelpOptions = true,
+        showDefaultValues = true,
         description = "Measures how requests, CPU time and heap grow with the size of a site.")
 public final class SiteBench implements Callable<Integer> {
     /** Both systems get the heap that {@code bench/run} gives them. */
@@ -37,19 +40,33 @@ public final class SiteBench implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--sizes", split = ",", paramLabel = "SIZE", description = "Of tiny, small and large: 20, 100 and 1,000 clients.")
+    @Option(
+            names = "--sizes",
+            split = ",",
+            paramLabel = "SIZE",
+            description = "Of tiny, small and large: 20, 100 and 1,000 clients.")
     private List<SiteSize> sizes = new ArrayList<>(List.of(SiteSize.SMALL, SiteSize.LARGE));
 
-    @Option(names = "--events", split = ",", paramLabel = "EVENT", description = "start and idle always run, and drain needs expansion.")
+    @Option(
+            names = "--events",
+            split = ",",
+            paramLabel = "EVENT",
+            description = "start and idle always run, and drain needs expansion.")
     private List<SiteEvent> events = new ArrayList<>(List.of(SiteEvent.values()));
 
-    @Option(names = "--traffic", paramLabel = "SECONDS", description = "Least time of steady traffic around the large site's failover.")
+    @Option(
+            names = "--traffic",
+            paramLabel = "SECONDS",
+            description = "Least time of steady traffic around the large site's failover.")
     private int trafficSeconds = 120;
 
     @Option(names = "--heap", paramLabel = "MIB", description = "Heap of each broker during the events.")
     private int heapMiB = 512;
 
-    @Option(names = "--pair", paramLabel = "SIZE", description = "Instead of the events, compare this idle site with RocketMQ's pair.")
+    @Option(
+            names = "--pair",
+            paramLabel = "SIZE",
+            description = "Instead of the events, compare this idle site with RocketMQ's pair.")
     private @Nullable SiteSize pairSize;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Where the stores and logs go.")
@@ -62,7 +79,9 @@ public final class SiteBench implements Callable<Integer> {
     private Path peerLibraries = Path.of("");
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new SiteBench()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+        System.exit(new CommandLine(new SiteBench())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(args));
     }
 
     @Override
@@ -96,7 +115,13 @@ public final class SiteBench implements Callable<Integer> {
         for (SiteSize size : new TreeSet<>(sizes)) {
             try {
                 Path own = Files.createDirectory(data.path().resolve(size.toString()));
-                SiteRun.run(size, chosen, size == SiteSize.LARGE ? trafficSeconds : 0, Build.own().jvm(heapMiB + "m"), own, report);
+                SiteRun.run(
+                        size,
+                        chosen,
+                        size == SiteSize.LARGE ? trafficSeconds : 0,
+                        Build.own().jvm(heapMiB + "m"),
+                        own,
+                        report);
             } catch (Exception e) {
                 report.failure(size + " site", e);
             }
@@ -105,9 +130,16 @@ public final class SiteBench implements Callable<Integer> {
 
     private void compareWithPair(SiteSize size, DataDirectory data, SiteReport report) {
         String classPath = SystemUnderTest.stockClient(peerLibraries).classPath();
-        for (SystemUnderTest system : List.of(SystemUnderTest.OURS, new SystemUnderTest("pair", RocketMqSetUp.PAIR, false))) {
+        for (SystemUnderTest system :
+                List.of(SystemUnderTest.OURS, new SystemUnderTest("pair", RocketMqSetUp.PAIR, false))) {
             try (RpcClient rpc = RpcClients.create();
-                    Cluster cluster = system.start(PAIR_HEAP, peerLibraries, data.path().resolve(system.key()), rpc, Map.of(), Links.direct())) {
+                    Cluster cluster = system.start(
+                            PAIR_HEAP,
+                            peerLibraries,
+                            data.path().resolve(system.key()),
+                            rpc,
+                            Map.of(),
+                            Links.direct())) {
                 data.started(cluster);
                 IdleStockSite.measure(cluster, size, classPath, rpc, report);
             } catch (Exception e) {

@@ -25,9 +25,13 @@ final class ChildJvm implements AutoCloseable {
     ChildJvm(String name, int niceness, String classPath, Path directory, List<String> main) throws IOException {
         this.name = name;
         List<String> command = new ArrayList<>(List.of(
-                "nice", "-n", Integer.toString(niceness),
+                "nice",
+                "-n",
+                Integer.toString(niceness),
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms512m", "-Xmx2g", "-XX:+UseSerialGC",
+                "-Xms512m",
+                "-Xmx2g",
+                "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", // the optimizing compiler would take the CPU from the servers
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Dio.netty.allocator.type=pooled", // hundreds of event loops share its arenas
@@ -37,9 +41,13 @@ final class ChildJvm implements AutoCloseable {
                 "-Djava.io.tmpdir=" + directory,
                 "-D" + RequestCounter.DIRECTORY + "=" + directory,
                 "-Dlogback.configurationFile=io/triadmq/bench/logback-bench.xml",
-                "-cp", classPath));
+                "-cp",
+                classPath));
         command.addAll(main);
-        process = new ProcessBuilder(command).directory(directory.toFile()).redirectError(directory.resolve(name + ".log").toFile()).start();
+        process = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectError(directory.resolve(name + ".log").toFile())
+                .start();
         commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
         Thread reader = new Thread(this::readAnswers, name);
         reader.setDaemon(true);
@@ -81,7 +89,8 @@ final class ChildJvm implements AutoCloseable {
     }
 
     private void failAll(String reason) {
-        answers.values().forEach(answer -> answer.completeExceptionally(new IOException(name + " does not answer: " + reason)));
+        answers.values()
+                .forEach(answer -> answer.completeExceptionally(new IOException(name + " does not answer: " + reason)));
     }
 
     @Override

@@ -27,7 +27,13 @@ final class ClientHosts implements AutoCloseable {
         this.size = size;
         for (int first = 0; first < size.services(); first += SERVICES_PER_HOST) {
             int end = Math.min(size.services(), first + SERVICES_PER_HOST);
-            List<String> main = List.of(ClientHost.class.getName(), nameServer, size.name(), library, Integer.toString(first), Integer.toString(end));
+            List<String> main = List.of(
+                    ClientHost.class.getName(),
+                    nameServer,
+                    size.name(),
+                    library,
+                    Integer.toString(first),
+                    Integer.toString(end));
             hosts.add(new ChildJvm("clients-" + hosts.size(), NICENESS, classPath, directory, main));
         }
     }
@@ -56,7 +62,8 @@ final class ClientHosts implements AutoCloseable {
     /** Returns the number of running clients. */
     private int askAll(String command) throws Exception {
         int running = 0;
-        for (CompletableFuture<String> answer : hosts.stream().map(host -> host.ask(command)).toList()) {
+        for (CompletableFuture<String> answer :
+                hosts.stream().map(host -> host.ask(command)).toList()) {
             running += Integer.parseInt(answer.get(SiteServers.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
         return running;

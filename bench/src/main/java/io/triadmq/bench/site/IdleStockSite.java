@@ -17,10 +17,12 @@ public final class IdleStockSite {
     private IdleStockSite() {}
 
     /** @param classPath has RocketMQ's client */
-    public static void measure(Cluster cluster, SiteSize size, String classPath, RpcClient rpc, SiteReport report) throws Exception {
+    public static void measure(Cluster cluster, SiteSize size, String classPath, RpcClient rpc, SiteReport report)
+            throws Exception {
         cluster.awaitReady(SiteServers.TIMEOUT);
         SiteTopics.create(rpc, cluster.nameServers(), size.topics());
-        try (ClientHosts hosts = new ClientHosts(size, cluster.nameServers(), "stock", classPath, cluster.directory())) {
+        try (ClientHosts hosts =
+                new ClientHosts(size, cluster.nameServers(), "stock", classPath, cluster.directory())) {
             UsageMeter meter = new UsageMeter(cluster.directory(), cluster::pids, hosts.pids());
             hosts.sendStockRound(0);
             hosts.deploy();
@@ -31,8 +33,13 @@ public final class IdleStockSite {
             UsageMeter.sleepUntil(began, SiteRun.IDLE_SECONDS);
             Usage idle = meter.read().since(began);
             report.finding(size + " idle site with RocketMQ's clients on " + cluster.setUp());
-            report.finding(String.format(Locale.ROOT, "    cores of servers %.3f, their JIT %.3f, clients %.3f; %.0f requests per second",
-                    idle.serverCpu() / idle.seconds(), idle.compilerCpu() / idle.seconds(), idle.clientCpu() / idle.seconds(), idle.attemptsPerSecond()));
+            report.finding(String.format(
+                    Locale.ROOT,
+                    "    cores of servers %.3f, their JIT %.3f, clients %.3f; %.0f requests per second",
+                    idle.serverCpu() / idle.seconds(),
+                    idle.compilerCpu() / idle.seconds(),
+                    idle.clientCpu() / idle.seconds(),
+                    idle.attemptsPerSecond()));
             report.print("    client requests " + idle.describe(Subject.ATTEMPTED));
 
             hosts.sendStockRound(1);

@@ -55,7 +55,8 @@ final class SiteOperator implements AutoCloseable {
         CommandLine triad = Triad.commandLine().setOut(new PrintWriter(text)).setErr(new PrintWriter(text));
         return () -> {
             if (triad.execute("status", "-n", servers.nodes.nameServerAddresses()) != 0) {
-                throw new IllegalStateException("triad status does not pass:\n" + text.toString().lines().limit(30).collect(Collectors.joining("\n")));
+                throw new IllegalStateException("triad status does not pass:\n"
+                        + text.toString().lines().limit(30).collect(Collectors.joining("\n")));
             }
         };
     }
@@ -63,7 +64,8 @@ final class SiteOperator implements AutoCloseable {
     /** Adds queues to each keyed topic, in key order. One topic of each service gets them in the second broker group. */
     void expand() throws InterruptedException, ExecutionException {
         Map<String, Integer> inPlace = Map.of(SiteServers.MAIN_GROUP, SiteSize.QUEUES + ADDED_QUEUES);
-        Map<String, Integer> spread = new TreeMap<>(Map.of(SiteServers.MAIN_GROUP, SiteSize.QUEUES, SiteServers.SECOND_GROUP, ADDED_QUEUES));
+        Map<String, Integer> spread =
+                new TreeMap<>(Map.of(SiteServers.MAIN_GROUP, SiteSize.QUEUES, SiteServers.SECOND_GROUP, ADDED_QUEUES));
         ExecutorService pool = Executors.newFixedThreadPool(PARALLEL_EXPANSIONS);
         try (Admin admin = admin()) {
             List<Future<?>> changes = new ArrayList<>();
@@ -90,7 +92,11 @@ final class SiteOperator implements AutoCloseable {
             DrainStatus status = admin.brokerGroups().drainStatus(SiteServers.SECOND_GROUP);
             while (!status.state().equals(DrainStatus.DRAINED)) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new IllegalStateException("the drain waits for " + status.items().stream().filter(DrainStatus.Item::blocks).limit(5).toList());
+                    throw new IllegalStateException("the drain waits for "
+                            + status.items().stream()
+                                    .filter(DrainStatus.Item::blocks)
+                                    .limit(5)
+                                    .toList());
                 }
                 Thread.sleep(500);
                 status = admin.brokerGroups().drainStatus(SiteServers.SECOND_GROUP);

@@ -35,8 +35,16 @@ public final class SiteReport {
     synchronized void add(SiteSize size, SiteEvent event, Cost cost) {
         costs.computeIfAbsent(size, unused -> new EnumMap<>(SiteEvent.class)).put(event, cost);
         Usage usage = cost.usage();
-        print(String.format(Locale.ROOT, "%s %s: %.1f s; CPU of servers %.2f s, their JIT %.2f s, clients %.2f s; heap %d MiB",
-                size, event, usage.seconds(), usage.serverCpu(), usage.compilerCpu(), usage.clientCpu(), cost.heapMiB()));
+        print(String.format(
+                Locale.ROOT,
+                "%s %s: %.1f s; CPU of servers %.2f s, their JIT %.2f s, clients %.2f s; heap %d MiB",
+                size,
+                event,
+                usage.seconds(),
+                usage.serverCpu(),
+                usage.compilerCpu(),
+                usage.clientCpu(),
+                cost.heapMiB()));
         print("    at brokers      " + usage.describe(Subject.RECEIVED_BY_BROKERS));
         print("    at NameServers  " + usage.describe(Subject.RECEIVED_BY_NAME_SERVERS));
         print("    client attempts " + usage.total(Subject.ATTEMPTED) + ", refused " + usage.describe(Subject.REFUSED));
@@ -81,8 +89,21 @@ public final class SiteReport {
         Map<SiteEvent, Cost> ofLarger = costs.getOrDefault(larger, Map.of());
         Cost smallIdle = ofSmaller.get(SiteEvent.IDLE);
         Cost largeIdle = ofLarger.get(SiteEvent.IDLE);
-        print("\n" + smaller + " / " + larger + ". A ratio extends the shorter window with idle time, and a raw ratio does not.");
-        print(String.format(Locale.ROOT, ROW, "event", "seconds", "requests", "raw", "ratio", "servers' CPU s", "raw", "ratio", "heap MiB", "bar " + decimal(bar)));
+        print("\n" + smaller + " / " + larger
+                + ". A ratio extends the shorter window with idle time, and a raw ratio does not.");
+        print(String.format(
+                Locale.ROOT,
+                ROW,
+                "event",
+                "seconds",
+                "requests",
+                "raw",
+                "ratio",
+                "servers' CPU s",
+                "raw",
+                "ratio",
+                "heap MiB",
+                "bar " + decimal(bar)));
         ofSmaller.forEach((event, small) -> {
             Cost large = ofLarger.get(event);
             if (large == null || smallIdle == null || largeIdle == null) {
@@ -94,12 +115,17 @@ public final class SiteReport {
                     / Math.max(1, small.requests() + padding(small, smallIdle, seconds, background));
             double cpu = (large.usage().serverCpu() + padding(large, largeIdle, seconds, Usage::serverCpu))
                     / (small.usage().serverCpu() + padding(small, smallIdle, seconds, Usage::serverCpu));
-            print(String.format(Locale.ROOT, ROW, event,
-                    decimal(small.usage().seconds()) + " / " + decimal(large.usage().seconds()),
+            print(String.format(
+                    Locale.ROOT,
+                    ROW,
+                    event,
+                    decimal(small.usage().seconds()) + " / "
+                            + decimal(large.usage().seconds()),
                     small.requests() + " / " + large.requests(),
                     decimal((double) large.requests() / Math.max(1, small.requests())),
                     decimal(requests),
-                    decimal(small.usage().serverCpu()) + " / " + decimal(large.usage().serverCpu()),
+                    decimal(small.usage().serverCpu()) + " / "
+                            + decimal(large.usage().serverCpu()),
                     decimal(large.usage().serverCpu() / small.usage().serverCpu()),
                     decimal(cpu),
                     small.heapMiB() + " / " + large.heapMiB(),
@@ -109,7 +135,9 @@ public final class SiteReport {
 
     /** What the idle site would have added, if the event's window had lasted {@code seconds}. */
     private static double padding(Cost event, Cost idle, double seconds, ToDoubleFunction<Usage> figure) {
-        return figure.applyAsDouble(idle.usage()) / idle.usage().seconds() * (seconds - event.usage().seconds());
+        return figure.applyAsDouble(idle.usage())
+                / idle.usage().seconds()
+                * (seconds - event.usage().seconds());
     }
 
     static String decimal(double value) {

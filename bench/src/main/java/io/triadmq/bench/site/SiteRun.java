@@ -56,7 +56,15 @@ public final class SiteRun {
         void run(Usage began) throws Exception;
     }
 
-    private SiteRun(SiteSize size, Set<SiteEvent> events, SiteReport report, SiteServers servers, SiteOperator operator, ClientHosts hosts, ChildJvm sender, Path directory) {
+    private SiteRun(
+            SiteSize size,
+            Set<SiteEvent> events,
+            SiteReport report,
+            SiteServers servers,
+            SiteOperator operator,
+            ClientHosts hosts,
+            ChildJvm sender,
+            Path directory) {
         this.size = size;
         this.events = events;
         this.report = report;
@@ -68,17 +76,27 @@ public final class SiteRun {
     }
 
     /** @param trafficSeconds the least duration of the steady traffic around the failover */
-    public static void run(SiteSize size, Set<SiteEvent> events, int trafficSeconds, JvmSpec jvm, Path directory, SiteReport report) throws Exception {
-        report.print(size + ": " + size.topics().size() + " topics, " + size.services() + " consumer groups, " + size.clients() + " clients");
+    public static void run(
+            SiteSize size, Set<SiteEvent> events, int trafficSeconds, JvmSpec jvm, Path directory, SiteReport report)
+            throws Exception {
+        report.print(size + ": " + size.topics().size() + " topics, " + size.services() + " consumer groups, "
+                + size.clients() + " clients");
         String classPath = System.getProperty("java.class.path");
-        try (SiteServers servers = new SiteServers(jvm, directory); SiteOperator operator = new SiteOperator(size, servers)) {
+        try (SiteServers servers = new SiteServers(jvm, directory);
+                SiteOperator operator = new SiteOperator(size, servers)) {
             servers.nodes.awaitReady(SiteServers.TIMEOUT);
             operator.createTopics(List.of(SendTimer.PROBE_TOPIC));
             operator.createTopics(size.topics());
             String nameServer = servers.nodes.nameServerAddresses();
-            try (ChildJvm sender = new ChildJvm("sender", 0, classPath, directory, List.of(SendTimer.class.getName(), nameServer, size.name()));
+            try (ChildJvm sender = new ChildJvm(
+                            "sender",
+                            0,
+                            classPath,
+                            directory,
+                            List.of(SendTimer.class.getName(), nameServer, size.name()));
                     ClientHosts hosts = new ClientHosts(size, nameServer, "own", classPath, directory)) {
-                new SiteRun(size, events, report, servers, operator, hosts, sender, directory).runEvents(trafficSeconds);
+                new SiteRun(size, events, report, servers, operator, hosts, sender, directory)
+                        .runEvents(trafficSeconds);
             }
         }
     }
@@ -117,7 +135,8 @@ public final class SiteRun {
             checkDelivery();
         });
         measure(SiteEvent.OUTAGE, this::outage);
-        report.finding(size + ": live heap of the leader at the end: " + (Footprint.liveHeapBytes(servers.nodes.pid(servers.leader().name())) >> 20) + " MiB");
+        report.finding(size + ": live heap of the leader at the end: "
+                + (Footprint.liveHeapBytes(servers.nodes.pid(servers.leader().name())) >> 20) + " MiB");
     }
 
     /** Reports the event's cost also if it fails, because the counts often show why. */
@@ -186,8 +205,11 @@ public final class SiteRun {
         long all = meter.read().since(began).total(Subject.ATTEMPTED_AT_NAME_SERVERS);
         requestsForNewTopics = Math.max(0, all - periodicRouteRequests);
         int clients = size.clients() + size.senders() + 1; // with the probe's consumer
-        report.bar(size + ": requests per client for an unused new topic (" + all + " for " + NEW_TOPICS + " topics, " + periodicRouteRequests + " when idle)",
-                (double) requestsForNewTopics / clients / NEW_TOPICS, 1);
+        report.bar(
+                size + ": requests per client for an unused new topic (" + all + " for " + NEW_TOPICS + " topics, "
+                        + periodicRouteRequests + " when idle)",
+                (double) requestsForNewTopics / clients / NEW_TOPICS,
+                1);
     }
 
     private void underTraffic(int seconds) throws Exception {
@@ -204,14 +226,20 @@ public final class SiteRun {
         } finally {
             ask("stop");
         }
-        String[] sends = traffic.get(SiteServers.TIMEOUT.toSeconds(), TimeUnit.SECONDS).split(" ", -1);
+        String[] sends =
+                traffic.get(SiteServers.TIMEOUT.toSeconds(), TimeUnit.SECONDS).split(" ", -1);
         ask("slowest");
         Usage usage = meter.read().since(began);
-        report.finding(size + ": " + sends[0] + " timed sends in " + Math.round(usage.seconds()) + " s, " + sends[1] + " failed; refused requests "
-                + usage.describe(Subject.REFUSED) + ", " + refusalsInElection + " of them in the election");
-        report.bar(size + ": failed sends, and refusals outside the election", (double) (Long.parseLong(sends[1]) + usage.total(Subject.REFUSED) - refusalsInElection), 0);
+        report.finding(size + ": " + sends[0] + " timed sends in " + Math.round(usage.seconds()) + " s, " + sends[1]
+                + " failed; refused requests " + usage.describe(Subject.REFUSED) + ", " + refusalsInElection
+                + " of them in the election");
+        report.bar(
+                size + ": failed sends, and refusals outside the election",
+                (double) (Long.parseLong(sends[1]) + usage.total(Subject.REFUSED) - refusalsInElection),
+                0);
         report.bar(size + ": seconds of the slowest send", Long.parseLong(sends[2]) / 1e3, 5);
-        servers.scrape().lines()
+        servers.scrape()
+                .lines()
                 .filter(line -> line.matches("triad_budget_refusals_total.* [1-9]\\S*"))
                 .forEach(line -> report.finding(size + ": a budget has refused: " + line));
     }
@@ -237,8 +265,11 @@ public final class SiteRun {
         UsageMeter.sleepUntil(down, OUTAGE_SECONDS);
         Usage outage = meter.read().since(afterGrace);
         report.print(size + ": attempts in the outage " + outage.describe(Subject.ATTEMPTED));
-        report.bar(size + ": attempts per second in the outage (" + Math.round(outage.attemptsPerSecond()) + ") against idle (" + Math.round(healthyAttemptsPerSecond) + ")",
-                outage.attemptsPerSecond() / healthyAttemptsPerSecond, 2);
+        report.bar(
+                size + ": attempts per second in the outage (" + Math.round(outage.attemptsPerSecond())
+                        + ") against idle (" + Math.round(healthyAttemptsPerSecond) + ")",
+                outage.attemptsPerSecond() / healthyAttemptsPerSecond,
+                2);
 
         long restarted = System.nanoTime();
         servers.startAll();
@@ -248,8 +279,13 @@ public final class SiteRun {
     }
 
     private void reportRecovery(String cause, long since, long firstDelivery) {
-        report.finding(String.format(Locale.ROOT, "%s: from %s to the next delivery %.2f s, to a delivery in every topic %.2f s",
-                size, cause, (firstDelivery - since) / 1e9, (System.nanoTime() - since) / 1e9));
+        report.finding(String.format(
+                Locale.ROOT,
+                "%s: from %s to the next delivery %.2f s, to a delivery in every topic %.2f s",
+                size,
+                cause,
+                (firstDelivery - since) / 1e9,
+                (System.nanoTime() - since) / 1e9));
     }
 
     /** Sends a message to each topic, and waits until the consumers have them all. */

@@ -57,7 +57,11 @@ final class SiteServers implements AutoCloseable {
     }
 
     private static Path ownClasses() {
-        return Path.of(URI.create(CountedServer.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+        return Path.of(URI.create(CountedServer.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString()));
     }
 
     private final class Observed implements Placement {
@@ -82,12 +86,19 @@ final class SiteServers implements AutoCloseable {
 
         @Override
         public Map<String, String> brokerSettings(NodePlan node) {
-            return Map.of("metricsExporterType", "PROM", "metricsPromExporterPort", String.valueOf(metricsPorts.get(node.name())));
+            return Map.of(
+                    "metricsExporterType",
+                    "PROM",
+                    "metricsPromExporterPort",
+                    String.valueOf(metricsPorts.get(node.name())));
         }
     }
 
     List<Long> pids() {
-        return nodes.nodes().stream().map(node -> nodes.pid(node.name())).filter(pid -> pid != 0).toList();
+        return nodes.nodes().stream()
+                .map(node -> nodes.pid(node.name()))
+                .filter(pid -> pid != 0)
+                .toList();
     }
 
     NodePlan leader() throws InterruptedException {
@@ -113,7 +124,9 @@ final class SiteServers implements AutoCloseable {
         StringBuilder metrics = new StringBuilder();
         for (NodePlan node : nodes.nodes()) {
             if (node.isBroker() && nodes.pid(node.name()) != 0) {
-                URLConnection http = URI.create("http://127.0.0.1:" + metricsPorts.get(node.name()) + "/metrics").toURL().openConnection();
+                URLConnection http = URI.create("http://127.0.0.1:" + metricsPorts.get(node.name()) + "/metrics")
+                        .toURL()
+                        .openConnection();
                 http.setReadTimeout((int) TIMEOUT.toMillis());
                 try (InputStream body = http.getInputStream()) {
                     metrics.append(new String(body.readAllBytes(), StandardCharsets.UTF_8));
@@ -127,7 +140,9 @@ final class SiteServers implements AutoCloseable {
     long heapMiB() throws IOException {
         long fullest = 0;
         for (NodePlan node : nodes.nodes()) {
-            long last = HEAP_AFTER_COLLECTION.matcher(Files.readString(gcLog(node))).results()
+            long last = HEAP_AFTER_COLLECTION
+                    .matcher(Files.readString(gcLog(node)))
+                    .results()
                     .mapToLong(match -> Long.parseLong(match.group(1)))
                     .reduce(0, (earlier, later) -> later);
             fullest = Math.max(fullest, last);

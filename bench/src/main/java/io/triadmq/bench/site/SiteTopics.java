@@ -24,17 +24,36 @@ final class SiteTopics {
     /** Returns when the NameServer has the last topic's route. */
     static void create(RpcClient rpc, String nameServer, List<String> names) throws InterruptedException {
         for (int from = 0; from < names.size(); from += TOPICS_PER_REQUEST) {
-            List<TopicConfig> topics = names.stream().skip(from).limit(TOPICS_PER_REQUEST)
-                    .map(name -> new TopicConfig(name, SiteSize.QUEUES, SiteSize.QUEUES, TopicSpec.READ_WRITE, TopicConfig.SINGLE_TAG, 0, false, Map.of()))
+            List<TopicConfig> topics = names.stream()
+                    .skip(from)
+                    .limit(TOPICS_PER_REQUEST)
+                    .map(name -> new TopicConfig(
+                            name,
+                            SiteSize.QUEUES,
+                            SiteSize.QUEUES,
+                            TopicSpec.READ_WRITE,
+                            TopicConfig.SINGLE_TAG,
+                            0,
+                            false,
+                            Map.of()))
                     .toList();
-            call(rpc, leader(rpc, nameServer), Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST).withBody(new TopicConfigList(topics).toJson()));
+            call(
+                    rpc,
+                    leader(rpc, nameServer),
+                    Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST)
+                            .withBody(new TopicConfigList(topics).toJson()));
         }
-        call(rpc, nameServer, Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", names.get(names.size() - 1)));
+        call(
+                rpc,
+                nameServer,
+                Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", names.get(names.size() - 1)));
     }
 
     private static String leader(RpcClient rpc, String nameServer) throws InterruptedException {
         Command answer = call(rpc, nameServer, Command.request(RequestCode.GET_BROKER_CLUSTER_INFO));
-        return Optional.ofNullable(BodyCodec.decode(answer.body(), ClusterInfo.class).brokerAddrTable().get(SiteServers.MAIN_GROUP))
+        return Optional.ofNullable(BodyCodec.decode(answer.body(), ClusterInfo.class)
+                        .brokerAddrTable()
+                        .get(SiteServers.MAIN_GROUP))
                 // During an election, any node holds the request for the next leader.
                 .flatMap(group -> group.brokerAddrs().entrySet().stream().min(Map.Entry.comparingByKey()))
                 .orElseThrow(() -> new IllegalStateException(SiteServers.MAIN_GROUP + " is not registered"))
@@ -50,7 +69,8 @@ final class SiteTopics {
                 return answer;
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException(address + " refused request " + request.code() + ": " + answer.remark());
+                throw new IllegalStateException(
+                        address + " refused request " + request.code() + ": " + answer.remark());
             }
             Thread.sleep(100);
         }

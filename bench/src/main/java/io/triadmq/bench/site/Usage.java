@@ -16,7 +16,12 @@ import java.util.TreeMap;
  *
  * @param serverCpu seconds of all servers, without their JIT compilers
  */
-record Usage(double seconds, Map<Subject, Map<Integer, Long>> counts, double serverCpu, double compilerCpu, double clientCpu) {
+record Usage(
+        double seconds,
+        Map<Subject, Map<Integer, Long>> counts,
+        double serverCpu,
+        double compilerCpu,
+        double clientCpu) {
     private static final int TOP_CODES = 6;
     private static final Map<Integer, String> CODE_NAMES = codeNames();
 
@@ -28,7 +33,12 @@ record Usage(double seconds, Map<Subject, Map<Integer, Long>> counts, double ser
             difference.values().removeIf(count -> count == 0);
             differences.put(subject, difference);
         }
-        return new Usage(seconds - earlier.seconds, differences, serverCpu - earlier.serverCpu, compilerCpu - earlier.compilerCpu, clientCpu - earlier.clientCpu);
+        return new Usage(
+                seconds - earlier.seconds,
+                differences,
+                serverCpu - earlier.serverCpu,
+                compilerCpu - earlier.compilerCpu,
+                clientCpu - earlier.clientCpu);
     }
 
     long total(Subject subject) {
@@ -51,11 +61,13 @@ record Usage(double seconds, Map<Subject, Map<Integer, Long>> counts, double ser
 
     /** The total, and the most frequent request codes. */
     String describe(Subject subject) {
-        return total(subject) + " " + byCode(subject).entrySet().stream()
-                .sorted(Map.Entry.<Integer, Long>comparingByValue().reversed())
-                .limit(TOP_CODES)
-                .map(count -> CODE_NAMES.getOrDefault(count.getKey(), "code " + count.getKey()) + " " + count.getValue())
-                .toList();
+        return total(subject) + " "
+                + byCode(subject).entrySet().stream()
+                        .sorted(Map.Entry.<Integer, Long>comparingByValue().reversed())
+                        .limit(TOP_CODES)
+                        .map(count -> CODE_NAMES.getOrDefault(count.getKey(), "code " + count.getKey()) + " "
+                                + count.getValue())
+                        .toList();
     }
 
     private Map<Integer, Long> byCode(Subject subject) {

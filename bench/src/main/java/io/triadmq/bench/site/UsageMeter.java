@@ -31,13 +31,15 @@ final class UsageMeter {
     synchronized Usage read() {
         List<Long> pids = servers.get();
         for (long pid : pids) {
-            Proc.compilerSeconds(List.of(pid)).forEach((thread, cpu) -> cpuByCompilerThread.merge(thread, cpu, Math::max));
+            Proc.compilerSeconds(List.of(pid))
+                    .forEach((thread, cpu) -> cpuByCompilerThread.merge(thread, cpu, Math::max));
             cpuByProcess.merge(pid, Proc.cpuSeconds(List.of(pid)), Math::max);
         }
         Map<Subject, Map<Integer, Long>> counts = new EnumMap<>(Subject.class);
         counters.forEach((subject, counter) -> counts.put(subject, counter.read()));
         double compilers = sum(cpuByCompilerThread);
-        return new Usage(System.nanoTime() / 1e9, counts, sum(cpuByProcess) - compilers, compilers, Proc.cpuSeconds(clients));
+        return new Usage(
+                System.nanoTime() / 1e9, counts, sum(cpuByProcess) - compilers, compilers, Proc.cpuSeconds(clients));
     }
 
     /** Sleeps until some seconds after a reading. */

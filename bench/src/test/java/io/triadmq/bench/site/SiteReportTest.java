@@ -47,12 +47,22 @@ final class SiteReportTest {
     }
 
     private void add(SiteSize size, SiteEvent event, int seconds, long requests, boolean verified) {
-        Usage usage = new Usage(seconds, Map.of(Subject.RECEIVED_BY_BROKERS, Map.of(RequestCode.PULL_MESSAGE, requests)), requests / 1e3, 0, 0);
+        Usage usage = new Usage(
+                seconds,
+                Map.of(Subject.RECEIVED_BY_BROKERS, Map.of(RequestCode.PULL_MESSAGE, requests)),
+                requests / 1e3,
+                0,
+                0);
         report.add(size, event, new SiteReport.Cost(usage, requests, 50, verified));
     }
 
     private String rowOfStart() {
         report.printSummary();
-        return text.toString().lines().filter(line -> line.startsWith("start")).findFirst().orElseThrow().replaceAll(" +", " ");
+        return text.toString()
+                .lines()
+                .filter(line -> line.startsWith("start"))
+                .findFirst()
+                .orElseThrow()
+                .replaceAll(" +", " ");
     }
 }

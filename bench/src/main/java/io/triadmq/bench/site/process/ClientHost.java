@@ -29,14 +29,19 @@ public final class ClientHost {
 
     private ClientHost(String nameServer, SiteSize size, boolean stock, List<Integer> services) {
         this.services = services;
-        this.topics = services.stream().flatMap(service -> SiteSize.topicsOf(service).stream()).toList();
-        this.applications = stock ? new StockApplications(nameServer, size, receipts) : new OwnApplications(nameServer, receipts);
+        this.topics = services.stream()
+                .flatMap(service -> SiteSize.topicsOf(service).stream())
+                .toList();
+        this.applications =
+                stock ? new StockApplications(nameServer, size, receipts) : new OwnApplications(nameServer, receipts);
         this.starter = Executors.newFixedThreadPool(PARALLEL_STARTS, applications.threads());
     }
 
     /** @param args the NameServer, the size, {@code own} or {@code stock}, the first service, and the service after the last */
     public static void main(String[] args) throws IOException {
-        List<Integer> services = IntStream.range(Integer.parseInt(args[3]), Integer.parseInt(args[4])).boxed().toList();
+        List<Integer> services = IntStream.range(Integer.parseInt(args[3]), Integer.parseInt(args[4]))
+                .boxed()
+                .toList();
         CommandLoop.serve(new ClientHost(args[0], SiteSize.valueOf(args[1]), args[2].equals("stock"), services)::run);
     }
 
@@ -44,7 +49,10 @@ public final class ClientHost {
         switch (name) {
             case "deploy" -> deploy();
             case "await" -> await(numbers[0], numbers[1], Duration.ofSeconds(numbers[2]));
-            case "stock-round" -> ((StockApplications) applications).producer("checks", "checks", topics, numbers[0]).close();
+            case "stock-round" ->
+                ((StockApplications) applications)
+                        .producer("checks", "checks", topics, numbers[0])
+                        .close();
             default -> throw new IllegalArgumentException("no command " + name);
         }
         return Integer.toString(running.size());

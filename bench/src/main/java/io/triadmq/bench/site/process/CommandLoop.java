@@ -31,7 +31,10 @@ final class CommandLoop {
 
     private static String answer(Handler handler, String[] words) {
         try {
-            return "ok " + handler.run(words[1], Stream.of(words).skip(2).mapToInt(Integer::parseInt).toArray());
+            return "ok "
+                    + handler.run(
+                            words[1],
+                            Stream.of(words).skip(2).mapToInt(Integer::parseInt).toArray());
         } catch (Throwable e) { // also a lack of memory or threads
             e.printStackTrace();
             return "failed " + e.toString().replace('\n', ' ');

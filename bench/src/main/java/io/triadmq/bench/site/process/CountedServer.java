@@ -17,7 +17,9 @@ public final class CountedServer {
         Method main = Class.forName(args[2]).getMethod("main", String[].class);
         Object arguments = Arrays.copyOfRange(args, 3, args.length);
         FutureTask<?> server = new FutureTask<>(() -> main.invoke(null, arguments));
-        CountingTransport.forServer(RequestCounter.of(Subject.valueOf(System.getProperty(SUBJECT)))).newThread(server).start();
+        CountingTransport.forServer(RequestCounter.of(Subject.valueOf(System.getProperty(SUBJECT))))
+                .newThread(server)
+                .start();
         server.get();
     }
 }

@@ -18,8 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes threads whose {@link Environment} counts requests. A client or server that starts on such a thread is counted for life. */
 final class CountingTransport {
-    private static final Set<Integer> REFUSALS = Set.of(ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE,
-            ResponseCode.NO_PERMISSION, ResponseCode.POLLING_FULL, ResponseCode.FLOW_CONTROL);
+    private static final Set<Integer> REFUSALS = Set.of(
+            ResponseCode.SYSTEM_BUSY,
+            ResponseCode.SERVICE_NOT_AVAILABLE,
+            ResponseCode.NO_PERMISSION,
+            ResponseCode.POLLING_FULL,
+            ResponseCode.FLOW_CONTROL);
 
     private CountingTransport() {}
 
@@ -59,7 +63,9 @@ final class CountingTransport {
         RpcClient counted(RpcClient client) {
             return proxy(RpcClient.class, (self, method, arguments) -> {
                 Object result = call(client, method, arguments);
-                if (result instanceof CompletableFuture<?> response && arguments.length > 1 && arguments[1] instanceof Command request) {
+                if (result instanceof CompletableFuture<?> response
+                        && arguments.length > 1
+                        && arguments[1] instanceof Command request) {
                     count((String) arguments[0], request.code(), response);
                 }
                 return result;

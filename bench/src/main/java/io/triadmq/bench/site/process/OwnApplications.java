@@ -47,11 +47,14 @@ final class OwnApplications implements Applications {
         List<String> topics = SiteSize.topicsOf(service);
         return switch (ClientKind.of(service, client)) {
             case CONCURRENT -> concurrent(push(group, topics));
-            case BROADCASTING -> concurrent(push(group, topics).broadcasting(Path.of(group + ".offsets").toAbsolutePath()));
-            case ORDERLY -> push(group, topics).startOrderly(messages -> {
-                messages.forEach(this::received);
-                return OrderlyListener.Result.SUCCESS;
-            });
+            case BROADCASTING ->
+                concurrent(push(group, topics)
+                        .broadcasting(Path.of(group + ".offsets").toAbsolutePath()));
+            case ORDERLY ->
+                push(group, topics).startOrderly(messages -> {
+                    messages.forEach(this::received);
+                    return OrderlyListener.Result.SUCCESS;
+                });
             case SHARED -> shared(group, topics);
             case PULL -> pull(group, topics);
             case PRODUCER -> producer(group, topics);
@@ -60,7 +63,10 @@ final class OwnApplications implements Applications {
     }
 
     private PushConsumerBuilder push(String group, List<String> topics) {
-        PushConsumerBuilder builder = PushConsumer.builder(group).nameServers(nameServer).startPosition(StartPosition.first()).threads(1);
+        PushConsumerBuilder builder = PushConsumer.builder(group)
+                .nameServers(nameServer)
+                .startPosition(StartPosition.first())
+                .threads(1);
         topics.forEach(topic -> builder.subscribe(topic, "*"));
         return builder;
     }
@@ -73,7 +79,12 @@ final class OwnApplications implements Applications {
     }
 
     private SharedConsumer shared(String group, List<String> topics) {
-        SharedConsumerBuilder builder = SharedConsumer.builder(group).nameServers(nameServer).startPosition(StartPosition.first()).threads(1);
+        SharedConsumerBuilder builder = SharedConsumer.builder(group)
+                .nameServers(nameServer)
+                .startPosition(StartPosition.first())
+                .threads(1);
+        // A message whose response a failover has lost returns after this time, and a check of deliveries waits for it.
+        builder.invisibleTime(Duration.ofSeconds(15));
         topics.forEach(topic -> builder.subscribe(topic, "*"));
         return builder.start(message -> {
             received(message);
@@ -82,7 +93,8 @@ final class OwnApplications implements Applications {
     }
 
     private AutoCloseable pull(String group, List<String> topics) {
-        PullConsumerBuilder builder = PullConsumer.builder(group).nameServers(nameServer).startPosition(StartPosition.first());
+        PullConsumerBuilder builder =
+                PullConsumer.builder(group).nameServers(nameServer).startPosition(StartPosition.first());
         topics.forEach(topic -> builder.subscribe(topic, "*"));
         PullConsumer consumer = builder.build();
         AtomicBoolean running = new AtomicBoolean(true);
@@ -111,7 +123,10 @@ final class OwnApplications implements Applications {
     }
 
     private Producer producer(String group, List<String> topics) {
-        Producer producer = Producer.builder(group + "-producer").nameServers(nameServer).sendTimeout(SendTimer.SEND_TIMEOUT).build();
+        Producer producer = Producer.builder(group + "-producer")
+                .nameServers(nameServer)
+                .sendTimeout(SendTimer.SEND_TIMEOUT)
+                .build();
         topics.forEach(topic -> producer.send(firstMessage(topic)));
         return producer;
     }
@@ -119,8 +134,12 @@ final class OwnApplications implements Applications {
     private TransactionProducer transactionProducer(String group, List<String> topics) {
         TransactionCheck check = (message, id) -> Resolution.COMMIT;
         LocalTransaction local = (message, id) -> Resolution.COMMIT;
-        TransactionProducer producer = TransactionProducer.builder(group + "-producer").nameServers(nameServer)
-                .sendTimeout(SendTimer.SEND_TIMEOUT).topics(topics).check(check).build();
+        TransactionProducer producer = TransactionProducer.builder(group + "-producer")
+                .nameServers(nameServer)
+                .sendTimeout(SendTimer.SEND_TIMEOUT)
+                .topics(topics)
+                .check(check)
+                .build();
         topics.forEach(topic -> producer.send(firstMessage(topic), local));
         return producer;
     }

@@ -37,9 +37,13 @@ public final class RequestCounter {
     private final ByteBuffer counts;
 
     public RequestCounter(Path directory, Subject subject) {
-        try (FileChannel file = FileChannel.open(directory.resolve(subject + ".counts"),
-                StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            counts = file.map(FileChannel.MapMode.READ_WRITE, 0, (long) CODES * Integer.BYTES).order(ByteOrder.nativeOrder());
+        try (FileChannel file = FileChannel.open(
+                directory.resolve(subject + ".counts"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE)) {
+            counts = file.map(FileChannel.MapMode.READ_WRITE, 0, (long) CODES * Integer.BYTES)
+                    .order(ByteOrder.nativeOrder());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

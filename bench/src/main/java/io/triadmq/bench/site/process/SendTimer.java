@@ -43,11 +43,18 @@ public final class SendTimer {
         this.size = size;
         this.topics = size.topics();
         this.producers = IntStream.range(0, size.senders())
-                .mapToObj(n -> Producer.builder("sender-" + n).nameServers(nameServer).sendTimeout(SEND_TIMEOUT).build())
+                .mapToObj(n -> Producer.builder("sender-" + n)
+                        .nameServers(nameServer)
+                        .sendTimeout(SEND_TIMEOUT)
+                        .build())
                 .toList();
-        PushConsumer.builder("probe").nameServers(nameServer).subscribe(PROBE_TOPIC, "*").startPosition(StartPosition.first())
+        PushConsumer.builder("probe")
+                .nameServers(nameServer)
+                .subscribe(PROBE_TOPIC, "*")
+                .startPosition(StartPosition.first())
                 .startConcurrent(messages -> {
-                    messages.forEach(message -> deliveryOf(ByteBuffer.wrap(message.body()).getInt()).complete(System.nanoTime()));
+                    messages.forEach(message ->
+                            deliveryOf(ByteBuffer.wrap(message.body()).getInt()).complete(System.nanoTime()));
                     return ConcurrentListener.Result.SUCCESS;
                 });
     }
@@ -79,7 +86,8 @@ public final class SendTimer {
         for (int topic = 0; topic < topics.size(); topic++) {
             for (int number = 0; number < messagesPerTopic; number++) {
                 inFlight.acquire();
-                sends.add(send(topic, round, number, System.nanoTime()).whenComplete((nanos, failure) -> inFlight.release()));
+                sends.add(send(topic, round, number, System.nanoTime())
+                        .whenComplete((nanos, failure) -> inFlight.release()));
             }
         }
         sends.forEach(CompletableFuture::join);
@@ -120,7 +128,8 @@ public final class SendTimer {
 
     /** Completes with the nanoseconds since the send was due, so a blocked caller counts too. */
     private CompletableFuture<Long> send(int topic, int round, int number, long due) {
-        Message message = new Message(topics.get(topic), Receipts.body(round, number)).withShardingKey(topic + "-" + number);
+        Message message =
+                new Message(topics.get(topic), Receipts.body(round, number)).withShardingKey(topic + "-" + number);
         return producers.get(topic / TOPICS_PER_SENDER).sendAsync(message).thenApply(result -> {
             long nanos = System.nanoTime() - due;
             slowestNanos.accumulateAndGet(nanos, Math::max);

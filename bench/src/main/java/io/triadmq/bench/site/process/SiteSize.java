@@ -40,7 +40,8 @@ public enum SiteSize {
 
     /** The topics with orderly consumers. */
     public List<String> keyedTopics() {
-        return topicsOf(IntStream.range(0, services).filter(service -> ClientKind.of(service, 0) == ClientKind.ORDERLY));
+        return topicsOf(
+                IntStream.range(0, services).filter(service -> ClientKind.of(service, 0) == ClientKind.ORDERLY));
     }
 
     private static List<String> topicsOf(IntStream services) {
@@ -48,7 +49,9 @@ public enum SiteSize {
     }
 
     static List<String> topicsOf(int service) {
-        return IntStream.range(0, TOPICS_PER_SERVICE).mapToObj(n -> groupOf(service) + "-events-" + n).toList();
+        return IntStream.range(0, TOPICS_PER_SERVICE)
+                .mapToObj(n -> groupOf(service) + "-events-" + n)
+                .toList();
     }
 
     static String groupOf(int service) {

@@ -1,7 +1,6 @@
 package io.triadmq.bench.site.process;
 
 import io.triadmq.bench.site.process.RequestCounter.Subject;
-import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
@@ -12,6 +11,7 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -52,7 +52,11 @@ final class StockApplications implements Applications {
         String instance = ProcessHandle.current().pid() + "-" + service / servicesPerInstance + "-" + client;
         ClientKind kind = ClientKind.of(service, client);
         return kind == ClientKind.PRODUCER || kind == ClientKind.TRANSACTION_PRODUCER
-                ? producer(SiteSize.groupOf(service) + "-producer", instance, SiteSize.topicsOf(service), Receipts.UNCHECKED)
+                ? producer(
+                        SiteSize.groupOf(service) + "-producer",
+                        instance,
+                        SiteSize.topicsOf(service),
+                        Receipts.UNCHECKED)
                 : consumer(service, instance, kind);
     }
 
