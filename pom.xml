@@ -298,6 +298,8 @@
                         <environmentVariables>
                             <!-- For the servers that tests start: they live too short for the second compiler. -->
                             <JAVA_OPT_EXT>-XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</JAVA_OPT_EXT>
+                            <!-- Tests start the scripts from fresh copies, too few times to repay a class archive for each. -->
+                            <TRIAD_CLASS_ARCHIVE>existing</TRIAD_CLASS_ARCHIVE>
                             <!-- Without a locale, the JVM cannot name files with characters outside ASCII. -->
                             <LANG>C.UTF-8</LANG>
                         </environmentVariables>

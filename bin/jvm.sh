@@ -2,6 +2,8 @@
 # The sourcing script has set SCRIPT (its own path, symlinks resolved) and WHAT (its name in messages).
 
 NATIVE_DIR=
+# The options for the class path, one per line; choose_classes in classes.sh sets them.
+CLASS_OPTIONS=
 # The user's options that this script puts on Java's command line. A script that takes others sets it again.
 GIVEN_OPTIONS="${JAVA_OPT:-} ${JAVA_OPTS:-} ${JAVA_OPT_EXT:-}"
 
@@ -337,10 +339,10 @@ run_server() { # heap MiB, log directory, log name, main class, arguments...
     # Options are split at line ends only, so that paths with blanks survive; the user's are split at blanks.
     set -f
     # shellcheck disable=SC2086
-    set -- -cp "$LIB/*" "-Dtriad.home=$TRIAD_HOME" "-Dtriad.launcher=$WHAT" "-Dtriad.log.dir=$log_dir" \
+    set -- "-Dtriad.home=$TRIAD_HOME" "-Dtriad.launcher=$WHAT" "-Dtriad.log.dir=$log_dir" \
         "-Dtriad.logs=$log_dir" "-Dtriad.log.name=$log_name" "-Dlogback.configurationFile=$logback" \
         ${gc_log:+"$gc_log"} $GIVEN_OPTIONS "$main" "$@"
-    exec_java "$(jvm_options "$heap")" "$@"
+    exec_java "$(jvm_options "$heap"; printf '%s\n' "$CLASS_OPTIONS")" "$@"
 }
 
 exec_java() { # options one per line, then the rest of the command line

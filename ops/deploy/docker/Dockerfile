@@ -23,6 +23,10 @@ RUN rm /context/Dockerfile /context/*/Dockerfile && if [ -f /context/BUILD ]; th
 FROM ${BASE_IMAGE}
 COPY --from=release /release /opt/triadmq
 RUN sh /opt/triadmq/deploy/docker/setup.sh
+# The class archive is part of the image, so the first start is fast too, with any user and a read-only root.
+ENV TRIAD_CACHE_DIR=/opt/triadmq/cache
+ENV TRIAD_CLASS_ARCHIVE=existing
+RUN /opt/triadmq/bin/triad-class-archive || echo "The image has no class archive, so its processes start more slowly."
 
 ENV PATH=/opt/triadmq/bin:${PATH}
 ENV LANG=C.UTF-8

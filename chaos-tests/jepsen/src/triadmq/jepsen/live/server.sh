@@ -32,7 +32,7 @@ if is_running; then
             ;;
     esac
 elif [ "$action" = start ]; then
-    JAVA_OPT_EXT=$(cat "$server.options") TRIAD_HOME=$PWD TRIAD_LOG_DIR=$PWD/logs \
+    JAVA_OPT_EXT=$(cat "$server.options") TRIAD_HOME=$PWD TRIAD_LOG_DIR=$PWD/logs TRIAD_CLASS_ARCHIVE=off \
         setsid "bin/mq$server" -c "$server.properties" </dev/null >>"$server.out" 2>&1 &
     echo $! >"$server.pid"
 fi

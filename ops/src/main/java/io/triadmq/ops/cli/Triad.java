@@ -173,6 +173,9 @@ public final class Triad {
      * subcommands takes longer than most commands run. For help or an unknown name, the parser has all subcommands.
      */
     public static CommandLine commandLineFor(String... args) {
+        if (args.length == 1 && List.of("--version", "-V").contains(args[0])) {
+            return commandLine(List.of());
+        }
         List<Class<?>> named = COMMANDS.stream()
                 .filter(type -> type != HelpCommand.class && args.length > 0)
                 .filter(type -> type.getAnnotation(Command.class).name().equals(args[0]))

@@ -33,19 +33,13 @@ final class NodeCommand {
         command.addAll(List.of("-XX:FreqInlineSize=100", "-XX:MaxInlineLevel=9", "-XX:InlineSmallCode=1000"));
         command.add("-Djdk.nio.maxCachedBufferSize=262144");
         command.add("-Dio.netty.leakDetection.level=disabled");
-        command.addAll(byVersion(jvm.javaHome()));
+        command.addAll(platformOptions(jvm.javaHome()));
         command.addAll(ClassArchive.of(jvm).map(ClassArchive::options).orElse(List.of()));
-        command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
         command.add("-Dtriad.node=" + node.name());
         command.add("-Dtriad.logs=" + node.directory());
         command.add("-Dtriad.log.dir=" + node.directory());
         command.add("-Dtriad.log.name=" + node.kind().logName());
         command.add("-Dlogback.configurationFile=io/triadmq/ops/logback-server.xml");
-        for (String name : NATIVE_PROPERTIES) {
-            if (System.getProperty(name) != null) {
-                command.add("-D" + name + "=" + System.getProperty(name));
-            }
-        }
         command.addAll(jvm.arguments());
         command.add("-cp");
         command.add(jvm.classPath());
@@ -66,9 +60,6 @@ final class NodeCommand {
     private static List<String> heapAndCollector(int heapMiB, JvmSpec jvm) {
         List<String> later = new ArrayList<>(jvm.arguments());
         later.addAll(optionsIn("_JAVA_OPTIONS"));
-        List<String> all = new ArrayList<>(later);
-        all.addAll(optionsIn("JAVA_TOOL_OPTIONS"));
-        all.addAll(optionsIn("JDK_JAVA_OPTIONS"));
         boolean hasMax = has(later, "-Xmx.*|-XX:MaxHeapSize=.*");
         boolean hasInitial = has(later, "-Xms.*|-XX:InitialHeapSize=.*");
         List<String> options = new ArrayList<>();
@@ -78,11 +69,20 @@ final class NodeCommand {
         if (!hasInitial) {
             options.add("-Xmx" + heapMiB + "m");
         }
-        if (!has(all, "-XX:[+]Use\\w+GC")) {
+        if (!has(userOptions(jvm), "-XX:[+]Use\\w+GC")) {
             options.addAll(
                     heapMiB < 1024 ? List.of("-XX:+UseSerialGC") : List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50"));
         }
         return options;
+    }
+
+    /** The options that the user gives a node, directly or in Java's own variables. */
+    static List<String> userOptions(JvmSpec jvm) {
+        List<String> all = new ArrayList<>(jvm.arguments());
+        all.addAll(optionsIn("_JAVA_OPTIONS"));
+        all.addAll(optionsIn("JAVA_TOOL_OPTIONS"));
+        all.addAll(optionsIn("JDK_JAVA_OPTIONS"));
+        return all;
     }
 
     private static List<String> optionsIn(String variable) {
@@ -112,7 +112,8 @@ final class NodeCommand {
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory).resolve(tool)));
     }
 
-    private static List<String> byVersion(Path javaHome) {
+    /** The options that depend on the Java version or the machine. */
+    static List<String> platformOptions(Path javaHome) {
         int feature = JavaRelease.featureVersion(javaHome);
         List<String> options = new ArrayList<>();
         if (feature >= 22) {
@@ -123,6 +124,12 @@ final class NodeCommand {
         }
         if (feature >= 25) {
             options.add("-XX:+UseCompactObjectHeaders");
+        }
+        options.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
+        for (String name : NATIVE_PROPERTIES) {
+            if (System.getProperty(name) != null) {
+                options.add("-D" + name + "=" + System.getProperty(name));
+            }
         }
         return options;
     }

@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,13 +34,19 @@ final class ClassArchiveTest {
     }
 
     @Test
-    void archiveThatCouldNotBeMade_isNotUsed() throws IOException {
+    void archiveThatCouldNotBeMadeOrThatOthersCanWrite_isNotUsed() throws IOException {
         Path file = directory.resolve("x.jsa");
-        assertEquals(List.of(), new ClassArchive(file).options());
+        ClassArchive archive = new ClassArchive(file, jvm().javaHome(), "a.jar");
+        assertEquals(List.of(), archive.options());
         Files.createFile(file);
-        assertEquals(List.of(), new ClassArchive(file).options());
+        assertEquals(List.of(), archive.options());
         Files.writeString(file, "classes");
-        assertEquals(List.of("-XX:SharedArchiveFile=" + file), new ClassArchive(file).options());
+        assertEquals(List.of(), archive.options());
+        Files.writeString(file, "classes, end of archive");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        assertTrue(archive.options().contains("-XX:SharedArchiveFile=" + file.toRealPath()));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-r--"));
+        assertEquals(List.of(), archive.options());
     }
 
     private static JvmSpec jvm(Path... classPath) {

@@ -87,6 +87,8 @@ final class Machine implements AutoCloseable {
         variables.put("JAVA_HOME", UnpackedRelease.JAVA_HOME);
         // The second compiler would cost more than it saves in the seconds that these servers run.
         variables.put("JAVA_OPT_EXT", "-XX:TieredStopAtLevel=1");
+        // So would a class archive for each machine.
+        variables.put("TRIAD_CLASS_ARCHIVE", "existing");
         variables.putAll(environment);
         String[] ids = user.split(":", 2);
         List<String> line = new ArrayList<>(List.of("nsenter", "--target", "" + pid(), "--net", "--mount", "--uts"));
