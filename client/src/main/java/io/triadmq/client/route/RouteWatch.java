@@ -7,6 +7,7 @@ import io.triadmq.protocol.internal.WatchedRoute;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -44,6 +45,9 @@ final class RouteWatch {
     /** The slow retry interval per NameServer, because each retry tries all of them. */
     private static final long SLOW_RETRY_MILLIS = 1_500;
 
+    /** The pause after a topic's fruitless refresh doubles up to this, so that an overloaded NameServer recovers. */
+    private static final long LONGEST_PAUSE_MILLIS = 10_000;
+
     /** Changes of the list within this time share one new long poll. */
     private static final long GATHER_MILLIS = 100;
 
@@ -62,6 +66,9 @@ final class RouteWatch {
 
     /** The outdated topics whose refresh is in flight. Long polls omit them, so a slow refresh delays no other topic. */
     private final Set<String> refreshing = ConcurrentHashMap.newKeySet();
+
+    /** The latest pause of each topic whose latest refresh brought no change. */
+    private final Map<String, Long> pauses = new ConcurrentHashMap<>();
 
     /** The field {@code rev} of the latest response. Guarded by this, like the fields below. */
     private String revision = "";
@@ -186,8 +193,11 @@ final class RouteWatch {
         var unused = routes.refreshAfterChange(outdated.topic()).whenComplete((route, failure) -> {
             if (isHeld(outdated)) {
                 // The request failed, or the NameServers disagree. The next long poll would return at once.
-                schedule(RETRY_MILLIS, () -> watchAgain(outdated.topic()));
+                long pause = pauses.merge(
+                        outdated.topic(), RETRY_MILLIS, (last, first) -> Math.min(2 * last, LONGEST_PAUSE_MILLIS));
+                schedule(pause, () -> watchAgain(outdated.topic()));
             } else {
+                pauses.remove(outdated.topic());
                 watchAgain(outdated.topic());
             }
         });
