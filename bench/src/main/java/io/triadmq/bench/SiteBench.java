@@ -107,6 +107,9 @@ public final class SiteBench implements Callable<Integer> {
     }
 
     private void measureEvents(DataDirectory data, SiteReport report) {
+        // Linux shares the CPU out by session. In the clients' session, a server would compete with thousands of
+        // threads.
+        System.clearProperty("triad.bench.sharedSession");
         Set<SiteEvent> chosen = EnumSet.of(SiteEvent.START, SiteEvent.IDLE);
         chosen.addAll(events);
         if (chosen.contains(SiteEvent.DRAIN)) {

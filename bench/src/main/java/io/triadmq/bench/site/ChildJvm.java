@@ -21,18 +21,21 @@ final class ChildJvm implements AutoCloseable {
     private final Map<String, CompletableFuture<String>> answers = new ConcurrentHashMap<>();
     private final AtomicInteger ids = new AtomicInteger();
 
-    /** @param main the main class and its arguments */
-    ChildJvm(String name, int niceness, String classPath, Path directory, List<String> main) throws IOException {
+    /**
+     * @param launcher the command that runs the JVM, and decides its share of the CPU
+     * @param main the main class and its arguments
+     */
+    ChildJvm(String name, List<String> launcher, String classPath, Path directory, List<String> main)
+            throws IOException {
         this.name = name;
-        List<String> command = new ArrayList<>(List.of(
-                "nice",
-                "-n",
-                Integer.toString(niceness),
+        List<String> command = new ArrayList<>(launcher);
+        command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms512m",
                 "-Xmx2g",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", // the optimizing compiler would take the CPU from the servers
+                "-XX:+UseTransparentHugePages",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Dio.netty.allocator.type=pooled", // hundreds of event loops share its arenas
                 "-Dio.netty.leakDetection.level=disabled",

@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 
 /** The processes that run a site's clients. */
 final class ClientHosts implements AutoCloseable {
-    /** 250 clients with about 1,000 threads. */
-    private static final int SERVICES_PER_HOST = 125;
+    /** 500 clients with about 2,000 threads. */
+    private static final int SERVICES_PER_HOST = 250;
 
     /** The hosts stand for other machines, so the servers and the timed sends get the CPU first. */
-    private static final int NICENESS = 3;
+    private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "10");
 
     private static final int DELIVERY_TIMEOUT_SECONDS = 75;
 
@@ -34,7 +34,7 @@ final class ClientHosts implements AutoCloseable {
                     library,
                     Integer.toString(first),
                     Integer.toString(end));
-            hosts.add(new ChildJvm("clients-" + hosts.size(), NICENESS, classPath, directory, main));
+            hosts.add(new ChildJvm("clients-" + hosts.size(), LOW_PRIORITY, classPath, directory, main));
         }
     }
 

@@ -90,7 +90,7 @@ public final class SiteRun {
             String nameServer = servers.nodes.nameServerAddresses();
             try (ChildJvm sender = new ChildJvm(
                             "sender",
-                            0,
+                            List.of("setsid"),
                             classPath,
                             directory,
                             List.of(SendTimer.class.getName(), nameServer, size.name()));

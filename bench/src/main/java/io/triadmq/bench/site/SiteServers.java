@@ -87,6 +87,8 @@ final class SiteServers implements AutoCloseable {
         @Override
         public Map<String, String> brokerSettings(NodePlan node) {
             return Map.of(
+                    "autoCreateTopicEnable", // as in a cluster from triad init
+                    "false",
                     "metricsExporterType",
                     "PROM",
                     "metricsPromExporterPort",

@@ -14,8 +14,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -29,7 +30,10 @@ public final class SendTimer {
     static final Duration SEND_TIMEOUT = Duration.ofSeconds(90);
 
     private static final int TOPICS_PER_SENDER = SiteSize.SERVICES_PER_SENDER * SiteSize.TOPICS_PER_SERVICE;
-    private static final int CHECKS_IN_FLIGHT = 128;
+
+    /** A producer's first send to a topic blocks for 300 ms if some broker group lacks that topic. */
+    private static final int TOPICS_IN_PARALLEL = 64;
+
     private static final int SECONDS_BETWEEN_SENDS_OF_A_SERVICE = 5;
 
     private final SiteSize size;
@@ -80,18 +84,25 @@ public final class SendTimer {
         };
     }
 
-    private String sendRound(int round, int messagesPerTopic) throws InterruptedException {
-        Semaphore inFlight = new Semaphore(CHECKS_IN_FLIGHT);
-        List<CompletableFuture<Long>> sends = new ArrayList<>();
-        for (int topic = 0; topic < topics.size(); topic++) {
-            for (int number = 0; number < messagesPerTopic; number++) {
-                inFlight.acquire();
-                sends.add(send(topic, round, number, System.nanoTime())
-                        .whenComplete((nanos, failure) -> inFlight.release()));
-            }
+    private String sendRound(int round, int messagesPerTopic) {
+        ExecutorService pool = Executors.newFixedThreadPool(TOPICS_IN_PARALLEL);
+        try {
+            IntStream.range(0, topics.size())
+                    .mapToObj(topic ->
+                            CompletableFuture.runAsync(() -> sendAndWait(topic, round, messagesPerTopic), pool))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            return "";
+        } finally {
+            pool.shutdownNow();
         }
-        sends.forEach(CompletableFuture::join);
-        return "";
+    }
+
+    private void sendAndWait(int topic, int round, int messages) {
+        IntStream.range(0, messages)
+                .mapToObj(number -> send(topic, round, number, System.nanoTime()))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     /** Sends one message, and returns the time of its delivery. On Linux, all processes share the clock of {@code nanoTime}. */

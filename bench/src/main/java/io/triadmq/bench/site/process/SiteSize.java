@@ -10,7 +10,7 @@ public enum SiteSize {
     SMALL(50),
     LARGE(500);
 
-    public static final int QUEUES = 8;
+    public static final int QUEUES = 4;
     public static final int TOPICS_PER_SERVICE = 4;
     static final int CLIENTS_PER_SERVICE = 2;
     static final int SERVICES_PER_SENDER = 25;
