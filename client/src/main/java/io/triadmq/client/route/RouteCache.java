@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * removed it from the cluster.
  *
  * <p>It refreshes a route periodically, when a watch reports a change, and when a node of its broker group fails or is
- * not the leader. In that case it asks at once, and then every few tens of milliseconds while the broker group does not
- * answer. At most one request per topic is in flight. It never caches that a topic does not exist. A known route stays
+ * not the leader. In that case it asks at once, and then polls while the broker group does not answer.
+ * At most one request per topic is in flight. It never caches that a topic does not exist. A known route stays
  * if the NameServers forget it or one of its broker groups ({@link MissingGroups}).
  *
  * <p>Thread-safe. Only {@link #find} blocks.
@@ -52,6 +53,9 @@ public final class RouteCache {
 
     /** The route refresh interval while a broker group has no leader. It is short compared with an election. */
     private static final long TROUBLE_POLL_MILLIS = 40;
+
+    /** While the watch would report a new leader, only one in this many fast polls asks a NameServer. */
+    private static final int POLLS_PER_WATCHED_REQUEST = 25;
 
     /** After so many polls (about 4 s) the group is not electing but down. */
     private static final int FAST_POLLS = 100;
@@ -97,6 +101,8 @@ public final class RouteCache {
 
     private final AtomicBoolean askingAnother = new AtomicBoolean();
     private final List<RouteListener> listeners = new CopyOnWriteArrayList<>();
+
+    private volatile Predicate<String> isWatched = topic -> false;
 
     /** @param clock monotonic milliseconds */
     RouteCache(
@@ -272,6 +278,11 @@ public final class RouteCache {
         digestListeners.add(listener);
     }
 
+    /** Sets the test whether a NameServer reports the changes of a topic's route. It must not block. */
+    void watchedIf(Predicate<String> test) {
+        isWatched = test;
+    }
+
     /** The digest of a cached route; 0 if there is none yet. */
     long digest(String topic) {
         return digests.getOrDefault(topic, 0L);
@@ -336,15 +347,20 @@ public final class RouteCache {
         }
         String topic = topicOn(brokerName);
         // While the route has a minority of the nodes, askAnother refreshes it every second.
-        if (topic != null
-                && !group(brokerName).isLastingMinority()
-                && (polls < FAST_POLLS || polls % CHECKS_PER_REQUEST == 0)) {
+        if (topic != null && !group(brokerName).isLastingMinority() && isRequestDue(topic, polls)) {
             refresh(topic);
         }
         if (!timer.isShutdown()) {
             long pause = polls < FAST_POLLS ? TROUBLE_POLL_MILLIS : SLOW_POLL_MILLIS;
             timer.schedule(() -> pollTrouble(brokerName, polls + 1), pause, TimeUnit.MILLISECONDS);
         }
+    }
+
+    private boolean isRequestDue(String topic, int polls) {
+        if (polls >= FAST_POLLS) {
+            return polls % CHECKS_PER_REQUEST == 0;
+        }
+        return polls % POLLS_PER_WATCHED_REQUEST == 0 || !isWatched.test(topic);
     }
 
     private @Nullable String topicOn(String brokerName) {

@@ -92,7 +92,13 @@ final class RouteWatch {
     void start() {
         timer.scheduleWithFixedDelay(routes::refreshAll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
         routes.onNewDigest(this::renewSoon);
+        routes.watchedIf(this::watches);
         renew();
+    }
+
+    private synchronized boolean watches(String topic) {
+        boolean waitsForRetry = refreshing.contains(topic) && pauses.containsKey(topic);
+        return !paused && !waitsForRetry && revision.equals(WatchedRoute.BY_TOPIC);
     }
 
     private void renewSoon() {
