@@ -57,7 +57,8 @@ public final class Heartbeats implements RouteListener {
     /** Each node's refusal of the last heartbeat, so that retries log it only once. */
     private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
-    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+    /** The latest unanswered heartbeat to each node. */
+    private final Map<String, Pending> inFlight = new ConcurrentHashMap<>();
 
     /** Grows with every change of the content, so that an answer to an older one does not count. */
     private final AtomicInteger version = new AtomicInteger();
@@ -66,6 +67,8 @@ public final class Heartbeats implements RouteListener {
 
     /** The reason why a node refuses this client's heartbeat. */
     public record Refusal(int code, String remark) {}
+
+    private record Pending(int version, CompletableFuture<Optional<Refusal>> result) {}
 
     /** @param content supplies the body of each heartbeat */
     public Heartbeats(ClientRuntime runtime, Supplier<HeartbeatData> content) {
@@ -97,6 +100,7 @@ public final class Heartbeats implements RouteListener {
     }
 
     private void disconnected(String address) {
+        inFlight.remove(address);
         lastAnswered.remove(address);
         BrokerGroup group = reached.remove(address);
         if (group != null && !reached.containsValue(group)) {
@@ -129,7 +133,7 @@ public final class Heartbeats implements RouteListener {
         if (address == null || lastAnswered.containsKey(address)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return sendHeartbeat(address, ClientRuntime.monotonicMillis());
+        return sendOrJoin(address, ClientRuntime.monotonicMillis());
     }
 
     /**
@@ -207,18 +211,31 @@ public final class Heartbeats implements RouteListener {
         unreachable.retainAll(members);
         for (String address : members) {
             Long last = lastAnswered.get(address);
-            if ((last == null || now - last >= periodMillis) && inFlight.add(address)) {
-                var unused = sendHeartbeat(address, now).whenComplete((done, failure) -> inFlight.remove(address));
+            if (last == null || now - last >= periodMillis) {
+                var unused = sendOrJoin(address, now);
             }
         }
     }
 
+    /** Callers share a heartbeat in flight that has the current content. A slow node would otherwise get one for each queue. */
+    private CompletableFuture<Optional<Refusal>> sendOrJoin(String address, long now) {
+        Pending mine = new Pending(version.get(), new CompletableFuture<>());
+        Pending latest =
+                inFlight.merge(address, mine, (other, unused) -> other.version() >= mine.version() ? other : mine);
+        if (mine.equals(latest)) {
+            var unused = sendHeartbeat(address, mine.version(), now).whenComplete((refusal, failure) -> {
+                inFlight.remove(address, mine);
+                mine.result().complete(failure == null ? refusal : Optional.empty());
+            });
+        }
+        return latest.result().copy();
+    }
+
     /** Sends one heartbeat, unless the node is unreachable and not due. The future never fails. */
-    private CompletableFuture<Optional<Refusal>> sendHeartbeat(String address, long now) {
+    private CompletableFuture<Optional<Refusal>> sendHeartbeat(String address, int contentVersion, long now) {
         if (!unreachable.tryAcquire(address)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        int contentVersion = version.get();
         Command heartbeat;
         try {
             heartbeat = Command.request(RequestCode.HEART_BEAT)
@@ -237,6 +254,8 @@ public final class Heartbeats implements RouteListener {
                 refusals.remove(address);
                 if (version.get() == contentVersion) {
                     lastAnswered.put(address, now);
+                } else {
+                    lastAnswered.remove(address); // It may have arrived after a newer one.
                 }
             } else if (answer != null) {
                 Refusal refusal = new Refusal(answer.code(), String.valueOf(answer.remark()));

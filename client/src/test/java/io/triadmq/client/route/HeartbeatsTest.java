@@ -1,6 +1,7 @@
 package io.triadmq.client.route;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.testing.FakeCluster;
 import io.triadmq.protocol.body.ConsumeFromWhere;
@@ -8,9 +9,11 @@ import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.ConsumerData;
 import io.triadmq.protocol.body.HeartbeatData;
 import io.triadmq.protocol.body.MessageModel;
+import io.triadmq.protocol.command.RequestCode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -47,6 +50,28 @@ final class HeartbeatsTest {
 
             cluster.node(1).kill();
             cutOff.await();
+        }
+    }
+
+    @Test
+    void waitersForASlowNode_shareOneHeartbeat_untilItsContentChanges() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1);
+                ClientRuntime runtime = new ClientRuntime(cluster.nameServers())) {
+            cluster.node(0).ignore(RequestCode.HEART_BEAT);
+            AtomicInteger built = new AtomicInteger();
+            Heartbeats heartbeats = new Heartbeats(runtime, () -> {
+                built.incrementAndGet();
+                return new HeartbeatData(runtime.clientId(), List.of(), List.of(MEMBER));
+            });
+            for (int queue = 0; queue < 32; queue++) {
+                var unused = heartbeats.whenTold(cluster.node(0).address());
+            }
+            int shared = built.get();
+            assertTrue(shared <= 3, shared + " heartbeats"); // 1, unless one times out on a busy machine
+
+            heartbeats.tellAll();
+            var unused = heartbeats.whenTold(cluster.node(0).address());
+            assertEquals(shared + 1, built.get());
         }
     }
 }
