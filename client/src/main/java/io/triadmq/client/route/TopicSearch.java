@@ -41,7 +41,8 @@ public final class TopicSearch {
 
         RequestFailedException unknown = null;
         for (boolean first = true; ; first = false) {
-            boolean shortOfTime = deadline - clock.getAsLong() < RouteLookups.FIRST_TIMEOUT.toMillis();
+            long lookedAt = clock.getAsLong();
+            boolean shortOfTime = deadline - lookedAt < RouteLookups.FIRST_TIMEOUT.toMillis();
             try {
                 List<MessageQueue> found = look.get();
                 if (!found.isEmpty()) {
@@ -65,8 +66,9 @@ public final class TopicSearch {
             if (unknown != null) {
                 certainAt = Long.MAX_VALUE; // the NameServer may be restarting
             }
-            // A lookup just before the deadline would only time out.
-            long left = Math.min(deadline, certainAt) - clock.getAsLong();
+            // A lookup just before the deadline would only time out. A lookup proves nothing about the time after its
+            // start.
+            long left = Math.min(deadline - clock.getAsLong(), Math.min(deadline, certainAt) - lookedAt);
             if (left < 2 * PAUSE_MILLIS || !pause()) {
                 if (unknown != null) {
                     throw unknown;

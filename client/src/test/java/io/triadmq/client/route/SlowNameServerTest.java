@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
@@ -94,5 +95,26 @@ final class SlowNameServerTest {
                         600));
 
         assertTrue(String.valueOf(failure.getMessage()).startsWith("no broker has reported"), failure.getMessage());
+    }
+
+    @Test
+    void pauseAfterALookup_doesNotProveThatTheTopicIsMissing() {
+        FakeRpc rpc = new FakeRpc((address, request, timeout) -> Command.response(request, ResponseCode.SUCCESS));
+        NameServers servers = new NameServers(rpc, List.of(SLOW), new Random(1));
+        TopicSearch search =
+                new TopicSearch(new RouteCache(servers, rpc, new JsonRouteReader(), timer, now::get), now::get);
+        List<MessageQueue> queues = List.of(new MessageQueue("orders", "broker-a", 0));
+        AtomicInteger lookups = new AtomicInteger();
+
+        List<MessageQueue> found = search.run(
+                () -> {
+                    if (lookups.incrementAndGet() == 2) {
+                        now.addAndGet(TopicSearch.OTHER_BROKERS_MILLIS);
+                    }
+                    return lookups.get() <= 2 ? List.of() : queues;
+                },
+                TIMEOUT_MILLIS);
+
+        assertEquals(queues, found);
     }
 }
