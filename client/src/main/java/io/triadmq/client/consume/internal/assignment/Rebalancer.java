@@ -21,8 +21,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +32,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -175,10 +178,11 @@ public final class Rebalancer implements RouteListener, AutoCloseable {
             retry.cancel(false); // this run covers the retry's topics
         }
         List<String> incomplete = new ArrayList<>();
+        Map<Set<String>, Members> memberLists = new HashMap<>();
         RuntimeException failure = null;
         for (String topic : wanted) {
             try {
-                if (closed || !rebalance(topic)) {
+                if (closed || !rebalance(topic, memberLists)) {
                     incomplete.add(topic);
                 }
             } catch (RuntimeException e) {
@@ -210,8 +214,12 @@ public final class Rebalancer implements RouteListener, AutoCloseable {
         }
     }
 
-    /** Rebalances one topic. Returns false if a retry is needed. */
-    private boolean rebalance(String topic) {
+    /**
+     * Rebalances one topic. Returns false if a retry is needed.
+     *
+     * @param memberLists what this rebalance has fetched so far; topics in the same broker groups share a list
+     */
+    private boolean rebalance(String topic, Map<Set<String>, Members> memberLists) {
         TopicRoute route = runtime.routes().find(topic, ASK_TIMEOUT.toMillis());
         List<MessageQueue> queues = route == null ? List.of() : route.readQueues();
         groupStart.seen(topic, queues);
@@ -225,12 +233,15 @@ public final class Rebalancer implements RouteListener, AutoCloseable {
         List<MessageQueue> mine = queues;
         boolean alone = true;
         if (strategy != null) {
-            Members known = members(queues);
+            Set<String> brokerNames =
+                    queues.stream().map(MessageQueue::brokerName).collect(Collectors.toSet());
+            Members known = memberLists.computeIfAbsent(brokerNames, unused -> members(queues));
             List<String> members = known.ids();
             if (!members.contains(runtime.clientId())) {
                 if (known.excludesThisMember()) {
                     change(topic, Set.of(), /* alone= */ false);
                 }
+                memberLists.remove(brokerNames);
                 heartbeats.tellAll();
                 return false;
             }
