@@ -23,6 +23,7 @@ class_archive_name() (
 # Whether only this user and root can change or replace the file. An archive is code that the JVM does not verify again.
 # In a sticky directory, such as /tmp, users cannot replace each other's entries.
 is_protected() ( # absolute path without symbolic links
+    cd / || exit 1 # GNU find fails in a directory that the user cannot enter, as after "sudo -u" in /root
     above=${1%/*}
     while [ -n "$above" ]; do
         set -- "$@" "$above"

@@ -3,6 +3,7 @@ package io.triadmq.chaos.scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.triadmq.chaos.scripts.Installation.Result;
@@ -229,6 +230,19 @@ final class ScriptsIT {
         assertEquals(
                 List.of("300"),
                 Installation.run(Map.of(), "sh", "-c", script + "\nmemory_mib").lines());
+    }
+
+    /** As after {@code sudo -u} in root's home directory. */
+    @Test
+    void workingDirectoryThatTheUserCannotEnter_doesNotRuleOutTheClassArchive() throws Exception {
+        String asNobody = "setpriv --reuid 65534 --regid 65534 --clear-groups ";
+        assumeTrue(Installation.run(Map.of(), "sh", "-c", asNobody + "true").exitCode() == 0, "needs root and setpriv");
+        String script = Files.readString(installation.script("classes.sh")) + "\nis_protected /usr";
+        String command = "cd \"$0\" && chmod 700 . && " + asNobody + "sh -c \"$1\"";
+
+        Result result = Installation.run(Map.of(), "sh", "-c", command, directory.toString(), script);
+
+        assertEquals(0, result.exitCode(), result.output());
     }
 
     @Test
