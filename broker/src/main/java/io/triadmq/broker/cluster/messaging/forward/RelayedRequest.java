@@ -1,5 +1,7 @@
 package io.triadmq.broker.cluster.messaging.forward;
 
+import java.time.Duration;
+import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.protocol.command.BadRequestException;
 import io.triadmq.protocol.command.Command;
@@ -22,13 +24,18 @@ import org.jspecify.annotations.Nullable;
  * codes for stock clients, the unmodified clients of RocketMQ.
  */
 final class RelayedRequest implements Responder {
+    /** RocketMQ's consumers wait 10 s longer than their long poll, and TriadMQ's wait over 15 s in all. */
+    private static final Duration POP_AWAITED = Duration.ofSeconds(8);
+
     private final RequestForwarder requestForwarder;
     private final RequestHandler local;
     private final Connection connection;
-    private final Command request;
     private final RetrySafety safety;
     private final Responder client;
     private final long arrivalNanos;
+
+    /** Only {@link #tryShortenPop} replaces it. */
+    private volatile Command request;
 
     /** Set once an attempt has an unknown outcome. The client must then never get the response "not executed". */
     private volatile boolean maybeExecuted;
@@ -63,6 +70,23 @@ final class RelayedRequest implements Responder {
 
     boolean isLongPoll() {
         return LongPolls.isLongPoll(request);
+    }
+
+    /**
+     * Turns a pop's long poll into a request that does not wait for messages. Call it only while the request is not held.
+     *
+     * @return false if the request is no such long poll, or its consumer may have given up and would not get the leased messages
+     */
+    boolean tryShortenPop(long nowNanos) {
+        boolean hasPollTime = request.code() == RequestCode.POP_MESSAGE
+                || request.code() == RequestCode.PEEK_MESSAGE
+                || request.code() == RequestCode.NOTIFICATION;
+        boolean awaited = connection.isOpen() && nowNanos - arrivalNanos < POP_AWAITED.toNanos();
+        if (!hasPollTime || !isLongPoll() || !awaited) {
+            return false;
+        }
+        request = request.copy().with("pollTime", 0);
+        return true;
     }
 
     int bytes() {

@@ -288,7 +288,7 @@ public final class RequestForwarder {
             if (relayed == null) {
                 return;
             }
-            if (isLate(relayed)) {
+            if (isLate(relayed) && !tryGrantLastAttempt(relayed)) {
                 relayed.failWithoutLeader(leadership.current());
             } else {
                 attempt(relayed);
@@ -303,6 +303,11 @@ public final class RequestForwarder {
             // shorter than the last, empty the queue so that requests bypass it again.
             retrySoon(0);
         }
+    }
+
+    /** A pop can spend its whole hold time waiting for messages at the leader. Its age is then no reason to refuse it. */
+    private boolean tryGrantLastAttempt(RelayedRequest relayed) {
+        return isKnown(leadership.current()) && relayed.tryShortenPop(nanoClock.getAsLong());
     }
 
     boolean isLate(RelayedRequest relayed) {

@@ -68,6 +68,54 @@ final class RequestForwarderTest {
         assertEquals(List.of(), executed);
     }
 
+    private Answer popThatHasWaitedAtTheLeader(long millis) {
+        leadership.follow(1, "n1", "leader:1");
+        Answer answer = send(Command.request(RequestCode.POP_MESSAGE).with("pollTime", 3_000));
+        timer.pass(millis);
+        return answer;
+    }
+
+    private void answerNextCall(int code) {
+        network.next().answer().complete(new Command(code));
+        timer.pass(50);
+    }
+
+    @Test
+    void popThatHasWaitedAtTheFormerLeader_isServedByTheNewOne_withoutAnotherWait() {
+        Answer answer = popThatHasWaitedAtTheLeader(2_500);
+
+        leadership.lead(2);
+        timer.pass(50);
+
+        assertEquals(ResponseCode.SUCCESS, answer.code());
+        assertEquals("0", executed.get(0).fields().get("pollTime"));
+    }
+
+    @Test
+    void latePop_getsOnlyOneMoreAttempt() {
+        Answer answer = popThatHasWaitedAtTheLeader(2_500);
+
+        answerNextCall(TriadCode.NOT_LEADER);
+        assertFalse(answer.isGiven());
+        answerNextCall(TriadCode.NOT_LEADER);
+
+        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, answer.code());
+        assertTrue(network.calls.isEmpty());
+    }
+
+    @Test
+    void latePop_leasesNothing_ifItsConsumerMayHaveGivenUp() {
+        Answer old = popThatHasWaitedAtTheLeader(9_000);
+        answerNextCall(TriadCode.NOT_LEADER);
+        Answer disconnected = popThatHasWaitedAtTheLeader(2_500);
+        client.close("the consumer has stopped");
+        answerNextCall(TriadCode.NOT_LEADER);
+
+        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, old.code());
+        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, disconnected.code());
+        assertTrue(network.calls.isEmpty());
+    }
+
     @Test
     void leader_executesItself() {
         leadership.lead(1);
