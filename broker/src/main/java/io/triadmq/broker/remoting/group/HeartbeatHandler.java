@@ -1,5 +1,11 @@
 package io.triadmq.broker.remoting.group;
 
+import io.triadmq.broker.service.messaging.group.Heartbeat;
+import io.triadmq.broker.service.messaging.group.ConsumerMember;
+import io.triadmq.protocol.body.ConsumerData;
+import java.util.Base64;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import io.triadmq.broker.remoting.base.RemotingSession;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.messaging.group.ClientService;
@@ -19,6 +25,9 @@ import java.util.List;
 /**
  * HEART_BEAT, on every node. The response always claims that the subscriptions have changed. RocketMQ 5 clients then send them in
  * full each time, so a restarted node knows them after one heartbeat.
+ *
+ * <p>Nearly every heartbeat repeats the previous one on its connection. The handler recognizes a repetition by its digest, and
+ * registers it again without decoding it.
  */
 final class HeartbeatHandler implements RequestHandler {
     private final ClientService clients;
@@ -31,19 +40,47 @@ final class HeartbeatHandler implements RequestHandler {
 
     @Override
     public void handle(Connection connection, Command request, Responder responder) {
-        HeartbeatData data = BodyCodec.decode(request.body(), HeartbeatData.class);
+        RemotingSession session = new RemotingSession(connection);
         long timeout = request.fields().longOr(TakeoverField.MEMBER_TIMEOUT, 0);
-        if (timeout > 0) {
-            timeouts.heard(new RemotingSession(connection), data.clientID(), Duration.ofMillis(timeout));
+        String digest = digestOf(request);
+        Heartbeat repeated = clients.registered(session, digest);
+        String clientId;
+        List<String> groups;
+        Outcome<List<String>> outcome;
+        if (repeated == null) {
+            HeartbeatData data = BodyCodec.decode(request.body(), HeartbeatData.class);
+            clientId = data.clientID();
+            groups = data.consumerDataSet().stream().map(ConsumerData::groupName).toList();
+            restartTimeout(session, clientId, timeout);
+            outcome = clients.heartbeat(session, data, request.language().name(), request.version(), digest);
+        } else {
+            clientId = repeated.clientId();
+            groups = repeated.consumers().stream().map(ConsumerMember::group).toList();
+            restartTimeout(session, clientId, timeout);
+            outcome = clients.register(session, repeated, digest);
         }
-        Outcome<List<String>> outcome = clients.heartbeat(
-                new RemotingSession(connection), data, request.language().name(), request.version());
         responder.respond(Responses.of(
                 request,
                 outcome,
                 conflicts -> conflicts.isEmpty()
-                        ? accepted(request, timeout > 0 ? clients.displacements(data) : List.of())
+                        ? accepted(request, timeout > 0 ? clients.displacements(clientId, groups) : List.of())
                         : Command.response(request, ResponseCode.SYSTEM_ERROR, String.join("; ", conflicts))));
+    }
+
+    private void restartTimeout(RemotingSession session, String clientId, long timeoutMillis) {
+        if (timeoutMillis > 0) {
+            timeouts.heard(session, clientId, Duration.ofMillis(timeoutMillis));
+        }
+    }
+
+    private static String digestOf(Command request) {
+        byte[] body = request.body();
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(body == null ? new byte[0] : body);
+            return request.language().name() + " " + request.version() + " " + Base64.getEncoder().encodeToString(hash);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
     }
 
     /**

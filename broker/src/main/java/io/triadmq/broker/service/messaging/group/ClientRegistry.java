@@ -106,7 +106,12 @@ public final class ClientRegistry {
      * Registers a heartbeat, which replaces the connection's previous one. Returns false if the {@link #budget} has no
      * room for it.
      */
-    public synchronized boolean register(ClientSession connection, Heartbeat heartbeat) {
+    public boolean register(ClientSession connection, Heartbeat heartbeat) {
+        return register(connection, heartbeat, null);
+    }
+
+    /** @param digest identifies the heartbeat's encoded form for {@link #registered}; null if it has none */
+    synchronized boolean register(ClientSession connection, Heartbeat heartbeat, @Nullable String digest) {
         String clientId = heartbeat.clientId();
         Session old = sessions.get(connection);
         if (old != null && !old.clientId.equals(clientId)) {
@@ -119,7 +124,7 @@ public final class ClientRegistry {
         Map<String, ConsumerMember> before = memberships(clientId);
         boolean known = clients.containsKey(clientId);
         Session session = Session.of(
-                connection, heartbeat, old == null ? before : old.consumers, clock.millis(), nanoClock.getAsLong());
+                connection, heartbeat, digest, old == null ? before : old.consumers, clock.millis(), nanoClock.getAsLong());
         long bytes = session.bytes();
         if (!budget.tryAdd(bytes - (old == null ? 0 : old.bytes()), bytes)) {
             return false;
@@ -303,6 +308,14 @@ public final class ClientRegistry {
         return session == null ? null : session.consumers.get(group);
     }
 
+    /** The heartbeat that is registered on this connection, if it had this digest; otherwise null. Takes no lock. */
+    @Nullable
+    Heartbeat registered(ClientSession connection, String digest) {
+        Session session = sessions.get(connection);
+        Source source = session == null ? null : session.source;
+        return source != null && source.digest.equals(digest) ? source.heartbeat : null;
+    }
+
     public boolean hasHeartbeat(ClientSession connection) {
         return sessions.containsKey(connection);
     }
@@ -446,6 +459,9 @@ public final class ClientRegistry {
         listeners.forEach(listener -> listener.clientChanged(clientId));
     }
 
+    /** The heartbeat from which a session was built. The two share their subscriptions. */
+    private record Source(Heartbeat heartbeat, String digest) {}
+
     /** The registration of one client on one connection. Immutable. */
     private record Session(
             ClientSession connection,
@@ -455,12 +471,14 @@ public final class ClientRegistry {
             Set<String> producers,
             Set<String> withoutChecks,
             Map<String, ConsumerMember> consumers,
+            @Nullable Source source,
             long lastSeenMillis,
             long lastSeenNanos) {
 
         static Session of(
                 ClientSession connection,
                 Heartbeat heartbeat,
+                @Nullable String digest,
                 Map<String, ConsumerMember> before,
                 long millis,
                 long nanos) {
@@ -469,14 +487,20 @@ public final class ClientRegistry {
                 ConsumerMember known = before.get(member.group());
                 consumers.put(member.group(), heartbeat.withoutSubscriptions() && known != null ? known : member);
             }
+            Set<String> producers = Ordered.copyOf(heartbeat.producerGroups());
+            // The budget counts only the session, so a heartbeat with further content must not stay in memory.
+            boolean holdsAllContent = !heartbeat.withoutSubscriptions()
+                    && consumers.size() == heartbeat.consumers().size()
+                    && producers.size() == heartbeat.producerGroups().size();
             return new Session(
                     connection,
                     heartbeat.clientId(),
                     heartbeat.language(),
                     heartbeat.version(),
-                    Ordered.copyOf(heartbeat.producerGroups()),
+                    producers,
                     heartbeat.withoutChecks(),
                     Ordered.copyOf(consumers),
+digest != null && holdsAllContent ? new Source(heartbeat, digest) : null,
                     millis,
                     nanos);
         }
@@ -521,6 +545,7 @@ public final class ClientRegistry {
                     Ordered.copyOf(keptProducers),
                     withoutChecks,
                     Ordered.copyOf(keptConsumers),
+/* source= */ null,
                     lastSeenMillis,
                     lastSeenNanos);
         }

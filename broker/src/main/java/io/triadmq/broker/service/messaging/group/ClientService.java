@@ -53,6 +53,12 @@ public final class ClientService {
      *     is registered anyway, and gets queues as soon as the conflict ends
      */
     public Outcome<List<String>> heartbeat(ClientSession session, HeartbeatData data, String language, int version) {
+        return heartbeat(session, data, language, version, null);
+    }
+
+    /** @param digest identifies the encoded data, the language and the version, for {@link #registered} */
+    public Outcome<List<String>> heartbeat(
+            ClientSession session, HeartbeatData data, String language, int version, @Nullable String digest) {
         String problem = problemOf(data);
         if (problem != null) {
             return Outcome.refused(Cause.INVALID_REQUEST, problem);
@@ -61,7 +67,27 @@ public final class ClientService {
         List<ConsumerMember> consumers = data.consumerDataSet().stream()
                 .map(consumer -> ConsumerMember.of(consumer, data.clientID(), address, language, version))
                 .toList();
-        for (ConsumerMember consumer : consumers) {
+        List<String> producers =
+                data.producerDataSet().stream().map(ProducerData::groupName).toList();
+        Set<String> withoutChecks = data.producerDataSet().stream()
+                .filter(ProducerData::withoutChecks)
+                .map(ProducerData::groupName)
+                .collect(Collectors.toSet());
+        return register(
+                session,
+                new Heartbeat(
+                        data.clientID(), language, version, producers, withoutChecks, consumers, data.withoutSub()),
+                digest);
+    }
+
+    /** The heartbeat that is registered on this session, if it had this digest; otherwise null. */
+    public @Nullable Heartbeat registered(ClientSession session, String digest) {
+        return clients.registered(session, digest);
+    }
+
+    /** As {@link #heartbeat}, for a heartbeat that has been validated. */
+    public Outcome<List<String>> register(ClientSession session, Heartbeat heartbeat, @Nullable String digest) {
+        for (ConsumerMember consumer : heartbeat.consumers()) {
             String refusal = consumer.messageModel() == MessageModel.CLUSTERING
                     ? subscriptionRefusal.apply(
                             consumer.group(), consumer.subscriptions().keySet())
@@ -70,28 +96,19 @@ public final class ClientService {
                 return Outcome.refused(Cause.OVERLOADED, refusal);
             }
         }
-        List<String> producers =
-                data.producerDataSet().stream().map(ProducerData::groupName).toList();
-        Set<String> withoutChecks = data.producerDataSet().stream()
-                .filter(ProducerData::withoutChecks)
-                .map(ProducerData::groupName)
-                .collect(Collectors.toSet());
-        if (!clients.register(
-                session,
-                new Heartbeat(
-                        data.clientID(), language, version, producers, withoutChecks, consumers, data.withoutSub()))) {
+        if (!clients.register(session, heartbeat, digest)) {
             return Outcome.refused(Cause.OVERLOADED, "no memory for these subscriptions: " + clients.budget());
         }
-        consumers.forEach(consumer -> groupAnnounced.accept(consumer.group()));
-        return Outcome.done(consumers.stream()
-                .flatMap(consumer -> membership.refusal(consumer.group(), data.clientID()).stream())
+        heartbeat.consumers().forEach(consumer -> groupAnnounced.accept(consumer.group()));
+        return Outcome.done(heartbeat.consumers().stream()
+                .flatMap(consumer -> membership.refusal(consumer.group(), heartbeat.clientId()).stream())
                 .toList());
     }
 
     /** For each consumer group of a heartbeat in which a member with a wider subscription gets this client's queues, the reason. */
-    public List<String> displacements(HeartbeatData data) {
-        return data.consumerDataSet().stream()
-                .flatMap(consumer -> membership.displacement(consumer.groupName(), data.clientID()).stream())
+    public List<String> displacements(String clientId, List<String> groups) {
+        return groups.stream()
+                .flatMap(group -> membership.displacement(group, clientId).stream())
                 .toList();
     }
 

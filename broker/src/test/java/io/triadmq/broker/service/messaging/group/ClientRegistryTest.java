@@ -71,6 +71,35 @@ final class ClientRegistryTest {
     }
 
     @Test
+    void digest_findsOnlyTheHeartbeatThatIsRegisteredOnItsConnection() {
+        Heartbeat heartbeat = heartbeat("c1", false, "T");
+        registry.register(first, heartbeat, "a");
+        assertEquals(heartbeat, registry.registered(first, "a"));
+        assertNull(registry.registered(first, "b"));
+        assertNull(registry.registered(second, "a"));
+
+        registry.register(first, heartbeat("c1", false, "U"), "b");
+        assertNull(registry.registered(first, "a"));
+
+        registry.unregister(first, "c1", null, "G");
+        assertNull(registry.registered(first, "b"));
+
+        registry.register(first, heartbeat, "a");
+        registry.closed(first);
+        assertNull(registry.registered(first, "a"));
+    }
+
+    @Test
+    void heartbeatWithContentThatTheBudgetDoesNotCount_isNotKept() {
+        ConsumerMember member = heartbeat("c1", false, "T").consumers().get(0);
+        registry.register(first, new Heartbeat("c1", "JAVA", 513, List.of(), List.of(member, member), false), "a");
+        assertNull(registry.registered(first, "a"));
+
+        registry.register(first, heartbeat("c1", true, "U"), "b");
+        assertNull(registry.registered(first, "b"));
+    }
+
+    @Test
     void heartbeatWithoutSubscriptions_keepsTheKnownOnes() {
         registry.register(first, heartbeat("c1", false, "T"));
 
