@@ -65,8 +65,13 @@ public final class Heartbeats implements RouteListener {
 
     private volatile Consumer<BrokerGroup> cutOff = group -> {};
 
+    private volatile @Nullable Encoded lastEncoded;
+
     /** The reason why a node refuses this client's heartbeat. */
     public record Refusal(int code, String remark) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+    private record Encoded(HeartbeatData data, byte[] json) {}
 
     private record Pending(int version, CompletableFuture<Optional<Refusal>> result) {}
 
@@ -239,7 +244,7 @@ public final class Heartbeats implements RouteListener {
         Command heartbeat;
         try {
             heartbeat = Command.request(RequestCode.HEART_BEAT)
-                    .withBody(content.get().toJson());
+                    .withBody(encode(content.get()));
             if (memberTimeout != null) {
                 heartbeat = heartbeat.with(TakeoverField.MEMBER_TIMEOUT, memberTimeout.toMillis());
             }
@@ -272,6 +277,16 @@ public final class Heartbeats implements RouteListener {
             }
             return Optional.empty();
         });
+    }
+
+    /** Reuses the previous body, because the content rarely changes. */
+    private byte[] encode(HeartbeatData data) {
+        Encoded last = lastEncoded;
+        if (last == null || !last.data().equals(data)) {
+            last = new Encoded(data, data.toJson());
+            lastEncoded = last;
+        }
+        return last.json();
     }
 
     /** Records the node as healthy. Otherwise an idle broker group would stay troubled after a leader change. */

@@ -1,5 +1,6 @@
 package io.triadmq.client.route;
 
+import java.util.Arrays;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.route.RouteLookups.Attempt;
@@ -84,6 +85,7 @@ public final class RouteCache {
     /** For each cached route, the digest of a NameServer's latest response. */
     private final Map<String, Long> digests = new ConcurrentHashMap<>();
 
+    private final Map<String, Parsed> lastParsed = new ConcurrentHashMap<>();
     private final List<Runnable> digestListeners = new CopyOnWriteArrayList<>();
 
     /** The broker groups that have left all cached routes. */
@@ -103,6 +105,9 @@ public final class RouteCache {
     private final List<RouteListener> listeners = new CopyOnWriteArrayList<>();
 
     private volatile Predicate<String> isWatched = topic -> false;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+    private record Parsed(byte[] body, RouteReader.Answer answer) {}
 
     /** @param clock monotonic milliseconds */
     RouteCache(
@@ -310,6 +315,7 @@ public final class RouteCache {
     public void forget(String topic) {
         routes.remove(topic);
         digests.remove(topic);
+        lastParsed.remove(topic);
         missing.forget(topic);
     }
 
@@ -392,7 +398,7 @@ public final class RouteCache {
         String names = answer.fields().get(RouteRules.FORGOTTEN);
         Set<String> forgotten = names == null ? Set.of() : new TreeSet<>(List.of(names.split(",", -1)));
         if (answer.code() == ResponseCode.SUCCESS && body != null) {
-            RouteReader.Answer read = reader.read(topic, body);
+            RouteReader.Answer read = parse(topic, body);
             read.groups().forEach(this::updateGroup);
             return updateRoute(read, forgotten);
         }
@@ -406,6 +412,16 @@ public final class RouteCache {
         }
         throw new RequestFailedException(
                 answer.code(), "route of " + topic + ": " + answer.remark() + " (code " + answer.code() + ")");
+    }
+
+    /** Reuses the topic's previous result, because nearly every periodic refresh returns the same bytes. */
+    private RouteReader.Answer parse(String topic, byte[] body) {
+        Parsed last = lastParsed.get(topic);
+        if (last == null || !Arrays.equals(last.body(), body)) {
+            last = new Parsed(body, reader.read(topic, body));
+            lastParsed.put(topic, last);
+        }
+        return last.answer();
     }
 
     private void updateGroup(RouteReader.Group fresh) {
