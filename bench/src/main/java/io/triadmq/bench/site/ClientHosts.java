@@ -17,7 +17,9 @@ final class ClientHosts implements AutoCloseable {
     /** The hosts stand for other machines, so the servers and the timed sends get the CPU first. */
     private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "10");
 
-    private static final int DELIVERY_TIMEOUT_SECONDS = 75;
+    /** Shorter than an event's timeout, so that a host can still name the missing messages. */
+    private static final long DELIVERY_TIMEOUT_SECONDS =
+            SiteServers.TIMEOUT.minusMinutes(1).toSeconds();
 
     private final List<ChildJvm> hosts = new ArrayList<>();
     private final SiteSize size;

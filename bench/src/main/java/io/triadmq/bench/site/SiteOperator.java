@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 
@@ -88,7 +87,8 @@ final class SiteOperator implements AutoCloseable {
     void drain() throws InterruptedException {
         try (Admin admin = admin()) {
             admin.brokerGroups().drain(SiteServers.SECOND_GROUP, Duration.ZERO, List.of());
-            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            long deadline =
+                    System.nanoTime() + SiteServers.TIMEOUT.minusMinutes(1).toNanos();
             DrainStatus status = admin.brokerGroups().drainStatus(SiteServers.SECOND_GROUP);
             while (!status.state().equals(DrainStatus.DRAINED)) {
                 if (System.nanoTime() - deadline > 0) {

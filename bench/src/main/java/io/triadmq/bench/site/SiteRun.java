@@ -1,6 +1,7 @@
 package io.triadmq.bench.site;
 
 import io.triadmq.bench.measure.Footprint;
+import io.triadmq.bench.site.process.RefusalLog;
 import io.triadmq.bench.site.process.RequestCounter.Subject;
 import io.triadmq.bench.site.process.SendTimer;
 import io.triadmq.bench.site.process.SiteSize;
@@ -42,6 +43,7 @@ public final class SiteRun {
     private final ClientHosts hosts;
     private final ChildJvm sender;
     private final UsageMeter meter;
+    private final RefusalLog refusals;
 
     private int round;
     private double healthyAttemptsPerSecond;
@@ -73,6 +75,7 @@ public final class SiteRun {
         this.hosts = hosts;
         this.sender = sender;
         this.meter = new UsageMeter(directory, servers::pids, hosts.pids());
+        this.refusals = new RefusalLog(directory);
     }
 
     /** @param trafficSeconds the least duration of the steady traffic around the failover */
@@ -82,7 +85,8 @@ public final class SiteRun {
         report.print(size + ": " + size.topics().size() + " topics, " + size.services() + " consumer groups, "
                 + size.clients() + " clients");
         String classPath = System.getProperty("java.class.path");
-        try (SiteServers servers = new SiteServers(jvm, directory);
+        boolean needsSecondGroup = events.contains(SiteEvent.EXPANSION) || events.contains(SiteEvent.DRAIN);
+        try (SiteServers servers = new SiteServers(jvm, directory, needsSecondGroup ? 2 : 1);
                 SiteOperator operator = new SiteOperator(size, servers)) {
             servers.nodes.awaitReady(SiteServers.TIMEOUT);
             operator.createTopics(List.of(SendTimer.PROBE_TOPIC));
@@ -119,13 +123,17 @@ public final class SiteRun {
         measure(SiteEvent.NEW_TOPIC, this::newTopics);
         measure(SiteEvent.SCRAPE, began -> operator.scrape());
         measure(SiteEvent.STATUS, began -> status.run());
-        if (events.contains(SiteEvent.FAILOVER) || events.contains(SiteEvent.DEPLOYMENT)) {
+        if (events.contains(SiteEvent.FAILOVER)) {
             try {
-                underTraffic(events.contains(SiteEvent.FAILOVER) ? trafficSeconds : 0);
+                failoverUnderTraffic(trafficSeconds);
             } catch (IOException | ExecutionException | TimeoutException e) {
                 report.failure(size + " traffic", e);
             }
         }
+        measure(SiteEvent.DEPLOYMENT, began -> {
+            hosts.deploy();
+            checkDelivery();
+        });
         measure(SiteEvent.EXPANSION, began -> {
             operator.expand();
             checkDelivery();
@@ -168,6 +176,7 @@ public final class SiteRun {
             requests += requestsForNewTopics;
         }
         report.add(size, event, new SiteReport.Cost(usage, requests, servers.heapMiB(), verified));
+        printRefusals();
         String slowestMillis = ask("slowest");
         if (!slowestMillis.equals("0")) {
             report.print("    slowest send    " + slowestMillis + " ms");
@@ -175,6 +184,10 @@ public final class SiteRun {
         if (!verified || event == SiteEvent.FAILOVER) {
             restoreServers();
         }
+    }
+
+    private void printRefusals() throws IOException {
+        refusals.readNew().forEach(refusal -> report.print("    refusal         " + refusal));
     }
 
     private void restoreServers() throws InterruptedException {
@@ -212,16 +225,12 @@ public final class SiteRun {
                 1);
     }
 
-    private void underTraffic(int seconds) throws Exception {
+    private void failoverUnderTraffic(int seconds) throws Exception {
         Usage began = meter.read();
         CompletableFuture<String> traffic = sender.ask("traffic");
         try {
             TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
             measure(SiteEvent.FAILOVER, unused -> failover());
-            measure(SiteEvent.DEPLOYMENT, unused -> {
-                hosts.deploy();
-                checkDelivery();
-            });
             UsageMeter.sleepUntil(began, seconds);
         } finally {
             ask("stop");
@@ -233,6 +242,7 @@ public final class SiteRun {
         report.finding(size + ": " + sends[0] + " timed sends in " + Math.round(usage.seconds()) + " s, " + sends[1]
                 + " failed; refused requests " + usage.describe(Subject.REFUSED) + ", " + refusalsInElection
                 + " of them in the election");
+        printRefusals();
         report.bar(
                 size + ": failed sends, and refusals outside the election",
                 (double) (Long.parseLong(sends[1]) + usage.total(Subject.REFUSED) - refusalsInElection),

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** Two broker groups of three nodes and a NameServer, as processes that count their requests. */
+/** One or two broker groups of three nodes and a NameServer, as processes that count their requests. */
 final class SiteServers implements AutoCloseable {
     /** Holds all topics. */
     static final String MAIN_GROUP = "broker-a";
@@ -33,7 +33,7 @@ final class SiteServers implements AutoCloseable {
     /** Gets queues in the expansion, and is then drained. */
     static final String SECOND_GROUP = "broker-b";
 
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(6);
 
     /** As in the Helm chart. */
     private static final int NAME_SERVER_HEAP_MIB = 192;
@@ -43,13 +43,13 @@ final class SiteServers implements AutoCloseable {
     final LocalCluster nodes;
     private final Map<String, Integer> metricsPorts = new ConcurrentHashMap<>();
 
-    SiteServers(JvmSpec jvm, Path directory) throws InterruptedException {
+    SiteServers(JvmSpec jvm, Path directory, int brokerGroups) throws InterruptedException {
         // A main class among the options makes the rest of a node's command line its arguments.
         List<String> options = new ArrayList<>(jvm.arguments());
         options.add("-D" + RequestCounter.DIRECTORY + "=" + directory);
         options.addAll(List.of("-cp", jvm.classPath() + ":" + ownClasses(), CountedServer.class.getName()));
         nodes = LocalCluster.start(ClusterSpec.in(directory.resolve("cluster"))
-                .groups(2)
+                .groups(brokerGroups)
                 .flush(FlushMode.ASYNC)
                 .jvm(new JvmSpec(jvm.javaHome(), jvm.classPath(), jvm.brokerHeapMiB(), NAME_SERVER_HEAP_MIB, options))
                 .placement(new Observed())

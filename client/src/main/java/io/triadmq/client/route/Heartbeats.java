@@ -243,8 +243,7 @@ public final class Heartbeats implements RouteListener {
         }
         Command heartbeat;
         try {
-            heartbeat = Command.request(RequestCode.HEART_BEAT)
-                    .withBody(encode(content.get()));
+            heartbeat = Command.request(RequestCode.HEART_BEAT).withBody(encode(content.get()));
             if (memberTimeout != null) {
                 heartbeat = heartbeat.with(TakeoverField.MEMBER_TIMEOUT, memberTimeout.toMillis());
             }

@@ -1,6 +1,5 @@
 package io.triadmq.client.route;
 
-import java.util.Arrays;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.route.RouteLookups.Attempt;
@@ -13,6 +12,7 @@ import io.triadmq.protocol.internal.WatchedRoute;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.RpcClient;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

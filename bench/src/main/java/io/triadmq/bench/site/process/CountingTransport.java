@@ -10,6 +10,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,7 @@ final class CountingTransport {
         private final RequestCounter all = RequestCounter.of(Subject.ATTEMPTED);
         private final RequestCounter atNameServers = RequestCounter.of(Subject.ATTEMPTED_AT_NAME_SERVERS);
         private final RequestCounter refused = RequestCounter.of(Subject.REFUSED);
+        private final RefusalLog remarks = new RefusalLog(Path.of(System.getProperty(RequestCounter.DIRECTORY)));
         private final String nameServer;
 
         Attempts(String nameServer) {
@@ -80,6 +82,7 @@ final class CountingTransport {
             var unused = response.thenAccept(value -> {
                 if (value instanceof Command answer && REFUSALS.contains(answer.code())) {
                     refused.add(code);
+                    remarks.add(code, answer);
                 }
             });
         }

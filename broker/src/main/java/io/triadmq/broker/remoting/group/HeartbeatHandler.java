@@ -1,17 +1,14 @@
 package io.triadmq.broker.remoting.group;
 
-import io.triadmq.broker.service.messaging.group.Heartbeat;
-import io.triadmq.broker.service.messaging.group.ConsumerMember;
-import io.triadmq.protocol.body.ConsumerData;
-import java.util.Base64;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import io.triadmq.broker.remoting.base.RemotingSession;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.messaging.group.ClientService;
+import io.triadmq.broker.service.messaging.group.ConsumerMember;
+import io.triadmq.broker.service.messaging.group.Heartbeat;
 import io.triadmq.broker.service.messaging.group.MemberTimeouts;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.protocol.body.BodyCodec;
+import io.triadmq.protocol.body.ConsumerData;
 import io.triadmq.protocol.body.HeartbeatData;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
@@ -19,7 +16,10 @@ import io.triadmq.protocol.command.TakeoverField;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 
 /**
@@ -50,7 +50,8 @@ final class HeartbeatHandler implements RequestHandler {
         if (repeated == null) {
             HeartbeatData data = BodyCodec.decode(request.body(), HeartbeatData.class);
             clientId = data.clientID();
-            groups = data.consumerDataSet().stream().map(ConsumerData::groupName).toList();
+            groups =
+                    data.consumerDataSet().stream().map(ConsumerData::groupName).toList();
             restartTimeout(session, clientId, timeout);
             outcome = clients.heartbeat(session, data, request.language().name(), request.version(), digest);
         } else {
@@ -77,7 +78,8 @@ final class HeartbeatHandler implements RequestHandler {
         byte[] body = request.body();
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(body == null ? new byte[0] : body);
-            return request.language().name() + " " + request.version() + " " + Base64.getEncoder().encodeToString(hash);
+            return request.language().name() + " " + request.version() + " "
+                    + Base64.getEncoder().encodeToString(hash);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-256", e);
         }

@@ -1,11 +1,10 @@
 package io.triadmq.broker.cluster.messaging.forward;
 
-import java.time.Duration;
-import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.protocol.command.BadRequestException;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.LongPolls;
+import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.RequestSignature;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
@@ -15,6 +14,7 @@ import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 import io.triadmq.protocol.transport.RpcException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 

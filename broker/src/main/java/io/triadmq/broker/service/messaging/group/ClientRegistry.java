@@ -124,7 +124,12 @@ public final class ClientRegistry {
         Map<String, ConsumerMember> before = memberships(clientId);
         boolean known = clients.containsKey(clientId);
         Session session = Session.of(
-                connection, heartbeat, digest, old == null ? before : old.consumers, clock.millis(), nanoClock.getAsLong());
+                connection,
+                heartbeat,
+                digest,
+                old == null ? before : old.consumers,
+                clock.millis(),
+                nanoClock.getAsLong());
         long bytes = session.bytes();
         if (!budget.tryAdd(bytes - (old == null ? 0 : old.bytes()), bytes)) {
             return false;
@@ -500,7 +505,7 @@ public final class ClientRegistry {
                     producers,
                     heartbeat.withoutChecks(),
                     Ordered.copyOf(consumers),
-digest != null && holdsAllContent ? new Source(heartbeat, digest) : null,
+                    digest != null && holdsAllContent ? new Source(heartbeat, digest) : null,
                     millis,
                     nanos);
         }
@@ -545,7 +550,7 @@ digest != null && holdsAllContent ? new Source(heartbeat, digest) : null,
                     Ordered.copyOf(keptProducers),
                     withoutChecks,
                     Ordered.copyOf(keptConsumers),
-/* source= */ null,
+                    /* source= */ null,
                     lastSeenMillis,
                     lastSeenNanos);
         }
