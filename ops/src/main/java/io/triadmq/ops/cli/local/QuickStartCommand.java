@@ -11,6 +11,7 @@ import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true)
 public final class QuickStartCommand {
     private static final String TOPIC = "TopicTest";
+
+    /** The first send meets a client, a NameServer and a broker that all have just started, and it creates the topic. */
+    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(15);
 
     private QuickStartCommand() {}
 
@@ -60,6 +64,7 @@ public final class QuickStartCommand {
             PrintWriter out = command.commandLine().getOut();
             try (Producer producer = Producer.builder("please_rename_unique_group_name")
                     .nameServers(nameServers.addresses())
+                    .sendTimeout(SEND_TIMEOUT)
                     .build()) {
                 for (int i = 0; i < messages; i++) {
                     byte[] body = ("Hello RocketMQ " + i).getBytes(StandardCharsets.UTF_8);
