@@ -119,7 +119,8 @@ public final class BarrierGate implements ReadLimits {
             return UNLIMITED;
         }
         long lastReset = offsets.lastReset(consumerGroup, queue);
-        long passed = store.release(topic.name(), consumerGroup).after(lastReset);
+        LayoutStore.Release release = store.release(topic.name(), consumerGroup);
+        long passed = mayMissReset(consumerGroup, queue, offset) ? release.forced() : release.after(lastReset);
         long limit = firstLimit(topic.name(), layout, queue.number(), passed);
         if (limit < 0 || (wanted != null && !needsOrder(consumerGroup, queue))) {
             return UNLIMITED;
@@ -135,6 +136,12 @@ public final class BarrierGate implements ReadLimits {
                 queue,
                 new Reader(start, offset, wanted, offset >= end && offset < next, lastReset, now));
         return end;
+    }
+
+    /** A pull below the saved offset may follow a reset that this node has not applied. A reset voids the release. */
+    private boolean mayMissReset(String consumerGroup, QueueId queue, long offset) {
+        return !leadership.current().leading()
+                && offset < offsets.get(consumerGroup, queue).orElse(0);
     }
 
     /** Whether a barrier keeps a consumer group that asks for the queue from the message at an offset. */
@@ -166,16 +173,14 @@ public final class BarrierGate implements ReadLimits {
                 && members.stream().allMatch(member -> member.messageModel() == MessageModel.BROADCASTING)) {
             return false;
         }
-        if (locks.wasEverLocked(consumerGroup, queue)) {
+        // Any other node than the leader may have missed the lock, also while it knows no leader.
+        if (!leadership.current().leading() || locks.wasEverLocked(consumerGroup, queue)) {
             return true;
         }
         if (members.isEmpty()) {
             return offsets.get(consumerGroup, queue).isPresent();
         }
-        Leadership.View view = leadership.current();
-        boolean mayMissLock = !view.leading() && view.leaderAddress() != null;
-        return mayMissLock
-                || members.stream().anyMatch(member -> member.consumeType() != ConsumeType.CONSUME_PASSIVELY);
+        return members.stream().anyMatch(member -> member.consumeType() != ConsumeType.CONSUME_PASSIVELY);
     }
 
     private void remember(String consumerGroup, QueueId queue, Reader reader) {
@@ -192,6 +197,15 @@ public final class BarrierGate implements ReadLimits {
     Reader reader(String consumerGroup, QueueId queue) {
         Reader reader = readers(queue.topicId()).get(new GroupQueue(consumerGroup, queue.number()));
         return reader == null || reader.lastReset() != offsets.lastReset(consumerGroup, queue) ? null : reader;
+    }
+
+    /**
+     * Stands in for the offset of a consumer group that has saved none. A consumer with locks commits its start, so its
+     * first pull does not count: it may still work on earlier messages from another node.
+     */
+    long assumedOffset(String consumerGroup, QueueId queue) {
+        Reader reader = reader(consumerGroup, queue);
+        return reader == null || locks.wasEverLocked(consumerGroup, queue) ? 0 : reader.start();
     }
 
     /** The consumer groups that have offsets in the topic, or have asked for it. */

@@ -75,7 +75,7 @@ public final class BarrierProgress {
         BarrierGate.Reader reader = gate.reader(consumerGroup, queue);
         long saved = Math.max(
                 index.range(queue).min(),
-                offsets.get(consumerGroup, queue).orElse(reader == null ? 0 : reader.start()));
+                offsets.get(consumerGroup, queue).orElseGet(() -> gate.assumedOffset(consumerGroup, queue)));
         Selection wanted = reader == null ? null : reader.wanted();
         if (saved >= end || reader == null || wanted == null || reader.offset() < end) {
             return saved;

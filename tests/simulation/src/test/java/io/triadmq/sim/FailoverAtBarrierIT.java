@@ -1,0 +1,192 @@
+package io.triadmq.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.triadmq.client.ConcurrentListener;
+import io.triadmq.client.Message;
+import io.triadmq.client.OrderlyListener;
+import io.triadmq.client.StartPosition;
+import io.triadmq.client.consume.PushConsumer;
+import io.triadmq.client.consume.PushConsumerBuilder;
+import io.triadmq.client.produce.Producer;
+import io.triadmq.sim.kernel.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A consumer reads a topic with a barrier, and fails over to a node that knows less about it than the leader did. */
+@Tag("system")
+final class FailoverAtBarrierIT {
+    private static final int KEYS = 10;
+
+    private final List<String> finished = new ArrayList<>();
+    private Cluster cluster;
+    private Cluster.Node leader;
+    private Cluster.Node follower;
+    private boolean blocksOldMessages = true;
+    private boolean isBlocked;
+
+    @Test
+    void nodeThatMissedTheLocks_keepsTheOrderWithoutALeader() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            isolateFollower();
+            consumeOrderly();
+            awaitBlockedListener();
+
+            otherNodes().forEach(Cluster.Node::crash);
+
+            assertNewMessagesWait();
+        });
+    }
+
+    @Test
+    void newLeader_doesNotCountFetchedMessagesAsConsumed() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            consumeOrderly();
+            awaitBlockedListener();
+
+            leader.crash();
+
+            assertNewMessagesWait();
+        });
+    }
+
+    @Test
+    void nodeThatMissedAReset_keepsTheOrderOfTheReplay() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            blocksOldMessages = false;
+            consumeOrderly();
+            awaitFinished(2 * KEYS);
+            sim.sleep(Duration.ofSeconds(5));
+            finished.clear();
+            blocksOldMessages = true;
+            isolateFollower();
+            triad("triad group reset readers --topic Orders --to begin");
+            awaitBlockedListener();
+            sim.sleep(Duration.ofSeconds(1));
+
+            otherNodes().forEach(Cluster.Node::crash);
+
+            assertNewMessagesWait();
+        });
+    }
+
+    @Test
+    void concurrentGroupThatHasPassedTheBarrier_readsOnWithoutALeader() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            sim.newProcess("consumer", Cluster.CONSUMER_HOST).run(() -> {
+                try (PushConsumer unused = consumeConcurrently()) {
+                    awaitFinished(2 * KEYS);
+                }
+            });
+            send("later");
+            sim.sleep(Duration.ofSeconds(15));
+            otherNodes().forEach(Cluster.Node::crash);
+            sim.sleep(Duration.ofSeconds(15));
+
+            sim.newProcess("next consumer", Cluster.CONSUMER_HOST).run(this::consumeConcurrently);
+
+            awaitFinished(3 * KEYS);
+        });
+    }
+
+    private void assertNewMessagesWait() {
+        cluster.sim.sleep(Duration.ofSeconds(20));
+        assertEquals(List.of(), finished);
+
+        assertTrue(cluster.heal());
+        blocksOldMessages = false;
+        awaitFinished(2 * KEYS);
+        for (int key = 0; key < KEYS; key++) {
+            assertTrue(finished.indexOf("old" + key) < finished.indexOf("new" + key), finished::toString);
+        }
+    }
+
+    private void awaitFinished(int count) {
+        assertTrue(
+                cluster.sim.await(
+                        Duration.ofSeconds(60),
+                        () -> finished.stream().distinct().count() == count),
+                finished::toString);
+    }
+
+    private void awaitBlockedListener() {
+        assertTrue(cluster.sim.await(Duration.ofSeconds(30), () -> isBlocked));
+    }
+
+    private void start(Simulation sim) {
+        cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
+        cluster.nameServers.forEach(Cluster.Machine::start);
+        cluster.nodes().forEach(Cluster.Node::start);
+        sim.sleep(Duration.ofSeconds(5));
+        triad("triad topic create Orders --queues 1");
+        send("old");
+        triad("triad topic expand Orders -q 5");
+        send("new");
+        sim.sleep(Duration.ofSeconds(2));
+        leader = cluster.groups.get(0).servingLeader().orElseThrow();
+        follower =
+                cluster.nodes().stream().filter(it -> it != leader).findFirst().orElseThrow();
+    }
+
+    private void triad(String line) {
+        assertTrue(cluster.triad(line).ok(), cluster.output::toString);
+    }
+
+    private List<Cluster.Node> otherNodes() {
+        return cluster.nodes().stream().filter(it -> it != follower).toList();
+    }
+
+    private void isolateFollower() {
+        otherNodes().forEach(it -> cluster.sim.network().cut(it.host, follower.host));
+    }
+
+    private void send(String prefix) {
+        cluster.sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
+            try (Producer producer = Producer.builder("producers")
+                    .nameServers(cluster.addresses())
+                    .build()) {
+                for (int key = 0; key < KEYS; key++) {
+                    producer.send(new Message("Orders", (prefix + key).getBytes(UTF_8)).withShardingKey("k" + key));
+                }
+            }
+        });
+    }
+
+    private PushConsumerBuilder member() {
+        return PushConsumer.builder("readers")
+                .nameServers(cluster.addresses())
+                .subscribe("Orders", "*")
+                .startPosition(StartPosition.first());
+    }
+
+    private PushConsumer consumeConcurrently() {
+        return member().startConcurrent(all -> {
+            all.forEach(it -> finished.add(new String(it.body(), UTF_8)));
+            return ConcurrentListener.Result.SUCCESS;
+        });
+    }
+
+    private void consumeOrderly() {
+        cluster.sim.newProcess("consumer", Cluster.CONSUMER_HOST).run(() -> member().startOrderly(all -> {
+            all.forEach(it -> handle(new String(it.body(), UTF_8)));
+            return OrderlyListener.Result.SUCCESS;
+        }));
+    }
+
+    private void handle(String body) {
+        if (blocksOldMessages && body.startsWith("old")) {
+            isBlocked = true;
+            assertTrue(cluster.sim.await(Duration.ofMinutes(2), () -> !blocksOldMessages));
+        }
+        finished.add(body);
+    }
+}
