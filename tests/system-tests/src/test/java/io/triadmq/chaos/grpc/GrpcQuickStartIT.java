@@ -48,6 +48,7 @@ final class GrpcQuickStartIT {
                     && Stream.of(
                                     "DEADLINE_EXCEEDED",
                                     "DeadlineExceeded",
+                                    "context deadline exceeded",
                                     "TimeoutException",
                                     "Timeout expired",
                                     "request timeout")
