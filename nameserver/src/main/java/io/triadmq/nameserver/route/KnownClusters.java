@@ -45,6 +45,12 @@ final class KnownClusters {
         @Nullable
         RouteRules rules;
 
+        /** The highest {@link GroupIdentity#generation} that each member has claimed. */
+        final Map<String, Long> generations = new HashMap<>();
+
+        /** The members that were restored or recovered after {@link #rules} arrived. */
+        final Set<String> restored = new TreeSet<>();
+
         Known(String id, String name) {
             this.id = id;
             this.name = name;
@@ -52,6 +58,15 @@ final class KnownClusters {
 
         boolean lists(String group) {
             return rules != null && rules.members().contains(group);
+        }
+
+        void noteGeneration(String group, long generation) {
+            if (lists(group)) {
+                if (generation > generations.getOrDefault(group, generation)) {
+                    restored.add(group);
+                }
+                generations.merge(group, generation, Math::max);
+            }
         }
     }
 
@@ -132,6 +147,7 @@ final class KnownClusters {
             return false;
         }
         Known known = byId.computeIfAbsent(cluster.id(), id -> new Known(id, claim.cluster()));
+        known.noteGeneration(claim.group(), claim.identity().generation());
         boolean earlier = cluster.since() > 0 && cluster.since() < known.since;
         known.since = earlier ? cluster.since() : known.since;
         known.foundedHere |=
@@ -151,8 +167,25 @@ final class KnownClusters {
         // A cluster's first rules can overtake its first claim.
         Known known = byId.computeIfAbsent(rules.clusterId(), id -> new Known(id, rules.clusterName()));
         RouteRules before = known.rules;
-        known.rules = before != null && rules.olderThan(before) ? before : rules;
-        return before == null || before.digest() != known.rules.digest();
+        boolean epochIsLost = before != null && rules.epoch() < before.epoch() && areAllMembersRestored(known);
+        if (before != null && rules.olderThan(before) && !epochIsLost) {
+            return false;
+        }
+        known.rules = rules;
+        known.generations.keySet().removeIf(group -> !known.lists(group));
+        groups.forEach(
+                (name, members) -> known.noteGeneration(name, members.identity().generation()));
+        known.restored.clear();
+        return before == null || before.digest() != rules.digest();
+    }
+
+    /**
+     * Whether the stores that the rules came from are gone. If their backups precede a takeover, the former owner goes
+     * on in its lower epoch, so no later rules would ever count as newer.
+     */
+    private boolean areAllMembersRestored(Known known) {
+        return !known.restored.isEmpty()
+                && membersOf(known).stream().filter(known::lists).allMatch(known.restored::contains);
     }
 
     /** Stops waiting for a broker group. A cluster that runs sends its rules again, and so decides by itself. */

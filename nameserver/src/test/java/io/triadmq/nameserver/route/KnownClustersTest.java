@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.protocol.cluster.ClusterClaim;
 import io.triadmq.protocol.cluster.RouteRules;
+import io.triadmq.protocol.identity.GroupIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +110,34 @@ final class KnownClustersTest {
         registry.setRules(rules(6, List.of(), List.of()));
 
         assertFalse(isWritable("a"));
+    }
+
+    @Test
+    void rulesOfAnEarlierEpoch_return_onlyWhenEveryMemberIsRestored() {
+        register("C", "b", PRODUCTION);
+        RouteRules takeover = new RouteRules(
+                "production", "C", 2, 6, List.of("a", "b"), List.of("c"), Map.of(), List.of(), List.of(), Map.of());
+        RouteRules backup = rules(5, List.of(), List.of());
+        registry.setRules(takeover);
+
+        restore("a");
+        registry.setRules(backup);
+        assertEquals(List.of(takeover), registry.rules());
+
+        restore("b");
+        registry.setRules(backup);
+        assertEquals(List.of(backup), registry.rules());
+
+        registry.setRules(takeover);
+        registry.setRules(backup);
+        assertEquals(List.of(takeover), registry.rules());
+    }
+
+    private void restore(String group) {
+        registry.disconnected(group);
+        String id = GroupIdentity.successorId(GroupIdentity.replacing("0123456789abcdef"), 1_000);
+        Claim restored = new Claim("C", group, "n0", 1, group + ":1", true, 2, 1, "", id, 2_000);
+        registry.claim(restored, PRODUCTION, Set.of(), group);
     }
 
     @Test

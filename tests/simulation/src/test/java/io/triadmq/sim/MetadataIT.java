@@ -230,6 +230,19 @@ final class MetadataIT {
     }
 
     @Test
+    void restoreToBeforeTheOwnerWasForgotten_letsTheOwnerRegisterAgain() {
+        assertFlows(TWO, ORDERS + """
+                back up broker-b
+                crash broker-a
+                wait 8 s
+                triad broker forget broker-a
+                stop broker-b and restore it --replace
+                start broker-a
+                wait 8 s
+                """);
+    }
+
+    @Test
     void emptyBrokerGroup_inheritsNoKeysFromAForgottenOneOfItsName() {
         assertFlows(THREE, """
                 triad catalog own broker-a
