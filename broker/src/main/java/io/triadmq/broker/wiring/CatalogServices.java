@@ -90,6 +90,7 @@ final class CatalogServices implements LocalEffects.Node {
                         membershipState.group(),
                         state.index(),
                         state.offsets(),
+                        node.replica().readHistories(),
                         consuming.readServices.barriers,
                         new QueueReader(state.index(), node.replica().reader())),
                 orderedReads,

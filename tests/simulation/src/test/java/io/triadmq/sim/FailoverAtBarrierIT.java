@@ -8,6 +8,7 @@ import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.StartPosition;
+import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.produce.Producer;
@@ -98,6 +99,28 @@ final class FailoverAtBarrierIT {
         });
     }
 
+    @Test
+    void newLeader_holdsAPullConsumerUntilItsFirstCommit() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            sim.newProcess("consumer", Cluster.CONSUMER_HOST).run(() -> {
+                try (PullConsumer consumer = PullConsumer.builder("readers")
+                        .nameServers(cluster.addresses())
+                        .startPosition(StartPosition.first())
+                        .build()) {
+                    consumer.assign(consumer.queues("Orders"));
+                    assertEquals(KEYS, countUntilIdle(consumer));
+
+                    leader.crash();
+
+                    assertEquals(0, countUntilIdle(consumer));
+                    consumer.commit();
+                    assertEquals(KEYS, countUntilIdle(consumer));
+                }
+            });
+        });
+    }
+
     private void assertNewMessagesWait() {
         cluster.sim.sleep(Duration.ofSeconds(20));
         assertEquals(List.of(), finished);
@@ -108,6 +131,11 @@ final class FailoverAtBarrierIT {
         for (int key = 0; key < KEYS; key++) {
             assertTrue(finished.indexOf("old" + key) < finished.indexOf("new" + key), finished::toString);
         }
+    }
+
+    private static int countUntilIdle(PullConsumer consumer) {
+        int count = consumer.poll(Duration.ofSeconds(15)).size();
+        return count == 0 ? 0 : count + countUntilIdle(consumer);
     }
 
     private void awaitFinished(int count) {

@@ -4,6 +4,7 @@ import io.triadmq.broker.store.bytes.ByteCursor;
 import io.triadmq.broker.store.bytes.ByteSink;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Says for each range of a queue's offsets how one consumer group got past it. A consumer offset alone cannot tell a consumed message
@@ -40,6 +41,14 @@ public record ReadHistory(List<Range> ranges) {
                 .filter(range -> range.from() <= offset)
                 .reduce((earlier, later) -> later)
                 .orElseGet(() -> new Range(0, Kind.UNKNOWN, "", 0));
+    }
+
+    /** The lowest offset of a recorded read; empty if there is none. */
+    public OptionalLong firstRead() {
+        return ranges.stream()
+                .filter(range -> range.kind() == Kind.READ)
+                .mapToLong(Range::from)
+                .findFirst();
     }
 
     /** Applies a consumer group's first offset. A read that was recorded earlier already shows the start. */

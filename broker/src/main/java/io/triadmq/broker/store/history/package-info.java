@@ -1,4 +1,4 @@
-/** Stores how consumer groups got past their messages, and why they failed. Only explanations read these rows; no delivery depends on them. */
+/** Stores how consumer groups got past their messages, and why they failed. Explanations and order barriers read these rows. */
 @NullMarked
 package io.triadmq.broker.store.history;
 

@@ -3,6 +3,7 @@ package io.triadmq.broker.service.catalog.layout;
 import io.triadmq.broker.service.messaging.pull.QueueReader;
 import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.store.archived.ArchiveReadException;
+import io.triadmq.broker.store.history.ReadHistoryTable;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
@@ -30,14 +31,21 @@ public final class BarrierProgress {
     private final String ownGroup;
     private final ConsumeQueueIndex index;
     private final ConsumerOffsets offsets;
+    private final ReadHistoryTable reads;
     private final BarrierGate gate;
     private final QueueReader messages;
 
     public BarrierProgress(
-            String ownGroup, ConsumeQueueIndex index, ConsumerOffsets offsets, BarrierGate gate, QueueReader messages) {
+            String ownGroup,
+            ConsumeQueueIndex index,
+            ConsumerOffsets offsets,
+            ReadHistoryTable reads,
+            BarrierGate gate,
+            QueueReader messages) {
         this.ownGroup = ownGroup;
         this.index = index;
         this.offsets = offsets;
+        this.reads = reads;
         this.gate = gate;
         this.messages = messages;
     }
@@ -67,6 +75,15 @@ public final class BarrierProgress {
         return first == null ? null : count + " older message(s) in " + ownGroup + " (first: " + first + ")";
     }
 
+    /** The first pull at this node is not the consumer group's start if a former leader has logged an earlier read. */
+    private long assumedOffset(String consumerGroup, QueueId queue) {
+        long firstPull = gate.assumedOffset(consumerGroup, queue);
+        if (firstPull == 0) {
+            return 0;
+        }
+        return Math.min(firstPull, reads.get(consumerGroup, queue).firstRead().orElse(firstPull));
+    }
+
     /**
      * The offset up to which a consumer group has consumed a queue. Pulls count besides commits, because RocketMQ's
      * pull consumers commit neither their start nor the messages that a filter has skipped.
@@ -75,7 +92,7 @@ public final class BarrierProgress {
         BarrierGate.Reader reader = gate.reader(consumerGroup, queue);
         long saved = Math.max(
                 index.range(queue).min(),
-                offsets.get(consumerGroup, queue).orElseGet(() -> gate.assumedOffset(consumerGroup, queue)));
+                offsets.get(consumerGroup, queue).orElseGet(() -> assumedOffset(consumerGroup, queue)));
         Selection wanted = reader == null ? null : reader.wanted();
         if (saved >= end || reader == null || wanted == null || reader.offset() < end) {
             return saved;
