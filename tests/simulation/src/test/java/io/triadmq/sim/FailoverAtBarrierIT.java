@@ -121,6 +121,30 @@ final class FailoverAtBarrierIT {
         });
     }
 
+    @Test
+    void nodeThatMissedAReset_holdsTheQueuesWhoseOffsetsHaveNotMoved() {
+        Simulation.run(1, sim -> {
+            startWithOldMessages(sim);
+            sim.newProcess("first consumer", Cluster.CONSUMER_HOST).run(() -> {
+                try (PushConsumer unused = consumeConcurrently()) {
+                    awaitFinished(KEYS);
+                }
+            });
+            finished.clear();
+            send("new");
+            sim.sleep(Duration.ofSeconds(15));
+            isolateFollower();
+            triad("triad group reset readers --topic Orders --to begin");
+            consumeOrderly();
+            awaitBlockedListener();
+            sim.sleep(Duration.ofSeconds(1));
+
+            otherNodes().forEach(Cluster.Node::crash);
+
+            assertNewMessagesWait();
+        });
+    }
+
     private void assertNewMessagesWait() {
         cluster.sim.sleep(Duration.ofSeconds(20));
         assertEquals(List.of(), finished);
@@ -151,6 +175,12 @@ final class FailoverAtBarrierIT {
     }
 
     private void start(Simulation sim) {
+        startWithOldMessages(sim);
+        send("new");
+        sim.sleep(Duration.ofSeconds(2));
+    }
+
+    private void startWithOldMessages(Simulation sim) {
         cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
         cluster.nameServers.forEach(Cluster.Machine::start);
         cluster.nodes().forEach(Cluster.Node::start);
@@ -158,8 +188,6 @@ final class FailoverAtBarrierIT {
         triad("triad topic create Orders --queues 1");
         send("old");
         triad("triad topic expand Orders -q 5");
-        send("new");
-        sim.sleep(Duration.ofSeconds(2));
         leader = cluster.groups.get(0).servingLeader().orElseThrow();
         follower =
                 cluster.nodes().stream().filter(it -> it != leader).findFirst().orElseThrow();

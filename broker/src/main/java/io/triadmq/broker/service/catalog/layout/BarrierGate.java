@@ -3,6 +3,7 @@ package io.triadmq.broker.service.catalog.layout;
 import io.triadmq.broker.service.messaging.consume.PulledOffsets;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
+import io.triadmq.broker.service.messaging.pull.Pull;
 import io.triadmq.broker.service.messaging.pull.ReadLimits;
 import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.state.Leadership;
@@ -100,16 +101,17 @@ public final class BarrierGate implements ReadLimits {
     }
 
     @Override
-    public long forPull(String consumerGroup, QueueId queue, long offset, Selection wanted) {
-        return limit(consumerGroup, queue, offset, wanted);
+    public long forPull(String consumerGroup, QueueId queue, long offset, Pull.Origin origin, Selection wanted) {
+        return limit(consumerGroup, queue, offset, origin, wanted);
     }
 
     @Override
     public long forOrderedPop(String consumerGroup, QueueId queue, long offset) {
-        return limit(consumerGroup, queue, offset, null);
+        return limit(consumerGroup, queue, offset, Pull.Origin.UNKNOWN, null);
     }
 
-    private long limit(String consumerGroup, QueueId queue, long offset, @Nullable Selection wanted) {
+    private long limit(
+            String consumerGroup, QueueId queue, long offset, Pull.Origin origin, @Nullable Selection wanted) {
         TopicSettings topic = topics.get(queue.topicId());
         if (topic == null) {
             return UNLIMITED;
@@ -120,7 +122,7 @@ public final class BarrierGate implements ReadLimits {
         }
         long lastReset = offsets.lastReset(consumerGroup, queue);
         LayoutStore.Release release = store.release(topic.name(), consumerGroup);
-        long passed = mayMissReset(consumerGroup, queue, offset) ? release.forced() : release.after(lastReset);
+        long passed = mayMissReset(consumerGroup, queue, offset, origin) ? release.forced() : release.after(lastReset);
         long limit = firstLimit(topic.name(), layout, queue.number(), passed);
         if (limit < 0 || (wanted != null && !needsOrder(consumerGroup, queue))) {
             return UNLIMITED;
@@ -138,10 +140,14 @@ public final class BarrierGate implements ReadLimits {
         return end;
     }
 
-    /** A pull below the saved offset may follow a reset that this node has not applied. A reset voids the release. */
-    private boolean mayMissReset(String consumerGroup, QueueId queue, long offset) {
+    /**
+     * Whether the pull may follow a reset that this node has not applied. A reset voids the release. TriadMQ's client
+     * names its last reset; with RocketMQ's clients, the only sign is a pull below the saved offset.
+     */
+    private boolean mayMissReset(String consumerGroup, QueueId queue, long offset, Pull.Origin origin) {
         return !leadership.current().leading()
-                && offset < offsets.get(consumerGroup, queue).orElse(0);
+                && (origin.lastReset() > offsets.lastReset(consumerGroup, queue)
+                        || offset < offsets.get(consumerGroup, queue).orElse(0));
     }
 
     /** Whether a barrier keeps a consumer group that asks for the queue from the message at an offset. */

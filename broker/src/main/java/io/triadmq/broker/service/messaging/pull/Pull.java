@@ -19,11 +19,21 @@ public final class Pull implements WaitingPull {
     /** The largest response. */
     public record Size(int maxMessages, int maxBytes) {}
 
+    /**
+     * Where the consumer has its offset from.
+     *
+     * @param lastReset the number of the last offset reset that the consumer has followed; -1 if it does not say
+     */
+    public record Origin(long lastReset) {
+        public static final Origin UNKNOWN = new Origin(-1);
+    }
+
     private final PullProcessor processor;
     private final ClientSession session;
     private final String consumerGroup;
     private final String topic;
     private final QueueId queue;
+    private final Origin origin;
     private final Selection wanted;
     private final ReadGate gate;
     private final int maxMessages;
@@ -45,6 +55,7 @@ public final class Pull implements WaitingPull {
             String topic,
             QueueId queue,
             long offset,
+            Origin origin,
             Selection wanted,
             ReadGate gate,
             Size size,
@@ -56,6 +67,7 @@ public final class Pull implements WaitingPull {
         this.topic = topic;
         this.queue = queue;
         this.offset = offset;
+        this.origin = origin;
         this.wanted = wanted;
         this.gate = gate;
         this.maxMessages = size.maxMessages();
@@ -97,6 +109,10 @@ public final class Pull implements WaitingPull {
     @Override
     public void giveUp() {
         processor.nothingNew(this);
+    }
+
+    Origin origin() {
+        return origin;
     }
 
     Selection wanted() {

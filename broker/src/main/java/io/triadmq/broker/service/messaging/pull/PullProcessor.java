@@ -115,7 +115,8 @@ public final class PullProcessor {
     private long limitOf(Pull pull) {
         return pull.gate().needsLeader()
                 ? 0
-                : rules.limits().forPull(pull.consumerGroup(), pull.queue(), pull.offset(), pull.wanted());
+                : rules.limits()
+                        .forPull(pull.consumerGroup(), pull.queue(), pull.offset(), pull.origin(), pull.wanted());
     }
 
     long deadlineAfter(long millis) {

@@ -187,6 +187,7 @@ public final class PullService {
                 request.topic(),
                 queue,
                 request.queueOffset(),
+                new Pull.Origin(request.lastReset()),
                 wanted,
                 gateOf(session, request, member),
                 new Pull.Size(

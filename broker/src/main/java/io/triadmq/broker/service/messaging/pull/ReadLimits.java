@@ -14,7 +14,7 @@ public interface ReadLimits {
     ReadLimits NONE = new ReadLimits() {};
 
     /** The first offset that a pull must not get. */
-    default long forPull(String consumerGroup, QueueId queue, long offset, Selection wanted) {
+    default long forPull(String consumerGroup, QueueId queue, long offset, Pull.Origin origin, Selection wanted) {
         return UNLIMITED;
     }
 

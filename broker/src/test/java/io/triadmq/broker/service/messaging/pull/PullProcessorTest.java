@@ -117,6 +117,7 @@ final class PullProcessorTest {
                 "topic",
                 QUEUE,
                 offset,
+                Pull.Origin.UNKNOWN,
                 wanted,
                 ReadGate.OPEN,
                 new Pull.Size(32, 10_000),
