@@ -2,20 +2,28 @@ package io.triadmq.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.protocol.body.LockBatchRequest;
+import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.Language;
+import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +31,7 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 final class FailoverAtBarrierIT {
     private static final int KEYS = 10;
+    private static final MessageQueue FIRST_QUEUE = new MessageQueue("Orders", "broker-a", 0);
 
     private final List<String> finished = new ArrayList<>();
     private Cluster cluster;
@@ -143,6 +152,44 @@ final class FailoverAtBarrierIT {
 
             assertNewMessagesWait();
         });
+    }
+
+    /** Up to version 2.1.0, RocketMQ's Go client commits nothing in a queue until it has consumed a message there. */
+    @Test
+    void orderlyGoConsumerWithoutACommit_passesOnlyIfTheLeaderToldItsStart() {
+        Simulation.run(1, sim -> {
+            startWithOldMessages(sim);
+            Probe starter = new Probe(cluster, null);
+            ask(starter, Probe.about(FIRST_QUEUE, Command.request(RequestCode.GET_MAX_OFFSET)));
+            send("new");
+
+            assertTrue(getsNewMessagesAsGoClient(starter, "started-here"));
+            assertFalse(getsNewMessagesAsGoClient(new Probe(cluster, null), "started-elsewhere"));
+            Cluster.Result status = cluster.triad("triad status");
+            assertFalse(status.ok());
+            assertTrue(status.output().contains("ERROR order-barrier"), status.output());
+        });
+    }
+
+    private boolean getsNewMessagesAsGoClient(Probe client, String group) {
+        triad("triad group create " + group);
+        var queue = new io.triadmq.protocol.body.MessageQueue("Orders", "broker-a", 0);
+        byte[] lock = new LockBatchRequest(group, "go", Set.of(queue), /* onlyThisBroker= */ false).toJson();
+        ask(client, Command.request(RequestCode.LOCK_BATCH_MQ).withBody(lock));
+        for (int second = 0; second < 70; second++) {
+            Command pull = Probe.pull(group, FIRST_QUEUE, KEYS).withLanguage(Language.GO);
+            if (ask(client, pull).code() == ResponseCode.SUCCESS) {
+                return true;
+            }
+            cluster.sim.sleep(Duration.ofSeconds(1));
+        }
+        return false;
+    }
+
+    private Command ask(Probe client, Command request) {
+        var answer = client.ask(leader, request);
+        assertTrue(cluster.sim.await(Duration.ofSeconds(5), answer::isDone));
+        return answer.join().orElseThrow();
     }
 
     private void assertNewMessagesWait() {

@@ -66,14 +66,23 @@ public final class BarrierGate implements ReadLimits {
      * The last request of a consumer group for a queue.
      *
      * @param start stands in for the consumer offset while the consumer group has saved none
+     * @param isToldStart whether a request had {@link Pull.Origin#isToldStart}
      * @param offset the offset that the request asked for
      * @param wanted the filter; null for POP, which saves its offset itself when it skips messages
      * @param held whether the barrier withheld a message from the request
      */
-    record Reader(long start, long offset, @Nullable Selection wanted, boolean held, long lastReset, long nanos) {
+    record Reader(
+            long start,
+            boolean isToldStart,
+            long offset,
+            @Nullable Selection wanted,
+            boolean held,
+            long lastReset,
+            long nanos) {
         /** Pulled messages may still be in process, so only a commit counts as progress. */
         Reader after(Reader before) {
-            return new Reader(Math.min(before.start, offset), offset, wanted, held, lastReset, nanos);
+            boolean wasTold = before.isToldStart || isToldStart;
+            return new Reader(Math.min(before.start, offset), wasTold, offset, wanted, held, lastReset, nanos);
         }
     }
 
@@ -133,10 +142,8 @@ public final class BarrierGate implements ReadLimits {
         // The consumer group may have read from its saved offset up to here at another node.
         long first = Math.min(offset, offsets.get(consumerGroup, queue).orElse(offset));
         long start = pulled.get(consumerGroup, queue) == 0 && offset <= next ? first : 0;
-        remember(
-                consumerGroup,
-                queue,
-                new Reader(start, offset, wanted, offset >= end && offset < next, lastReset, now));
+        boolean held = offset >= end && offset < next;
+        remember(consumerGroup, queue, new Reader(start, origin.isToldStart(), offset, wanted, held, lastReset, now));
         return end;
     }
 
@@ -206,12 +213,15 @@ public final class BarrierGate implements ReadLimits {
     }
 
     /**
-     * Stands in for the offset of a consumer group that has saved none. A consumer with locks commits its start, so its
-     * first pull does not count: it may still work on earlier messages from another node.
+     * Stands in for the offset of a consumer group that has saved none. The first pull of a consumer with locks counts
+     * only if this node has told it that start. Otherwise it may still work on earlier messages from another node.
      */
     long assumedOffset(String consumerGroup, QueueId queue) {
         Reader reader = reader(consumerGroup, queue);
-        return reader == null || locks.wasEverLocked(consumerGroup, queue) ? 0 : reader.start();
+        if (reader == null) {
+            return 0;
+        }
+        return reader.isToldStart() || !locks.wasEverLocked(consumerGroup, queue) ? reader.start() : 0;
     }
 
     /** The consumer groups that have offsets in the topic, or have asked for it. */

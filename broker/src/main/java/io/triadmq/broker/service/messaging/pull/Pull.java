@@ -23,9 +23,10 @@ public final class Pull implements WaitingPull {
      * Where the consumer has its offset from.
      *
      * @param lastReset the number of the last offset reset that the consumer has followed; -1 if it does not say
+     * @param isToldStart whether this node has told the offset to a consumer that may never commit its start
      */
-    public record Origin(long lastReset) {
-        public static final Origin UNKNOWN = new Origin(-1);
+    public record Origin(long lastReset, boolean isToldStart) {
+        public static final Origin UNKNOWN = new Origin(-1, /* isToldStart= */ false);
     }
 
     private final PullProcessor processor;

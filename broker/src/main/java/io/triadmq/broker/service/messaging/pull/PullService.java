@@ -187,7 +187,7 @@ public final class PullService {
                 request.topic(),
                 queue,
                 request.queueOffset(),
-                new Pull.Origin(request.lastReset()),
+                new Pull.Origin(request.lastReset(), isToldStart(session, request, queue)),
                 wanted,
                 gateOf(session, request, member),
                 new Pull.Size(
@@ -213,6 +213,12 @@ public final class PullService {
             offsets.commit(session, commit(request, member, request.commitOffset()));
         }
         read(pull, allowance, done);
+    }
+
+    /** Up to version 2.1.0, Go's push consumer commits nothing in a queue until it has consumed a message there. */
+    private boolean isToldStart(ClientSession session, PullRequest request, QueueId queue) {
+        return request.client() == PullRequest.ClientKind.GO
+                && guard.hasLookedUp(session, queue, request.queueOffset());
     }
 
     /** TriadMQ's client names its consumer group when it asks for a start, so this applies to stock clients. */
