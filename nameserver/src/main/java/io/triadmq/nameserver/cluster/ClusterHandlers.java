@@ -78,7 +78,7 @@ public final class ClusterHandlers {
     }
 
     private void rules(Connection connection, Command request, Responder responder) {
-        registry.setRules(BodyCodec.decode(request.body(), RouteRules.class));
+        registry.setRules(BodyCodec.decode(request.body(), RouteRules.class), connection);
         settings.merged().dropIfUnused();
         responder.respond(Command.response(request, ResponseCode.SUCCESS));
     }

@@ -45,11 +45,8 @@ final class KnownClusters {
         @Nullable
         RouteRules rules;
 
-        /** The highest {@link GroupIdentity#generation} that each member has claimed. */
-        final Map<String, Long> generations = new HashMap<>();
-
-        /** The members that were restored or recovered after {@link #rules} arrived. */
-        final Set<String> restored = new TreeSet<>();
+        /** Which members have the epoch of {@link #rules}. */
+        EpochWitnesses witnesses = new EpochWitnesses();
 
         Known(String id, String name) {
             this.id = id;
@@ -58,15 +55,6 @@ final class KnownClusters {
 
         boolean lists(String group) {
             return rules != null && rules.members().contains(group);
-        }
-
-        void noteGeneration(String group, long generation) {
-            if (lists(group)) {
-                if (generation > generations.getOrDefault(group, generation)) {
-                    restored.add(group);
-                }
-                generations.merge(group, generation, Math::max);
-            }
         }
     }
 
@@ -147,7 +135,6 @@ final class KnownClusters {
             return false;
         }
         Known known = byId.computeIfAbsent(cluster.id(), id -> new Known(id, claim.cluster()));
-        known.noteGeneration(claim.group(), claim.identity().generation());
         boolean earlier = cluster.since() > 0 && cluster.since() < known.since;
         known.since = earlier ? cluster.since() : known.since;
         known.foundedHere |=
@@ -159,33 +146,51 @@ final class KnownClusters {
         return byId.size() >= MAX_CLUSTERS && !byId.containsKey(id);
     }
 
-    /** Stores a cluster's rules, unless newer ones are known. Returns whether the stored rules have changed. */
-    boolean accept(RouteRules rules) {
+    /**
+     * Stores a cluster's rules, unless newer ones are known and the cluster still has their epoch.
+     *
+     * @param connection identifies the sender's connection
+     * @return whether the stored rules have changed
+     */
+    boolean accept(RouteRules rules, Object connection, long nowNanos) {
         if (isFull(rules.clusterId())) {
             throw new IllegalArgumentException("this NameServer already knows " + MAX_CLUSTERS + " clusters");
         }
         // A cluster's first rules can overtake its first claim.
         Known known = byId.computeIfAbsent(rules.clusterId(), id -> new Known(id, rules.clusterName()));
         RouteRules before = known.rules;
-        boolean epochIsLost = before != null && rules.epoch() < before.epoch() && areAllMembersRestored(known);
-        if (before != null && rules.olderThan(before) && !epochIsLost) {
-            return false;
+        if (before != null && rules.olderThan(before)) {
+            boolean hasEpoch = rules.epoch() == before.epoch();
+            if (!recordSender(known, connection, hasEpoch, nowNanos) || !isEpochLost(known, nowNanos)) {
+                return false;
+            }
+        }
+        if (before != null && rules.epoch() != before.epoch()) {
+            known.witnesses = new EpochWitnesses();
         }
         known.rules = rules;
-        known.generations.keySet().removeIf(group -> !known.lists(group));
-        groups.forEach(
-                (name, members) -> known.noteGeneration(name, members.identity().generation()));
-        known.restored.clear();
+        known.witnesses.retain(rules.members());
+        recordSender(known, connection, /* hasEpoch= */ true, nowNanos);
         return before == null || before.digest() != rules.digest();
     }
 
-    /**
-     * Whether the stores that the rules came from are gone. If their backups precede a takeover, the former owner goes
-     * on in its lower epoch, so no later rules would ever count as newer.
-     */
-    private boolean areAllMembersRestored(Known known) {
-        return !known.restored.isEmpty()
-                && membersOf(known).stream().filter(known::lists).allMatch(known.restored::contains);
+    /** Returns false, and records nothing, unless the connection belongs to a registered member of the cluster. */
+    private boolean recordSender(Known known, Object connection, boolean hasEpoch, long nowNanos) {
+        for (Map.Entry<String, GroupMembers> group : groups.entrySet()) {
+            GroupMembers nodes = group.getValue();
+            if (known.id.equals(nodes.clusterId())
+                    && nodes.connections().anyMatch(connection::equals)
+                    && known.lists(group.getKey())) {
+                known.witnesses.record(group.getKey(), nodes.identity(), hasEpoch, nowNanos);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isEpochLost(Known known, long nowNanos) {
+        return known.witnesses.isEpochLost(
+                membersOf(known).stream().filter(known::lists).toList(), nowNanos);
     }
 
     /** Stops waiting for a broker group. A cluster that runs sends its rules again, and so decides by itself. */

@@ -309,10 +309,14 @@ public final class Registry {
         watchers.forEach(watcher -> watcher.accept(RouteChange.EVERY_TOPIC));
     }
 
-    /** Stores a cluster's route rules, unless newer ones are known. */
-    public synchronized void setRules(RouteRules offered) {
+    /**
+     * Stores a cluster's route rules, unless newer ones are known.
+     *
+     * @param connection identifies the sender's connection
+     */
+    public synchronized void setRules(RouteRules offered, Object connection) {
         room.admitRules(offered);
-        if (clusters.accept(offered)) {
+        if (clusters.accept(offered, connection, nanoTime.getAsLong())) {
             publish();
         }
     }

@@ -144,17 +144,19 @@ final class TopicWatchHandlerTest {
                 registry.topicTable(group, "upload", ++version, 0, 1, List.of(new TopicQueues(topic, 1, 1, 6, 0)));
             case 4 -> registry.setWriteBans(Set.copyOf(seldom(random, group)), Set.copyOf(seldom(random, topic)));
             case 5, 6 ->
-                registry.setRules(new RouteRules(
-                        "id",
-                        "c",
-                        1,
-                        ++version,
-                        List.of("g0", "g1"),
-                        seldom(random, "lost"),
-                        Map.of(),
-                        seldom(random, group),
-                        seldom(random, "a"),
-                        Map.of(topic, group + ":1")));
+                registry.setRules(
+                        new RouteRules(
+                                "id",
+                                "c",
+                                1,
+                                ++version,
+                                List.of("g0", "g1"),
+                                seldom(random, "lost"),
+                                Map.of(),
+                                seldom(random, group),
+                                seldom(random, "a"),
+                                Map.of(topic, group + ":1")),
+                        group);
             default -> setTopic(group, topic, 1 + random.nextInt(3));
         }
     }

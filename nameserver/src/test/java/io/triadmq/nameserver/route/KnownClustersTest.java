@@ -20,6 +20,18 @@ final class KnownClustersTest {
     private static final ClusterClaim PRODUCTION = new ClusterClaim("production", 1_000, false);
     private static final ClusterClaim VISITOR = new ClusterClaim("lab", 0, false);
     private static final int WRITE = 2;
+    private static final RouteRules BACKUP = rules(5, List.of(), List.of());
+    private static final RouteRules TAKEOVER = new RouteRules(
+            "production",
+            "C",
+            2,
+            6,
+            List.of("a", "b"),
+            List.of("c"),
+            Map.of("a", "Orders", "b", "Orders"),
+            List.of(),
+            List.of(),
+            Map.of());
 
     private long now;
     private final Registry registry = new Registry(() -> now, Duration.ofSeconds(5), Duration.ZERO, 0);
@@ -54,7 +66,7 @@ final class KnownClustersTest {
     @BeforeEach
     void production() {
         register("C", "a", PRODUCTION);
-        registry.setRules(rules(5, List.of("gone"), List.of()));
+        registry.setRules(rules(5, List.of("gone"), List.of()), "a");
     }
 
     @Test
@@ -106,8 +118,8 @@ final class KnownClustersTest {
 
     @Test
     void olderRules_neverReplaceNewerOnes() {
-        registry.setRules(rules(7, List.of(), List.of("a")));
-        registry.setRules(rules(6, List.of(), List.of()));
+        registry.setRules(rules(7, List.of(), List.of("a")), "a");
+        registry.setRules(rules(6, List.of(), List.of()), "a");
 
         assertFalse(isWritable("a"));
     }
@@ -115,22 +127,75 @@ final class KnownClustersTest {
     @Test
     void rulesOfAnEarlierEpoch_return_onlyWhenEveryMemberIsRestored() {
         register("C", "b", PRODUCTION);
-        RouteRules takeover = new RouteRules(
-                "production", "C", 2, 6, List.of("a", "b"), List.of("c"), Map.of(), List.of(), List.of(), Map.of());
-        RouteRules backup = rules(5, List.of(), List.of());
-        registry.setRules(takeover);
+        registry.setRules(TAKEOVER, "a");
 
         restore("a");
-        registry.setRules(backup);
-        assertEquals(List.of(takeover), registry.rules());
+        assertEquals(TAKEOVER, afterBackupRulesFrom("a"));
 
         restore("b");
-        registry.setRules(backup);
-        assertEquals(List.of(backup), registry.rules());
+        assertEquals(BACKUP, afterBackupRulesFrom("b"));
 
-        registry.setRules(takeover);
-        registry.setRules(backup);
-        assertEquals(List.of(takeover), registry.rules());
+        registry.setRules(TAKEOVER, "a");
+        assertEquals(TAKEOVER, afterBackupRulesFrom("a", "b"));
+    }
+
+    @Test
+    void memberThatIsFirstSeenAfterItsRestore_letsTheFormerOwnerReturn() {
+        registry.setRules(TAKEOVER, "a");
+        restore("a");
+        assertEquals(TAKEOVER, afterBackupRulesFrom("a"));
+        assertThrows(ClaimRefusedException.class, () -> register("C", "c", PRODUCTION));
+
+        restore("b");
+        assertEquals(BACKUP, afterBackupRulesFrom("b"));
+        register("C", "c", PRODUCTION);
+        assertThrows(ClaimRefusedException.class, () -> register("C", "x", VISITOR));
+    }
+
+    @Test
+    void memberThatWasRestoredBeforeTheRulesArrived_countsWhenItSendsTheEarlierEpoch() {
+        restore("b");
+        registry.setRules(TAKEOVER, "a");
+        restore("a");
+
+        assertEquals(TAKEOVER, afterBackupRulesFrom("a"));
+        assertEquals(BACKUP, afterBackupRulesFrom("b"));
+    }
+
+    @Test
+    void memberThatHasCaughtUp_keepsTheEpoch() {
+        register("C", "b", PRODUCTION);
+        registry.setRules(TAKEOVER, "a");
+        assertEquals(TAKEOVER, afterBackupRulesFrom("b"));
+        now += Duration.ofMinutes(1).toNanos();
+
+        restore("a");
+        assertEquals(TAKEOVER, afterBackupRulesFrom("a"));
+    }
+
+    @Test
+    void membersThatWereNeverRestored_keepTheEpoch() {
+        register("C", "b", PRODUCTION);
+        registry.setRules(TAKEOVER, "a closed connection");
+
+        assertEquals(TAKEOVER, afterBackupRulesFrom("a", "b"));
+    }
+
+    @Test
+    void formerOwnerAndOtherClusters_cannotBringAnEarlierEpochBack() {
+        register("C", "c", PRODUCTION);
+        register("Other", "b", new ClusterClaim("other", 2_000, false));
+        registry.setRules(TAKEOVER, "a");
+        restore("a");
+
+        assertEquals(TAKEOVER, afterBackupRulesFrom("b", "c", "unregistered"));
+    }
+
+    private RouteRules afterBackupRulesFrom(String... senders) {
+        for (String sender : senders) {
+            registry.setRules(BACKUP, sender);
+        }
+        return registry.rules().get(0);
     }
 
     private void restore(String group) {

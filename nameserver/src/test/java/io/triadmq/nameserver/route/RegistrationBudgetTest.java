@@ -79,16 +79,18 @@ final class RegistrationBudgetTest extends RegistryFixture {
 
     @Test
     void rulesOfInventedClusters_areRefused() {
-        flood(n -> registry.setRules(new RouteRules(
-                "id" + n,
-                "other",
-                1,
-                1,
-                List.of(),
-                List.of(),
-                Map.of(),
-                List.of(),
-                List.of(),
-                Map.of("t", "x".repeat(50_000)))));
+        flood(n -> registry.setRules(
+                new RouteRules(
+                        "id" + n,
+                        "other",
+                        1,
+                        1,
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        List.of(),
+                        List.of(),
+                        Map.of("t", "x".repeat(50_000))),
+                "connection"));
     }
 }

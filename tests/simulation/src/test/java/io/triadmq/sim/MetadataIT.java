@@ -243,6 +243,26 @@ final class MetadataIT {
     }
 
     @Test
+    void restoreOfAMemberThatTheNameServerNeverSaw_letsTheOwnerRegisterAgain() {
+        assertFlows(THREE, ORDERS + """
+                back up broker-b
+                back up broker-c
+                crash broker-a
+                wait 8 s
+                triad broker forget broker-a
+                crash broker-c
+                crash the process of NameServer 1
+                start the process of NameServer 1
+                wait 8 s
+                crash broker-b
+                stop broker-c and restore it --replace
+                stop broker-b and restore it --replace
+                start broker-a
+                wait 8 s
+                """);
+    }
+
+    @Test
     void emptyBrokerGroup_inheritsNoKeysFromAForgottenOneOfItsName() {
         assertFlows(THREE, """
                 triad catalog own broker-a
