@@ -3,6 +3,7 @@ package io.triadmq.chaos.upgrade;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.chaos.program.LineProcess;
 import io.triadmq.chaos.upgrade.MixedGroup.Ended;
 import io.triadmq.chaos.upgrade.MixedGroup.Version;
@@ -73,7 +74,7 @@ final class DeadLetterUpgradeIT {
             skipInReleasedClient(directory);
 
             assertSays(0, "", "upgrade", "finalize");
-            group.awaitLevel(6);
+            group.awaitLevel(FeatureLevel.KNOWN);
             assertSays(0, "consumer group billing has 3 open dead letter(s)", "status");
             assertSays(0, "discarded 3 open", "dlq", "discard", "billing", "--before", "now");
         }
