@@ -68,15 +68,7 @@ final class ConsumerServices {
         offsetServices = new OffsetServices(node, shared, others, rollouts, young);
         lockServices = new LockServices(node, shared, offsetServices.offsetBuffer);
         readServices = new ReadServices(node, shared, rollouts, filters, lockServices.duplicates);
-        readNotes = new ReadNotes(
-                state.topics(),
-                state.offsets(),
-                state.leadership(),
-                state.featureLevel(),
-                membership,
-                directory,
-                proposer);
-        readServices.pulled.onRead(readNotes);
+        readNotes = readServices.notes;
         pullServices = new PullServices(node, shared, others, readServices, selection, offsetServices, coldBytes);
 
         deadLetters = new DeadLetters(

@@ -61,6 +61,7 @@ final class PullServices {
                 reading.pulled,
                 new PullProcessor.Rules(
                         reading.barriers,
+                        reading.confirmation,
                         pull -> reading.checks.stillAllows(
                                 pull.consumerGroup(), pull.topic(), pull.queue().topicId()),
                         shared.survivor()::isActive));

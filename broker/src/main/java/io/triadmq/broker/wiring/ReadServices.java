@@ -1,11 +1,13 @@
 package io.triadmq.broker.wiring;
 
+import io.triadmq.broker.service.catalog.layout.BarrierConfirmation;
 import io.triadmq.broker.service.catalog.layout.BarrierGate;
 import io.triadmq.broker.service.catalog.topic.GroupMaker;
 import io.triadmq.broker.service.messaging.consume.PulledOffsets;
 import io.triadmq.broker.service.messaging.filter.PropertyFilters;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
+import io.triadmq.broker.service.messaging.history.ReadNotes;
 import io.triadmq.broker.service.messaging.offset.ConsumerConditions;
 import io.triadmq.broker.service.messaging.offset.CrashLoops;
 import io.triadmq.broker.service.messaging.offset.DuplicateClientIds;
@@ -31,6 +33,8 @@ final class ReadServices {
 
     final PullWaiters waiters;
     final BarrierGate barriers;
+    final BarrierConfirmation confirmation;
+    final ReadNotes notes;
     final GroupProgress progress;
     final PulledOffsets pulled;
     final GroupMaker groups;
@@ -68,6 +72,24 @@ final class ReadServices {
                 pulled,
                 Environment.current()::nanoTime);
 
+        notes = new ReadNotes(
+                state.topics(),
+                state.offsets(),
+                state.leadership(),
+                state.featureLevel(),
+                membership,
+                directory,
+                shared.proposer());
+        pulled.onRead(notes);
+        confirmation = new BarrierConfirmation(
+                state.offsets(),
+                replica.readHistories(),
+                state.leadership(),
+                shared.layouts().store(),
+                directory,
+                notes,
+                shared.barrier(),
+                shared.survivor()::isActive);
         progress = new GroupProgress(
                 state.topics(),
                 state.groups(),

@@ -35,6 +35,7 @@ final class FailoverAtBarrierIT {
 
     private final List<String> finished = new ArrayList<>();
     private Cluster cluster;
+    private Probe probe;
     private Cluster.Node leader;
     private Cluster.Node follower;
     private boolean blocksOldMessages = true;
@@ -156,29 +157,91 @@ final class FailoverAtBarrierIT {
 
     /** Up to version 2.1.0, RocketMQ's Go client commits nothing in a queue until it has consumed a message there. */
     @Test
-    void orderlyGoConsumerWithoutACommit_passesOnlyIfTheLeaderToldItsStart() {
+    void newLeader_holdsAnOrderlyGoConsumerWithoutACommitOnlyIfItHasRead() {
         Simulation.run(1, sim -> {
-            startWithOldMessages(sim);
-            Probe starter = new Probe(cluster, null);
-            ask(starter, Probe.about(FIRST_QUEUE, Command.request(RequestCode.GET_MAX_OFFSET)));
-            send("new");
+            start(sim);
+            lock("idle");
+            lock("busy");
+            assertTrue(getsMessages(leader, goPull("busy", 0), 1));
 
-            assertTrue(getsNewMessagesAsGoClient(starter, "started-here"));
-            assertFalse(getsNewMessagesAsGoClient(new Probe(cluster, null), "started-elsewhere"));
+            failOver();
+
+            assertTrue(getsMessages(leader, goPull("idle", KEYS), 10));
+            assertFalse(getsMessages(leader, goPull("busy", KEYS), 70));
             Cluster.Result status = cluster.triad("triad status");
             assertFalse(status.ok());
             assertTrue(status.output().contains("ERROR order-barrier"), status.output());
         });
     }
 
-    private boolean getsNewMessagesAsGoClient(Probe client, String group) {
+    @Test
+    void firstRead_isServedOnlyWhenItIsInTheLog() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            triad("triad group create readers");
+            Command first = Probe.pull("readers", FIRST_QUEUE, 0);
+            cluster.nodes().stream().filter(it -> it != leader).forEach(it -> sim.network()
+                    .cut(it.host, leader.host));
+            assertFalse(getsMessages(leader, first, 1));
+            failOver();
+
+            assertTrue(getsMessages(follower, first, 5));
+
+            assertFalse(getsMessages(leader, Probe.pull("readers", FIRST_QUEUE, KEYS), 10));
+        });
+    }
+
+    @Test
+    void readerWithoutAHeartbeat_waitsUntilTheHeartbeatIsOverdue() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            triad("triad group create readers");
+            assertTrue(getsMessages(leader, Probe.pull("readers", FIRST_QUEUE, 0), 1));
+
+            failOver();
+
+            Command next = Probe.pull("readers", FIRST_QUEUE, KEYS);
+            assertFalse(getsMessages(leader, next, 30));
+            assertTrue(getsMessages(leader, next, 10));
+        });
+    }
+
+    @Test
+    void followerThatMissedAReset_holdsAPullThatShowsNoSignOfIt() {
+        Simulation.run(1, sim -> {
+            startWithOldMessages(sim);
+            sim.newProcess("consumer", Cluster.CONSUMER_HOST).run(() -> {
+                try (PushConsumer unused = consumeConcurrently()) {
+                    awaitFinished(KEYS);
+                }
+            });
+            send("new");
+            sim.sleep(Duration.ofSeconds(15));
+            Command pull = Probe.pull("readers", FIRST_QUEUE, KEYS);
+            assertTrue(getsMessages(follower, pull, 1));
+
+            isolateFollower();
+            triad("triad group reset readers --topic Orders --to begin");
+
+            assertFalse(getsMessages(follower, pull, 15));
+        });
+    }
+
+    private void lock(String group) {
         triad("triad group create " + group);
         var queue = new io.triadmq.protocol.body.MessageQueue("Orders", "broker-a", 0);
         byte[] lock = new LockBatchRequest(group, "go", Set.of(queue), /* onlyThisBroker= */ false).toJson();
-        ask(client, Command.request(RequestCode.LOCK_BATCH_MQ).withBody(lock));
-        for (int second = 0; second < 70; second++) {
-            Command pull = Probe.pull(group, FIRST_QUEUE, KEYS).withLanguage(Language.GO);
-            if (ask(client, pull).code() == ResponseCode.SUCCESS) {
+        assertTrue(succeeds(leader, Command.request(RequestCode.LOCK_BATCH_MQ).withBody(lock)));
+    }
+
+    private static Command goPull(String group, long offset) {
+        return Probe.pull(group, FIRST_QUEUE, offset).withLanguage(Language.GO);
+    }
+
+    /** Pulls once per second. */
+    private boolean getsMessages(Cluster.Node node, Command pull, int attempts) {
+        for (int attempt = 0; attempt < attempts; attempt++) {
+            if (succeeds(node, pull.copy())) {
                 return true;
             }
             cluster.sim.sleep(Duration.ofSeconds(1));
@@ -186,10 +249,17 @@ final class FailoverAtBarrierIT {
         return false;
     }
 
-    private Command ask(Probe client, Command request) {
-        var answer = client.ask(leader, request);
-        assertTrue(cluster.sim.await(Duration.ofSeconds(5), answer::isDone));
-        return answer.join().orElseThrow();
+    private boolean succeeds(Cluster.Node node, Command request) {
+        return cluster.sim
+                .join(probe.ask(node, request))
+                .filter(it -> it.code() == ResponseCode.SUCCESS)
+                .isPresent();
+    }
+
+    private void failOver() {
+        leader.crash();
+        cluster.sim.sleep(Duration.ofSeconds(5));
+        findRoles();
     }
 
     private void assertNewMessagesWait() {
@@ -235,9 +305,16 @@ final class FailoverAtBarrierIT {
         triad("triad topic create Orders --queues 1");
         send("old");
         triad("triad topic expand Orders -q 5");
+        probe = new Probe(cluster, null);
+        findRoles();
+    }
+
+    private void findRoles() {
         leader = cluster.groups.get(0).servingLeader().orElseThrow();
-        follower =
-                cluster.nodes().stream().filter(it -> it != leader).findFirst().orElseThrow();
+        follower = cluster.nodes().stream()
+                .filter(it -> it != leader && it.runs())
+                .findFirst()
+                .orElseThrow();
     }
 
     private void triad(String line) {

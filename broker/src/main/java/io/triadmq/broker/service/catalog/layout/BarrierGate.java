@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Each broker group therefore records its queues' end offsets at the change, a "barrier". A consumer group is
  * "released" from a barrier when it has consumed everything before it in all broker groups.
  *
- * <p>The gate limits each pull and ordered pop to the first barrier without a release. It also remembers which consumer
- * groups read before a barrier. Runs on every node. Thread-safe; never blocks.
+ * <p>The gate limits each pull and ordered pop to the first barrier without a release. The leader also remembers which
+ * consumer groups read before a barrier. Runs on every node. Thread-safe; never blocks.
  */
 public final class BarrierGate implements ReadLimits {
     /**
@@ -47,6 +47,9 @@ public final class BarrierGate implements ReadLimits {
     private final int maxReadersPerTopic = Environment.current().tableSize(100_000, 160);
 
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** RocketMQ's clients send a heartbeat every 30 s, and pull before the first one on a new connection. */
+    private static final long HEARTBEAT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(35);
 
     private final TopicTable topics;
     private final GroupTable groupTable;
@@ -60,20 +63,23 @@ public final class BarrierGate implements ReadLimits {
     private final LongSupplier nanoClock;
     private final Map<Integer, Map<GroupQueue, Reader>> readersByTopicId = new ConcurrentHashMap<>();
 
+    /** When this leader first limited a pull of each consumer group that has no known member, in nanoseconds. */
+    private final Map<String, Long> withoutHeartbeatSince = new ConcurrentHashMap<>();
+
     private record GroupQueue(String consumerGroup, int queue) {}
 
     /**
      * The last request of a consumer group for a queue.
      *
      * @param start stands in for the consumer offset while the consumer group has saved none
-     * @param isToldStart whether a request had {@link Pull.Origin#isToldStart}
+     * @param mayOmitStart see {@link Pull.Origin}
      * @param offset the offset that the request asked for
      * @param wanted the filter; null for POP, which saves its offset itself when it skips messages
      * @param held whether the barrier withheld a message from the request
      */
     record Reader(
             long start,
-            boolean isToldStart,
+            boolean mayOmitStart,
             long offset,
             @Nullable Selection wanted,
             boolean held,
@@ -81,8 +87,7 @@ public final class BarrierGate implements ReadLimits {
             long nanos) {
         /** Pulled messages may still be in process, so only a commit counts as progress. */
         Reader after(Reader before) {
-            boolean wasTold = before.isToldStart || isToldStart;
-            return new Reader(Math.min(before.start, offset), wasTold, offset, wanted, held, lastReset, nanos);
+            return new Reader(Math.min(before.start, offset), mayOmitStart, offset, wanted, held, lastReset, nanos);
         }
     }
 
@@ -138,18 +143,22 @@ public final class BarrierGate implements ReadLimits {
         }
         long next = index.range(queue).next();
         long end = Math.min(next, limit);
+        if (!leadership.current().leading()) {
+            return end; // A start that this node derived from old state would outlast its election.
+        }
         long now = nanoClock.getAsLong();
         // The consumer group may have read from its saved offset up to here at another node.
         long first = Math.min(offset, offsets.get(consumerGroup, queue).orElse(offset));
         long start = pulled.get(consumerGroup, queue) == 0 && offset <= next ? first : 0;
         boolean held = offset >= end && offset < next;
-        remember(consumerGroup, queue, new Reader(start, origin.isToldStart(), offset, wanted, held, lastReset, now));
+        remember(consumerGroup, queue, new Reader(start, origin.mayOmitStart(), offset, wanted, held, lastReset, now));
         return end;
     }
 
     /**
      * Whether the pull may follow a reset that this node has not applied. A reset voids the release. TriadMQ's client
-     * names its last reset; with RocketMQ's clients, the only sign is a pull below the saved offset.
+     * names its last reset; with RocketMQ's clients, the only sign is a pull below the saved offset. A survivor has only
+     * these signs, because it gets no {@link BarrierConfirmation}.
      */
     private boolean mayMissReset(String consumerGroup, QueueId queue, long offset, Pull.Origin origin) {
         return !leadership.current().leading()
@@ -191,9 +200,15 @@ public final class BarrierGate implements ReadLimits {
             return true;
         }
         if (members.isEmpty()) {
-            return offsets.get(consumerGroup, queue).isPresent();
+            return offsets.get(consumerGroup, queue).isPresent() || awaitsHeartbeat(consumerGroup);
         }
         return members.stream().anyMatch(member -> member.consumeType() != ConsumeType.CONSUME_PASSIVELY);
+    }
+
+    /** Only a heartbeat tells a consumer that will commit from a reader that never does, and would wait forever. */
+    private boolean awaitsHeartbeat(String consumerGroup) {
+        long now = nanoClock.getAsLong();
+        return now - withoutHeartbeatSince.computeIfAbsent(consumerGroup, unused -> now) < HEARTBEAT_TIMEOUT_NANOS;
     }
 
     private void remember(String consumerGroup, QueueId queue, Reader reader) {
@@ -213,15 +228,15 @@ public final class BarrierGate implements ReadLimits {
     }
 
     /**
-     * Stands in for the offset of a consumer group that has saved none. The first pull of a consumer with locks counts
-     * only if this node has told it that start. Otherwise it may still work on earlier messages from another node.
+     * Stands in for the offset of a consumer group that has saved none. A consumer with locks that commits its start
+     * needs no stand-in, so its order does not depend on the log having all reads.
      */
     long assumedOffset(String consumerGroup, QueueId queue) {
         Reader reader = reader(consumerGroup, queue);
         if (reader == null) {
             return 0;
         }
-        return reader.isToldStart() || !locks.wasEverLocked(consumerGroup, queue) ? reader.start() : 0;
+        return reader.mayOmitStart() || !locks.wasEverLocked(consumerGroup, queue) ? reader.start() : 0;
     }
 
     /** The consumer groups that have offsets in the topic, or have asked for it. */
@@ -253,8 +268,13 @@ public final class BarrierGate implements ReadLimits {
         return readersByTopicId.getOrDefault(topicId, Map.of());
     }
 
-    /** Forgets deleted consumer groups, and topics without barriers. */
+    /** Forgets deleted consumer groups, topics without barriers, and ended waits for a heartbeat. */
     void sweep() {
+        withoutHeartbeatSince
+                .keySet()
+                .removeIf(group -> !leadership.current().leading()
+                        || groupTable.get(group) == null
+                        || !directory.members(group).isEmpty());
         readersByTopicId.keySet().removeIf(id -> {
             TopicSettings topic = topics.get(id);
             return topic == null || store.get(topic.name()).barriers().isEmpty();

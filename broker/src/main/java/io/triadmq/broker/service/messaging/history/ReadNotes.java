@@ -6,6 +6,7 @@ import io.triadmq.broker.service.messaging.group.Coverage;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.group.TopicFilter;
+import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.state.Leadership;
@@ -23,12 +24,14 @@ import io.triadmq.protocol.message.SystemTopic;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
  * Records in the log from which offset, and with which filter, a consumer group reads a queue. The leader proposes one note at the first
- * read of its term, and one after each reset, forward seek or change of the filter. No read waits for a note. Thread-safe; never blocks.
+ * read of its term, and one after each reset, forward seek or change of the filter. Only callers of
+ * {@link #logRead} wait for a note. Thread-safe; never blocks.
  */
 public final class ReadNotes implements PulledOffsets.ReadListener {
     /** A longer filter is recorded as unknown. */
@@ -36,6 +39,8 @@ public final class ReadNotes implements PulledOffsets.ReadListener {
 
     /** Separates conflicting filters. It also delimits message properties, so no message's tag contains it. */
     private static final String SEPARATOR = "\u0001";
+
+    private static final CompletableFuture<Boolean> NOT_LOGGED = CompletableFuture.completedFuture(false);
 
     private record Reader(String group, QueueId queue) {}
 
@@ -55,10 +60,13 @@ public final class ReadNotes implements PulledOffsets.ReadListener {
         }
     }
 
-    /** At about 130 bytes per entry. A full map is emptied, which only repeats notes. */
-    private final int maxReaders = Environment.current().tableSize(100_000, 130);
+    /** @param logged the result of the reader's last note, as in {@link #logRead} */
+    private record Proposal(Noted read, CompletableFuture<Boolean> logged) {}
 
-    private final Map<Reader, Noted> noted = new ConcurrentHashMap<>();
+    /** At about 180 bytes per entry. A full map is emptied, which only repeats notes. */
+    private final int maxReaders = Environment.current().tableSize(100_000, 180);
+
+    private final Map<Reader, Proposal> noted = new ConcurrentHashMap<>();
     private final TopicTable topics;
     private final ConsumerOffsets offsets;
     private final Leadership leadership;
@@ -86,10 +94,36 @@ public final class ReadNotes implements PulledOffsets.ReadListener {
 
     @Override
     public void read(String group, QueueId queue, long from, long next, boolean unfiltered) {
+        var unused = note(group, queue, from, next, unfiltered);
+    }
+
+    /**
+     * Notes a read before it happens; the read itself then adds no note. Completes with true once the log has the note,
+     * and also if the disk is full, because a full disk must not stop consumers.
+     */
+    public CompletableFuture<Boolean> logRead(String group, QueueId queue, long from, boolean unfiltered) {
+        return note(group, queue, from, from, unfiltered);
+    }
+
+    /** Whether this leader has logged a read of a consumer group that has no offset in the queue. */
+    public boolean isFirstReadLogged(String group, QueueId queue) {
+        Proposal last = noted.get(new Reader(group, queue));
+        return last != null
+                && last.read().term() == leadership.current().term()
+                && !last.read().hasOffset()
+                && last.logged().getNow(false);
+    }
+
+    /** Whether leaders note the reads of a consumer group. */
+    public boolean records(String group) {
+        return level.allows(Feature.CONSUMPTION_HISTORY) && !savesNoOffsets(group);
+    }
+
+    private CompletableFuture<Boolean> note(String group, QueueId queue, long from, long next, boolean unfiltered) {
         Leadership.View view = leadership.current();
         TopicSettings topic = topics.get(queue.topicId());
-        if (!view.leading() || topic == null || !level.allows(Feature.CONSUMPTION_HISTORY) || savesNoOffsets(group)) {
-            return;
+        if (!view.leading() || topic == null || !records(group)) {
+            return NOT_LOGGED;
         }
         Reader reader = new Reader(group, queue);
         Noted now = new Noted(
@@ -98,45 +132,56 @@ public final class ReadNotes implements PulledOffsets.ReadListener {
                 filtersOf(group, topic.name(), unfiltered),
                 offsets.get(group, queue).isPresent(),
                 maySeek(group) ? next : Long.MAX_VALUE);
-        Noted before = noted.get(reader);
-        if (before != null && before.includes(now)) {
-            return;
+        Proposal before = noted.get(reader);
+        if (before != null && before.read().includes(now)) {
+            return before.logged();
         }
         if (noted.size() >= maxReaders) {
             noted.clear();
         }
-        noted.put(reader, now);
-        if (before == null || !before.covers(now)) {
-            propose(reader, now, from, now.filters());
-        } else if (from > before.servedUpTo()) {
-            propose(reader, now, before.servedUpTo(), List.of());
-            propose(reader, now, from, now.filters());
+        if (before != null && before.read().covers(now)) {
+            if (from <= before.read().servedUpTo()) {
+                noted.replace(reader, before, new Proposal(now, before.logged()));
+                return before.logged();
+            }
+            var unused = propose(reader, now, before.read().servedUpTo(), List.of());
         }
+        return propose(reader, now, from, now.filters());
     }
 
-    private void propose(Reader reader, Noted now, long from, List<TopicFilter> filters) {
+    private CompletableFuture<Boolean> propose(Reader reader, Noted now, long from, List<TopicFilter> filters) {
+        CompletableFuture<Boolean> logged = new CompletableFuture<>();
+        noted.put(reader, new Proposal(now, logged));
         proposer.propose(
                 new ConsumerCommand.NoteRead(reader.group(), reader.queue(), from, now.lastReset(), encode(filters)),
                 outcome -> {
-                    if (!(outcome instanceof Outcome.Done<?>)) {
+                    if (outcome instanceof Outcome.Done<?>) {
+                        logged.complete(true);
+                    } else {
                         noted.remove(reader);
+                        logged.complete(
+                                outcome instanceof Outcome.Refused<?> refused && refused.cause() == Cause.DISK_FULL);
                     }
                 });
+        return logged;
     }
 
     /** Whether a consumer that may seek has last read before this offset. Its next read will record the gap. */
     public boolean isBeyondLastRead(String group, QueueId queue, long offset) {
-        Noted last = noted.get(new Reader(group, queue));
-        return last != null && last.term() == leadership.current().term() && offset >= last.servedUpTo();
+        Proposal last = noted.get(new Reader(group, queue));
+        return last != null
+                && last.read().term() == leadership.current().term()
+                && offset >= last.read().servedUpTo();
     }
 
-    /** RocketMQ's pull consumers commit a seek like any progress. One with assigned queues sends no heartbeat. */
+    /** RocketMQ's pull consumers commit a seek like any progress. One with assigned queues pulls before its first heartbeat. */
     private boolean maySeek(String group) {
         List<ConsumerMember> members = directory.members(group);
         return members.isEmpty() || members.get(0).consumeType() == ConsumeType.CONSUME_ACTIVELY;
     }
 
-    private boolean savesNoOffsets(String group) {
+    /** True for tools and broadcasting consumers. */
+    public boolean savesNoOffsets(String group) {
         List<ConsumerMember> members = directory.members(group);
         return SystemTopic.TOOL_GROUPS.contains(group)
                 || (!members.isEmpty() && members.get(0).messageModel() == MessageModel.BROADCASTING);

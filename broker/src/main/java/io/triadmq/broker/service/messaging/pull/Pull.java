@@ -23,10 +23,10 @@ public final class Pull implements WaitingPull {
      * Where the consumer has its offset from.
      *
      * @param lastReset the number of the last offset reset that the consumer has followed; -1 if it does not say
-     * @param isToldStart whether this node has told the offset to a consumer that may never commit its start
+     * @param mayOmitStart whether the consumer may never commit its start, even if it holds the queue's lock
      */
-    public record Origin(long lastReset, boolean isToldStart) {
-        public static final Origin UNKNOWN = new Origin(-1, /* isToldStart= */ false);
+    public record Origin(long lastReset, boolean mayOmitStart) {
+        public static final Origin UNKNOWN = new Origin(-1, /* mayOmitStart= */ false);
     }
 
     private final PullProcessor processor;
@@ -43,6 +43,9 @@ public final class Pull implements WaitingPull {
     private final Consumer<Outcome<PullResult>> callback;
     /** The next offset to read. It advances past messages that do not match the filter. */
     private volatile long offset;
+
+    /** Whether the pull has its {@link ReadConfirmation}. */
+    private volatile boolean isConfirmed;
 
     /**
      * @param offset first offset wanted
@@ -112,11 +115,19 @@ public final class Pull implements WaitingPull {
         processor.nothingNew(this);
     }
 
-    Origin origin() {
+    boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    void markConfirmed() {
+        isConfirmed = true;
+    }
+
+    public Origin origin() {
         return origin;
     }
 
-    Selection wanted() {
+    public Selection wanted() {
         return wanted;
     }
 

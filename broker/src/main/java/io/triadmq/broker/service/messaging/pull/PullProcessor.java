@@ -61,7 +61,8 @@ public final class PullProcessor {
      * @param allowed whether a consumer group may still read a queue; asked again because a pull may have waited for long
      * @param survivorMode whether this node lets new consumer groups start although it does not lead
      */
-    public record Rules(ReadLimits limits, Predicate<Pull> allowed, BooleanSupplier survivorMode) {}
+    public record Rules(
+            ReadLimits limits, ReadConfirmation confirmation, Predicate<Pull> allowed, BooleanSupplier survivorMode) {}
 
     private final QueueReader reader;
     private final BatchesAhead ahead;
@@ -131,7 +132,7 @@ public final class PullProcessor {
         boolean free = limitOf(pull) == ReadLimits.UNLIMITED;
         if (free && nothingYet && mayWait(pull)) {
             waitForMessages(pull);
-        } else if (!free || !answerFromMemory(pull, range)) {
+        } else if (!free || needsConfirmation(pull) || !answerFromMemory(pull, range)) {
             PullPool chosen = readsBacklog(pull, range) ? backlogPool : pool;
             if (!chosen.tryExecute(() -> serve(pull))) {
                 pull.fail(Cause.OVERLOADED, chosen.fullness());
@@ -185,9 +186,28 @@ public final class PullProcessor {
             waitAtBarrier(pull);
         } else if (pull.offset() == range.next()) {
             waitForMessages(pull);
+        } else if (needsConfirmation(pull)) {
+            confirmAndServe(pull, readsBacklog(pull, range) ? backlogPool : pool);
         } else if (!isDeferred(pull, range) && (limit != ReadLimits.UNLIMITED || !answerFromMemory(pull, range))) {
             read(pull, range, limit);
         }
+    }
+
+    private boolean needsConfirmation(Pull pull) {
+        return !pull.isConfirmed() && rules.confirmation().isNeeded(pull);
+    }
+
+    private void confirmAndServe(Pull pull, PullPool chosen) {
+        var unused = rules.confirmation()
+                .confirm(pull)
+                .thenAccept(isConfirmed -> chosen.execute(() -> {
+                    if (isConfirmed) {
+                        pull.markConfirmed();
+                        serve(pull);
+                    } else {
+                        waitAtBarrier(pull);
+                    }
+                }));
     }
 
     /** The leader decides when a barrier or a {@link ReadGate} opens, so it must see the consumers that wait. */
@@ -231,7 +251,10 @@ public final class PullProcessor {
     /** See {@link WaitingPull#tryAnswer}. */
     boolean tryAnswer(Pull pull) {
         QueueRange range = reader.range(pull.queue());
-        return pull.isWanted() && limitOf(pull) == ReadLimits.UNLIMITED && answerRecent(pull, range);
+        return pull.isWanted()
+                && limitOf(pull) == ReadLimits.UNLIMITED
+                && !needsConfirmation(pull)
+                && answerRecent(pull, range);
     }
 
     private boolean answerFromMemory(Pull pull, QueueRange range) {

@@ -187,7 +187,7 @@ public final class PullService {
                 request.topic(),
                 queue,
                 request.queueOffset(),
-                new Pull.Origin(request.lastReset(), isToldStart(session, request, queue)),
+                new Pull.Origin(request.lastReset(), mayOmitStart(request)),
                 wanted,
                 gateOf(session, request, member),
                 new Pull.Size(
@@ -216,9 +216,8 @@ public final class PullService {
     }
 
     /** Up to version 2.1.0, Go's push consumer commits nothing in a queue until it has consumed a message there. */
-    private boolean isToldStart(ClientSession session, PullRequest request, QueueId queue) {
-        return request.client() == PullRequest.ClientKind.GO
-                && guard.hasLookedUp(session, queue, request.queueOffset());
+    private static boolean mayOmitStart(PullRequest request) {
+        return request.client() == PullRequest.ClientKind.GO;
     }
 
     /** TriadMQ's client names its consumer group when it asks for a start, so this applies to stock clients. */

@@ -87,6 +87,6 @@ final class BarrierReleasesTest {
 
     private static BarrierGate.Reader pull(long offset, int second) {
         long nanos = TimeUnit.SECONDS.toNanos(second);
-        return new BarrierGate.Reader(0, /* isToldStart= */ false, offset, Selection.ALL, true, 0, nanos);
+        return new BarrierGate.Reader(0, /* mayOmitStart= */ false, offset, Selection.ALL, true, 0, nanos);
     }
 }

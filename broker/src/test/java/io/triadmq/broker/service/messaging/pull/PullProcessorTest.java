@@ -64,7 +64,7 @@ final class PullProcessorTest {
             traffic,
             (group, queue) -> saved,
             new PulledOffsets(),
-            new PullProcessor.Rules(ReadLimits.NONE, pull -> true, () -> false));
+            new PullProcessor.Rules(ReadLimits.NONE, ReadConfirmation.NONE, pull -> true, () -> false));
 
     @BeforeEach
     void leading() {

@@ -187,7 +187,7 @@ final class PullServiceTest {
                         new TrafficMeter(),
                         state.offsets()::get,
                         new PulledOffsets(),
-                        new PullProcessor.Rules(ReadLimits.NONE, pull -> true, () -> false)),
+                        new PullProcessor.Rules(ReadLimits.NONE, ReadConfirmation.NONE, pull -> true, () -> false)),
                 offsets,
                 guard,
                 queueOffsets,

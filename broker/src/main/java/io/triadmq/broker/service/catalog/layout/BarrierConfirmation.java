@@ -1,0 +1,106 @@
+package io.triadmq.broker.service.catalog.layout;
+
+import io.triadmq.broker.service.messaging.group.ConsumerMember;
+import io.triadmq.broker.service.messaging.group.GroupDirectory;
+import io.triadmq.broker.service.messaging.history.ReadNotes;
+import io.triadmq.broker.service.messaging.pull.Pull;
+import io.triadmq.broker.service.messaging.pull.ReadConfirmation;
+import io.triadmq.broker.service.messaging.pull.SharedBarrier;
+import io.triadmq.broker.state.Leadership;
+import io.triadmq.broker.store.history.ReadHistoryTable;
+import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.protocol.body.ConsumeType;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps a node from serving a pull while the node and the log may disagree on a fact that decides an order barrier
+ * (see {@link BarrierGate}). There are two such facts:
+ *
+ * <ul>
+ *   <li>A consumer group without a saved offset has read from a queue. The log records that read before the consumer
+ *       gets a message. If a later leader finds no record, the consumer group has no message in process there.
+ *   <li>An offset reset has voided a release. In a topic with barriers, a follower first applies all committed entries.
+ * </ul>
+ *
+ * <p>A survivor of a broker group without a majority can do neither, and serves the pull. Thread-safe.
+ */
+public final class BarrierConfirmation implements ReadConfirmation {
+    private final ConsumerOffsets offsets;
+    private final ReadHistoryTable reads;
+    private final Leadership leadership;
+    private final LayoutStore store;
+    private final GroupDirectory directory;
+    private final ReadNotes notes;
+    private final SharedBarrier raftReadBarrier;
+    private final BooleanSupplier survivorMode;
+
+    public BarrierConfirmation(
+            ConsumerOffsets offsets,
+            ReadHistoryTable reads,
+            Leadership leadership,
+            LayoutStore store,
+            GroupDirectory directory,
+            ReadNotes notes,
+            SharedBarrier raftReadBarrier,
+            BooleanSupplier survivorMode) {
+        this.offsets = offsets;
+        this.reads = reads;
+        this.leadership = leadership;
+        this.store = store;
+        this.directory = directory;
+        this.notes = notes;
+        this.raftReadBarrier = raftReadBarrier;
+        this.survivorMode = survivorMode;
+    }
+
+    @Override
+    public boolean isNeeded(Pull pull) {
+        if (leadership.current().leading()) {
+            return needsLoggedRead(pull) && !notes.isFirstReadLogged(pull.consumerGroup(), pull.queue());
+        }
+        return !survivorMode.getAsBoolean() && (needsLoggedRead(pull) || obeysBarriers(pull));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> confirm(Pull pull) {
+        Leadership.View view = leadership.current();
+        if (view.leading()) {
+            return notes.logRead(
+                    pull.consumerGroup(),
+                    pull.queue(),
+                    pull.offset(),
+                    pull.wanted().takesAll());
+        }
+        if (needsLoggedRead(pull)
+                && reads.get(pull.consumerGroup(), pull.queue()).firstRead().isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        if (!obeysBarriers(pull)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return view.leaderId() == null
+                ? CompletableFuture.completedFuture(false)
+                : raftReadBarrier.await().handle((done, failure) -> failure == null);
+    }
+
+    /** Whether a leader could take this consumer's next pull for its start. The barrier may come later than the read. */
+    private boolean needsLoggedRead(Pull pull) {
+        if (offsets.get(pull.consumerGroup(), pull.queue()).isPresent() || !notes.records(pull.consumerGroup())) {
+            return false;
+        }
+        if (pull.origin().mayOmitStart()) {
+            return true;
+        }
+        // A reader without a heartbeat may be a tool, which must be able to read any node.
+        List<ConsumerMember> members = directory.members(pull.consumerGroup());
+        return members.isEmpty()
+                ? obeysBarriers(pull)
+                : members.stream().anyMatch(member -> member.consumeType() != ConsumeType.CONSUME_PASSIVELY);
+    }
+
+    private boolean obeysBarriers(Pull pull) {
+        return !store.get(pull.topic()).barriers().isEmpty() && !notes.savesNoOffsets(pull.consumerGroup());
+    }
+}
