@@ -71,7 +71,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     private Runnable disconnected = () -> {};
 
     /** Of a server. Clients are not judged so: they may be slow to answer, and have nothing else to say. */
-    private final DeadConnectionDetector deadConnection = new DeadConnectionDetector();
+    private final DeadConnectionDetector deadConnection;
 
     private @Nullable String closeReason;
     /** Why it is closed. */
@@ -88,6 +88,12 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     private boolean awaitsTaking;
 
     NettyConnection(EventLoop loop, ConnectionSide side, InetSocketAddress remote) {
+        this(loop, side, remote, new DeadConnectionDetector());
+    }
+
+    NettyConnection(
+            EventLoop loop, ConnectionSide side, InetSocketAddress remote, DeadConnectionDetector deadConnection) {
+        this.deadConnection = deadConnection;
         this.loop = loop;
         this.side = side;
         this.remote = remote;
@@ -418,7 +424,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
             return;
         }
         call.fail(RpcException.Kind.TIMEOUT, "no answer from " + this + " in time");
-        if (!side.isServer() && deadConnection.isTooLong(call.askedNanos, lastReadNanos, now)) {
+        if (!side.isServer() && deadConnection.isTooLong(call.askedNanos, lastReadNanos, call.deadlineNanos)) {
             closeNow("no byte in " + TimeUnit.NANOSECONDS.toMillis(now - lastReadNanos) + " ms");
         }
     }

@@ -11,6 +11,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.tls.ClientEngines;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -47,6 +48,10 @@ public final class NettyRpcClient implements RpcClient {
     private final ClientSide side;
     private final HostResolver resolver = new HostResolver();
     private final ConcurrentMap<String, NettyConnection> connections = new ConcurrentHashMap<>();
+
+    /** For the next connection to each address whose last one was closed as silent. */
+    private final ConcurrentMap<String, DeadConnectionDetector> afterSilence = new ConcurrentHashMap<>();
+
     private final RpcClient.DisconnectListener listener;
     private final @Nullable ClientEngines tls;
     private final HandshakePool handshakes = new HandshakePool(1);
@@ -190,8 +195,10 @@ public final class NettyRpcClient implements RpcClient {
         if (closed || target == null) {
             return null;
         }
-        NettyConnection fresh = new NettyConnection(loops.next(), side, target);
-        fresh.onEnd(() -> forget(address, fresh), () -> listener.disconnected(address));
+        DeadConnectionDetector detector =
+                Objects.requireNonNullElseGet(afterSilence.remove(address), DeadConnectionDetector::new);
+        NettyConnection fresh = new NettyConnection(loops.next(), side, target, detector);
+        fresh.onEnd(() -> forget(address, fresh, detector), () -> listener.disconnected(address));
         NettyConnection winner = connections.compute(
                 address, (key, existing) -> existing == null || existing.isLost() ? fresh : existing);
         if (winner == fresh) {
@@ -204,7 +211,8 @@ public final class NettyRpcClient implements RpcClient {
     }
 
     /** On the connection's event loop. */
-    private void forget(String address, NettyConnection ended) {
+    private void forget(String address, NettyConnection ended, DeadConnectionDetector detector) {
+        afterSilence.compute(address, (key, earlier) -> detector.successor());
         if (ended.isLost()) {
             connections.remove(address, ended);
         } else {
