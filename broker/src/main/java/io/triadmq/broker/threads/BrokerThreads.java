@@ -25,6 +25,7 @@ public final class BrokerThreads implements AutoCloseable {
     private static final int MAX_OWNER_CHANGES = 1_000;
 
     private final ScheduledExecutorService timer = Environment.current().newScheduler("timer");
+    private final ScheduledExecutorService heldRequests = Environment.current().newScheduler("held-requests");
     private final ScheduledExecutorService registration = Environment.current().newScheduler("registration");
     private final ScheduledExecutorService delayedDelivery =
             Environment.current().newScheduler("timers");
@@ -53,6 +54,11 @@ public final class BrokerThreads implements AutoCloseable {
      */
     public ScheduledExecutorService registration() {
         return registration;
+    }
+
+    /** Only for requests that wait for a leader, because all new requests queue behind them. A task must not block. */
+    public ScheduledExecutorService heldRequests() {
+        return heldRequests;
     }
 
     /** For delayed messages only, which are due to within 20 ms. */
@@ -98,8 +104,8 @@ public final class BrokerThreads implements AutoCloseable {
     }
 
     /**
-     * Interrupts the background work, and waits for the threads that read the store. The timer, the registration thread
-     * and the pools go on.
+     * Interrupts the background work, and waits for the threads that read the store. The other schedulers and the pools
+     * go on.
      */
     public void stopBackgroundWork() {
         List.of(retention, discovery, delayedDelivery, checks, catalogOwner, catalogRounds, catalogWriter)
@@ -119,6 +125,7 @@ public final class BrokerThreads implements AutoCloseable {
     public void close() {
         stopBackgroundWork();
         timer.shutdownNow();
+        heldRequests.shutdownNow();
         registration.shutdownNow();
         pools.close();
     }

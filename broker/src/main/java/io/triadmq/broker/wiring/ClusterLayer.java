@@ -123,7 +123,7 @@ final class ClusterLayer implements ServiceLayer.OtherNodes {
         requestForwarder = new RequestForwarder(
                 leadership,
                 toLeader,
-                timer,
+                node.threads().heldRequests(),
                 Environment.current()::nanoTime,
                 limits,
                 RequestTable::retrySafety,

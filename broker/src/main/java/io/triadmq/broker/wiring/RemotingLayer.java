@@ -365,7 +365,11 @@ final class RemotingLayer implements ConnectionListener {
         for (Supplier<List<NodeCondition>> source : List.of(
                 SettingWarnings.GROUPS.watch(groups::version, groups::all, GroupConfigs::of),
                 SettingWarnings.TOPICS.watch(topics::version, topics::all, TopicConfigs::of))) {
-            services.conditions.watch(() -> node.leadership().current().leading() ? source.get() : List.of());
+            services.conditions.watch(() -> {
+                // Followers check too, so that a new leader need not check all entries while its clients return.
+                List<NodeCondition> found = source.get();
+                return node.leadership().current().leading() ? found : List.of();
+            });
         }
     }
 

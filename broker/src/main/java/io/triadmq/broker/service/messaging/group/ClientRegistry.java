@@ -121,6 +121,11 @@ public final class ClientRegistry {
         if (old == null && !connection.isOpen()) {
             return true; // it closed while its heartbeat was on the way here
         }
+        if (old != null && changesNothing(old, digest)) {
+            sessions.put(connection, old.seenAt(clock.millis(), nanoClock.getAsLong()));
+            transactionSenders.forget(connection);
+            return true;
+        }
         Map<String, ConsumerMember> before = memberships(clientId);
         boolean known = clients.containsKey(clientId);
         Session session = Session.of(
@@ -151,6 +156,15 @@ public final class ClientRegistry {
             closed(connection);
         }
         return true;
+    }
+
+    /** Whether a heartbeat repeats the previous one on its client's only connection, as nearly all do. */
+    private boolean changesNothing(Session session, @Nullable String digest) {
+        return digest != null
+                && registered(session.connection, digest) != null
+                && session.connection.isOpen()
+                && !superseded.contains(session.connection)
+                && clients.getOrDefault(session.clientId, List.of()).size() == 1;
     }
 
     /**
@@ -506,6 +520,20 @@ public final class ClientRegistry {
                     heartbeat.withoutChecks(),
                     Ordered.copyOf(consumers),
                     digest != null && holdsAllContent ? new Source(heartbeat, digest) : null,
+                    millis,
+                    nanos);
+        }
+
+        Session seenAt(long millis, long nanos) {
+            return new Session(
+                    connection,
+                    clientId,
+                    language,
+                    version,
+                    producers,
+                    withoutChecks,
+                    consumers,
+                    source,
                     millis,
                     nanos);
         }
