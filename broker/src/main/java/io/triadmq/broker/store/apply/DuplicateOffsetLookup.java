@@ -8,8 +8,10 @@ import io.triadmq.broker.store.model.QueueId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * only the leader runs it, after the apply round is written.
  *
  * <p>If retention has deleted the message, or a half message's resolution is forgotten, the response says 'stored'
- * without an offset. If the lookup runs out of time, the producer is told to retry.
+ * without an offset. A lookup for which the round has no time is left to a worker pool ({@link SendResult#lookup}).
  *
  * <p>Each stored message refers to its producer's previous one in the queue. The lookup walks back along that chain
  * from the newest message.
  *
- * <p>Owned by the apply thread.
+ * <p>Owned by the apply thread. The walks read only written rounds, so any thread may run them.
  */
 final class DuplicateOffsetLookup {
     /** The most offsets that one answer reports. Producers limit their messages in flight per queue to this number. */
@@ -39,7 +41,6 @@ final class DuplicateOffsetLookup {
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long[] NONE = {};
-    private static final SendResult ASK_AGAIN = new SendResult(Status.ASK_AGAIN, -1, NONE, 0, 0);
 
     private final StoredIndex index;
     private final HalfTable halves;
@@ -96,15 +97,15 @@ final class DuplicateOffsetLookup {
      */
     void answer(SendResult[] results, int slot, QueueId queue, Kind kind, long newest, long stepsBack, int count) {
         if (answering && stepsBack >= 0 && stepsBack + count <= MAX_STEPS) {
-            Runnable find = () -> {
-                SendResult found = kind == Kind.ORDINARY
-                        ? ordinary(newest, stepsBack, queue, count)
-                        : waiting(kind, newest, stepsBack, queue, count, results[slot].storeTime());
-                if (found != null) {
-                    results[slot] = found;
-                }
-            };
-            lookups.add(new Lookup(find, () -> results[slot] = ASK_AGAIN));
+            UnaryOperator<SendResult> locate = duplicate -> Objects.requireNonNullElse(
+                    kind == Kind.ORDINARY
+                            ? ordinary(newest, stepsBack, queue, count)
+                            : waiting(kind, newest, stepsBack, queue, count, duplicate.storeTime()),
+                    duplicate);
+            lookups.add(new Lookup(() -> results[slot] = locate.apply(results[slot]), () -> {
+                SendResult duplicate = results[slot];
+                results[slot] = duplicate.withLookup(() -> locate.apply(duplicate));
+            }));
         }
     }
 

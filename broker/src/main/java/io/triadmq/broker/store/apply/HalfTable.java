@@ -293,7 +293,7 @@ final class HalfTable implements HalfMessages {
     }
 
     /**
-     * Follows an idempotent producer's chain of half messages backwards. Sees only written rounds.
+     * Follows an idempotent producer's chain of half messages backwards. Sees only written rounds. Any thread.
      *
      * @return the position reached, or -1 if the chain is no longer known
      */
@@ -302,6 +302,9 @@ final class HalfTable implements HalfMessages {
         for (long step = 0; step < steps && position >= 0; step++) {
             Resolution resolution = storedResolution(position);
             HalfMessage half = resolution == null ? stored(position) : null;
+            if (resolution == null && half == null) {
+                resolution = storedResolution(position); // apply may have resolved it between the two reads
+            }
             position = half != null ? half.previous() : resolution != null ? resolution.previous() : HalfMessage.NONE;
         }
         return position;

@@ -160,7 +160,7 @@ final class TimerTable implements Timers {
     }
 
     /**
-     * Follows an idempotent producer's chain of timers backwards. Sees only written rounds.
+     * Follows an idempotent producer's chain of timers backwards. Sees only written rounds. Any thread.
      *
      * @return the id reached, or -1 if a timer of the chain is gone
      */

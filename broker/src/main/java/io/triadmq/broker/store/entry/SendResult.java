@@ -1,6 +1,8 @@
 package io.triadmq.broker.store.entry;
 
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of applying a send. For a duplicate, the fields describe the original if its location is still known.
@@ -13,12 +15,34 @@ import java.util.List;
  *     else 0
  * @param waiting the indexes of the messages that were stored as waiting for their key. {@code firstQueueOffset} is
  *     that of the first other message, or -1
+ * @param lookup null, unless apply had no time to locate the original of this duplicate. It then returns the complete
+ *     result. It reads from disk, and may run on any thread
  */
 @SuppressWarnings("ArrayRecordComponent") // Boxed positions would cost an object per message.
 public record SendResult(
-        Status status, long firstQueueOffset, long[] positions, long storeTime, long detail, List<Integer> waiting) {
+        Status status,
+        long firstQueueOffset,
+        long[] positions,
+        long storeTime,
+        long detail,
+        List<Integer> waiting,
+        @Nullable Supplier<SendResult> lookup) {
+    public SendResult(
+            Status status,
+            long firstQueueOffset,
+            long[] positions,
+            long storeTime,
+            long detail,
+            List<Integer> waiting) {
+        this(status, firstQueueOffset, positions, storeTime, detail, waiting, null);
+    }
+
     public SendResult(Status status, long firstQueueOffset, long[] positions, long storeTime, long detail) {
         this(status, firstQueueOffset, positions, storeTime, detail, List.of());
+    }
+
+    public SendResult withLookup(Supplier<SendResult> pending) {
+        return new SendResult(status, firstQueueOffset, positions, storeTime, detail, waiting, pending);
     }
 
     /** How apply judged the send. */
@@ -26,8 +50,6 @@ public record SendResult(
         STORED,
         /** Had been stored by an earlier attempt; offsets and positions are those of the original. */
         DUPLICATE,
-        /** A duplicate whose offset lookup ran out of time. The producer should retry. */
-        ASK_AGAIN,
         /**
          * The request does not begin at the expected sequence; nothing stored. Its predecessor is missing, or it
          * begins with messages that are stored and goes on with others that are not (a retry must repeat a request as

@@ -25,25 +25,21 @@ final class DuplicateOffsetLookupTest {
     }
 
     @Test
-    void repeatForWhichTheRoundHasNoTime_isToldToAskAgain_andThenLearnsItsPlace(@TempDir Path directory)
-            throws Exception {
+    void duplicateForWhichTheRoundHasNoTime_isLookedUpLater(@TempDir Path directory) throws Exception {
         try (StateStore store = StateStore.open(directory, StoreOptions.DEFAULT)) {
             AtomicLong clock = new AtomicLong();
             DuplicateOffsetLookup duplicateOffsets = new DuplicateOffsetLookup(
                     twoOfOneProducer(store), null, null, () -> clock.addAndGet(TimeUnit.SECONDS.toNanos(1)));
             duplicateOffsets.answering(true);
-            SendResult[] results = new SendResult[2];
+            SendResult duplicate = new SendResult(Status.DUPLICATE, -1, new long[0], 1, 0);
+            SendResult[] results = {duplicate, duplicate};
 
             duplicateOffsets.answer(results, 0, QUEUE, DuplicateOffsetLookup.Kind.ORDINARY, 1, 1, 1);
             duplicateOffsets.answer(results, 1, QUEUE, DuplicateOffsetLookup.Kind.ORDINARY, 1, 0, 1);
             duplicateOffsets.find();
             assertEquals(0, results[0].firstQueueOffset(), "each round answers one at least");
-            assertEquals(Status.ASK_AGAIN, results[1].status());
-
-            duplicateOffsets.answer(results, 1, QUEUE, DuplicateOffsetLookup.Kind.ORDINARY, 1, 0, 1);
-            duplicateOffsets.find();
             assertEquals(Status.DUPLICATE, results[1].status());
-            assertEquals(1, results[1].firstQueueOffset());
+            assertEquals(1, results[1].lookup().get().firstQueueOffset());
         }
     }
 

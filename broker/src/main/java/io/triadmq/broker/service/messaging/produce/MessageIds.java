@@ -1,13 +1,18 @@
 package io.triadmq.broker.service.messaging.produce;
 
+import io.triadmq.broker.service.outcome.Cause;
+import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.store.archived.ArchiveReadException;
+import io.triadmq.broker.store.entry.SendResult;
 import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.broker.threads.PullPool;
 import io.triadmq.protocol.message.HostAddress;
 import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.OffsetMessageId;
 import java.io.IOException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,11 +46,26 @@ public final class MessageIds {
      * Finds the ids of a duplicate send's first attempt, by reading the storing leader's address from the records. If a
      * record cannot be read now, its id names this node, which finds the message too.
      *
-     * @param then called on the pool, or directly if the pool is full
+     * @param then gets the result after its pending lookup, if any, and the ids; on the pool, or directly if the pool is full
+     * @param failed called instead if a pending lookup fails or finds the pool full. The producer then retries
      */
-    void original(long[] positions, Consumer<String> then) {
-        if (!pool.tryExecute(() -> then.accept(join(positions, this::takenBy)))) {
-            then.accept(fresh(positions));
+    void original(SendResult duplicate, BiConsumer<SendResult, String> then, Consumer<Outcome<ProduceResult>> failed) {
+        Supplier<SendResult> lookup = duplicate.lookup();
+        boolean accepted = pool.tryExecute(() -> {
+            SendResult found;
+            try {
+                found = lookup == null ? duplicate : lookup.get();
+            } catch (RuntimeException e) {
+                LOG.warn("cannot look up the offset of a duplicate", e);
+                failed.accept(new Outcome.Unknown<>("cannot look up the offset of this duplicate: " + e.getMessage()));
+                return;
+            }
+            then.accept(found, join(found.positions(), this::takenBy));
+        });
+        if (!accepted && lookup == null) {
+            then.accept(duplicate, fresh(duplicate.positions()));
+        } else if (!accepted) {
+            failed.accept(Outcome.refused(Cause.OVERLOADED, pool.fullness()));
         }
     }
 

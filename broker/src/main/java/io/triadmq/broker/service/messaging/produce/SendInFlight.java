@@ -102,12 +102,9 @@ final class SendInFlight extends AtomicBoolean implements Consumer<AppendOutcome
             // A duplicate gets the ids of the first attempt, which may name an earlier leader.
             case DUPLICATE ->
                 context.ids.original(
-                        result.positions(),
-                        ids -> done.accept(stored(result, ids, result.detail(), /* duplicate= */ true)));
-            case ASK_AGAIN ->
-                done.accept(Outcome.refused(
-                        Cause.OVERLOADED,
-                        "[OVERLOAD]too many concurrent retries to look up the offset of this duplicate"));
+                        result,
+                        (found, ids) -> done.accept(stored(found, ids, found.detail(), /* duplicate= */ true)),
+                        done);
             case SEQUENCE_GAP -> done.accept(Outcome.done(new ProduceResult.SequenceGap(result.detail())));
             case FENCED -> done.accept(Outcome.done(new ProduceResult.Fenced(result.detail())));
             default ->
