@@ -43,6 +43,7 @@ public final class BrokerGroup {
 
     private final String name;
     private final LongSupplier clock;
+    private final RecentResponses responses = new RecentResponses();
     private volatile boolean forgotten;
     private final Map<String, Long> avoidedUntil = new HashMap<>();
     private SortedMap<Long, String> members = new TreeMap<>();
@@ -71,6 +72,10 @@ public final class BrokerGroup {
 
     public String name() {
         return name;
+    }
+
+    RecentResponses responses() {
+        return responses;
     }
 
     /** Where requests for the leader go now; null while no member is known. */

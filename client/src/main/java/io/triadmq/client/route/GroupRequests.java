@@ -114,8 +114,11 @@ public final class GroupRequests {
         RetryGate gate = gateOf(group);
         int code = request.code();
         gate.attempted();
+        long sentAt = ClientRuntime.monotonicMillis();
         rpc.invoke(target, request, timeout).whenComplete((answer, failure) -> {
-            if (answer == null) {
+            if (answer == null && isOnlySlow(group, target, code, sentAt)) {
+                LOG.debug("{} of {} has not answered request {} in time, but serves others", target, group, code);
+            } else if (answer == null) {
                 routes.failed(group, target);
                 unanswered(group, target, code);
                 if (closesSilent) {
@@ -135,9 +138,24 @@ public final class GroupRequests {
             } else {
                 group.answered(target);
                 gate.served(code);
+                if (answer.code() == ResponseCode.SUCCESS && target.equals(group.leader())) {
+                    group.responses().succeeded(target, code, sentAt, ClientRuntime.monotonicMillis());
+                }
             }
             done.accept(answer, failure);
         });
+    }
+
+    /** A slow leader is not avoided, because a follower would only forward the requests to it. */
+    private boolean isOnlySlow(BrokerGroup group, String target, int code, long sentAt) {
+        return !closesSilent
+                && rpc.isConnected(target)
+                && group.responses().servesOthers(target, code, sentAt, ClientRuntime.monotonicMillis());
+    }
+
+    /** How long the leader has just taken to serve a request with this code; 0 if it has served none lately. */
+    public long latencyMillis(BrokerGroup group, int requestCode) {
+        return group.responses().latency(group.leader(), requestCode, ClientRuntime.monotonicMillis());
     }
 
     /** A dead node says nothing about its broker group while another node is connected. */

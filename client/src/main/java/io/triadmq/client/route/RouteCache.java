@@ -293,6 +293,12 @@ public final class RouteCache {
         return digests.getOrDefault(topic, 0L);
     }
 
+    /** The latest route that a NameServer has returned for a cached topic. */
+    RouteReader.@Nullable Answer lastAnswer(String topic) {
+        Parsed last = lastParsed.get(topic);
+        return last == null ? null : last.answer();
+    }
+
     /** The topics with a cached route. */
     List<String> topics() {
         return List.copyOf(routes.keySet());

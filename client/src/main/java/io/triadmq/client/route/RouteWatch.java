@@ -3,9 +3,11 @@ package io.triadmq.client.route;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.WatchedRoute;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +27,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The long poll lists the cached routes with their digests, and is replaced when that list changes. A NameServer may
  * ignore the list, and report only that the revision of all its routes has changed. Then all routes are refreshed.
+ *
+ * <p>A change of a broker group's nodes outdates all its topics' routes in all clients, twice in a failover. One route
+ * tells a client the new nodes, so it postpones the others for a random time.
  *
  * <p>All routes are also refreshed every 30 s, or every 3 s if the NameServer does not support the long poll.
  * Thread-safe.
@@ -51,6 +57,11 @@ final class RouteWatch {
     /** Changes of the list within this time share one new long poll. */
     private static final long GATHER_MILLIS = 100;
 
+    /** The range of the delay of postponed refreshes. An election has usually ended by then. */
+    private static final int MIN_POSTPONE_MILLIS = 2_000;
+
+    private static final int MAX_POSTPONE_MILLIS = 10_000;
+
     /** The stock clients' refresh interval, which covers a missed notification. */
     private static final long POLL_MILLIS = 30_000;
 
@@ -66,6 +77,9 @@ final class RouteWatch {
 
     /** The outdated topics whose refresh is in flight. Long polls omit them, so a slow refresh delays no other topic. */
     private final Set<String> refreshing = ConcurrentHashMap.newKeySet();
+
+    /** The part of {@link #refreshing} whose requests are not sent yet. */
+    private final Set<String> postponed = ConcurrentHashMap.newKeySet();
 
     /** The latest pause of each topic whose latest refresh brought no change. */
     private final Map<String, Long> pauses = new ConcurrentHashMap<>();
@@ -169,7 +183,10 @@ final class RouteWatch {
                 var unused = routes.refreshAfterChange(topic);
             }
         }
-        outdated.forEach(this::refresh);
+        outdated.stream()
+                .collect(Collectors.groupingBy(this::brokerGroupsOf, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .forEach(this::refreshAlike);
         if (failed) {
             retryLater(answer);
         } else if (outdated.isEmpty()) {
@@ -195,23 +212,68 @@ final class RouteWatch {
         return routes.digest(route.topic()) == route.digest();
     }
 
-    private void refresh(WatchedRoute outdated) {
-        var unused = routes.refreshAfterChange(outdated.topic()).whenComplete((route, failure) -> {
-            if (isHeld(outdated)) {
-                // The request failed, or the NameServers disagree. The next long poll would return at once.
-                long pause = pauses.merge(
-                        outdated.topic(), RETRY_MILLIS, (last, first) -> Math.min(2 * last, LONGEST_PAUSE_MILLIS));
-                schedule(pause, () -> watchAgain(outdated.topic()));
+    private Set<String> brokerGroupsOf(WatchedRoute watched) {
+        TopicRoute route = routes.cached(watched.topic());
+        return route == null ? Set.of() : route.groups();
+    }
+
+    /** Refreshes routes of the same broker groups. The first one stays watched, and so reports the next leader. */
+    private void refreshAlike(List<WatchedRoute> alike) {
+        WatchedRoute first = alike.get(0);
+        List<WatchedRoute> others = alike.subList(1, alike.size());
+        RouteReader.Answer before = routes.lastAnswer(first.topic());
+        var unused = routes.refreshAfterChange(first.topic()).whenComplete((route, failure) -> {
+            if (failure != null || differsOnlyInNodes(before, routes.lastAnswer(first.topic()))) {
+                postpone(others);
             } else {
-                pauses.remove(outdated.topic());
-                watchAgain(outdated.topic());
+                others.forEach(this::refresh);
             }
+            refreshed(first);
         });
+    }
+
+    private static boolean differsOnlyInNodes(RouteReader.@Nullable Answer before, RouteReader.@Nullable Answer after) {
+        return before != null
+                && after != null
+                && before.route().equals(after.route())
+                && !before.groups().equals(after.groups());
+    }
+
+    private void postpone(List<WatchedRoute> outdated) {
+        if (outdated.isEmpty()) {
+            return;
+        }
+        outdated.forEach(route -> postponed.add(route.topic()));
+        schedule(Environment.current().random().nextInt(MIN_POSTPONE_MILLIS, MAX_POSTPONE_MILLIS), () -> {
+            outdated.forEach(route -> postponed.remove(route.topic()));
+            outdated.forEach(this::refresh);
+        });
+    }
+
+    private void refresh(WatchedRoute outdated) {
+        if (isHeld(outdated)) {
+            var unused =
+                    routes.refreshAfterChange(outdated.topic()).whenComplete((route, failure) -> refreshed(outdated));
+        } else {
+            refreshed(outdated);
+        }
+    }
+
+    private void refreshed(WatchedRoute outdated) {
+        if (isHeld(outdated)) {
+            // The request failed, or the NameServers disagree. The next long poll would return at once.
+            long pause = pauses.merge(
+                    outdated.topic(), RETRY_MILLIS, (last, first) -> Math.min(2 * last, LONGEST_PAUSE_MILLIS));
+            schedule(pause, () -> watchAgain(outdated.topic()));
+        } else {
+            pauses.remove(outdated.topic());
+            watchAgain(outdated.topic());
+        }
     }
 
     private void watchAgain(String topic) {
         refreshing.remove(topic);
-        if (refreshing.isEmpty()) {
+        if (postponed.containsAll(refreshing)) {
             renew();
         } else {
             renewSoon();

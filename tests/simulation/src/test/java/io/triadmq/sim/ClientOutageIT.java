@@ -13,6 +13,9 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.client.route.BrokerGroup;
+import io.triadmq.client.route.ClientRuntime;
+import io.triadmq.client.route.RouteCache;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.sim.kernel.SimProcess;
 import io.triadmq.sim.kernel.Simulation;
@@ -100,6 +103,71 @@ final class ClientOutageIT {
             sendToEachQueue();
             sim.sleep(Duration.ofSeconds(5));
             assertEquals(Map.of("orderly", 2 * QUEUES), received);
+        });
+    }
+
+    @Test
+    void outageBesideAFrozenLeader_isPaced_andLocksAndCommitsResumeWithoutThatNode() {
+        Simulation.run(1, simulation -> {
+            start(simulation, 3);
+            SimProcess first = process("first");
+            PushConsumer consumer = first.call(this::startOrderly);
+            sendToEachQueue();
+            sim.sleep(Duration.ofSeconds(10));
+            int healthy = attemptsInWindow(List.of(first)).get(0);
+            sendToEachQueue(); // leaves offsets to commit
+            sim.sleep(Duration.ofMillis(100));
+
+            Cluster.Node leader = cluster.groups.get(0).leader().orElseThrow();
+            List<Cluster.Node> followers = cluster.nodes().stream()
+                    .filter(node -> !node.equals(leader))
+                    .toList();
+            leader.freeze(Duration.ofMinutes(5));
+            followers.forEach(Cluster.Node::crash);
+            sim.sleep(Duration.ofSeconds(15));
+            int inOutage = attemptsInWindow(List.of(first)).get(0);
+            assertTrue(inOutage <= 2 * healthy, "healthy: " + healthy + ", in the outage: " + inOutage);
+
+            followers.forEach(Cluster.Node::start);
+            sendToEachQueue();
+            sim.sleep(Duration.ofSeconds(6)); // A lock request may wait 5 s at the frozen node.
+            assertEquals(Map.of("orderly", 3 * QUEUES), received);
+
+            first.run(consumer::close);
+            process("second").run(this::startOrderly);
+            sendToEachQueue();
+            sim.sleep(Duration.ofSeconds(5));
+            assertEquals(Map.of("orderly", 4 * QUEUES), received);
+        });
+    }
+
+    @Test
+    void failover_refreshesEachRouteOnce_andMissesNoChangeOfQueues() {
+        Simulation.run(1, simulation -> {
+            start(simulation, 3);
+            List<String> topics =
+                    IntStream.range(0, 12).mapToObj(n -> "Topic" + n).toList();
+            topics.forEach(topic -> assertTrue(
+                    cluster.triad("triad topic create " + topic + " --queues 1").ok()));
+            SimProcess client = process("client");
+            RouteCache routes = client.call(() -> new ClientRuntime(cluster.addresses()).routes());
+            client.run(() -> topics.forEach(topic -> routes.find(topic, 5_000)));
+            sim.sleep(Duration.ofSeconds(1));
+            BrokerGroup group = routes.group(cluster.groups.get(0).name);
+            String oldLeader = client.call(group::leader);
+            Map<Integer, Integer> attempts = client.attemptsByCode();
+            attempts.clear();
+
+            cluster.groups.get(0).leader().orElseThrow().crash();
+            assertTrue(Run.await(sim, Duration.ofSeconds(8), () -> {
+                String leader = group.member(0);
+                return leader != null && !leader.equals(oldLeader);
+            }));
+            assertTrue(cluster.triad("triad topic create Topic5 --queues 2").ok());
+            sim.sleep(Duration.ofSeconds(11));
+
+            assertEquals(2, routes.cached("Topic5").readQueues().size());
+            assertTrue(attempts.get(RequestCode.GET_ROUTEINFO_BY_TOPIC) < 2 * topics.size(), attempts::toString);
         });
     }
 

@@ -32,10 +32,12 @@ final class AdaptiveTimeout {
      * The timeout of one attempt. A large request gets the time that a slow link needs, because its retry would go through a
      * follower and load that link again. Time for one ordinary retry is kept.
      *
+     * @param latencyMillis the leader's current response time, which other queues' requests have shown
      * @param leftMillis until the pipeline stops retrying the request
      */
-    long millisFor(int bytes, long leftMillis) {
-        return Math.max(millis, Math.min(bytes / SLOW_BYTES_PER_MILLI, leftMillis - millis));
+    long millisFor(int bytes, long latencyMillis, long leftMillis) {
+        long expected = Math.max(bytes / SLOW_BYTES_PER_MILLI, 2 * latencyMillis);
+        return Math.max(millis, Math.min(expected, leftMillis - millis));
     }
 
     /**

@@ -232,7 +232,9 @@ public final class PipelineRunner implements PipelineOutlet {
         Command command = shared.commands().encode(request, producerId);
         long given = adaptiveTimeout.millis();
         long sent = shared.clock().getAsLong();
-        Duration timeout = Duration.ofMillis(adaptiveTimeout.millisFor(request.bytes(), request.settleFrom() - sent));
+        long latency = shared.requests().latencyMillis(group, command.code());
+        Duration timeout =
+                Duration.ofMillis(adaptiveTimeout.millisFor(request.bytes(), latency, request.settleFrom() - sent));
         int messages = attempt == 1 ? request.messages().size() : 0; // new sends need not wait for retries
         long generation = gatherer.transmitted(messages);
         sentTo(shared.requests().toLeader(group, command, timeout, (answer, failure) -> {

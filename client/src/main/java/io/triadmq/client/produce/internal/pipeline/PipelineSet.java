@@ -36,6 +36,10 @@ public final class PipelineSet implements MessageSink, RouteListener {
     private final Executor coalescing;
     private final Map<MessageQueue, PipelineRunner> pipelines = new ConcurrentHashMap<>();
     private final Map<TopicInGroup, SendGatherer> gatherers = new ConcurrentHashMap<>();
+
+    /** The pipelines that may need ticks, for themselves or their gatherers. Most of a producer's queues are idle. */
+    private final Map<MessageQueue, PipelineRunner> busy = new ConcurrentHashMap<>();
+
     private final AtomicBoolean ticking = new AtomicBoolean();
 
     /** The reason for the abort; null before it. Later sends start no timer. */
@@ -52,11 +56,15 @@ public final class PipelineSet implements MessageSink, RouteListener {
 
     @Override
     public void send(PendingSend message) {
-        PipelineRunner pipeline = pipelineOf(message.queue());
+        MessageQueue queue = message.queue();
+        PipelineRunner pipeline = pipelineOf(queue);
         pipeline.gatherer().send(message);
         if (aborted != null) {
             pipeline.gatherer().flush();
         } else {
+            if (!busy.containsKey(queue)) {
+                busy.put(queue, pipeline);
+            }
             keepTicking();
         }
     }
@@ -118,20 +126,28 @@ public final class PipelineSet implements MessageSink, RouteListener {
 
     private void tick() {
         ticking.set(false); // first, so that a concurrent send schedules the next tick
-        boolean active = false;
-        for (SendGatherer gatherer : gatherers.values()) { // first, because their sends make pipelines active
-            active |= gatherer.tick();
-        }
         long now = shared.clock().getAsLong();
-        for (PipelineRunner pipeline : pipelines.values()) {
-            if (pipeline.isActive()) {
-                active = true;
-                pipeline.tick(now);
+        busy.forEach((queue, pipeline) -> {
+            if (!tickQueue(pipeline, now)) {
+                busy.remove(queue);
+                if (tickQueue(pipeline, now)) { // a concurrent send may have found the entry still there
+                    busy.put(queue, pipeline);
+                }
             }
-        }
-        if (active) {
+        });
+        if (!busy.isEmpty()) {
             keepTicking();
         }
+    }
+
+    /** Returns whether the pipeline needs another tick. */
+    private static boolean tickQueue(PipelineRunner pipeline, long now) {
+        boolean holds = pipeline.gatherer().tick(); // first, because its sends make the pipeline active
+        boolean active = pipeline.isActive();
+        if (active) {
+            pipeline.tick(now);
+        }
+        return holds || active;
     }
 
     @Override

@@ -48,10 +48,16 @@ final class AdaptiveTimeoutTest {
     }
 
     @Test
+    void firstRequestToASlowLeader_getsTwiceItsLatency_andLeavesTimeForARetry() {
+        assertEquals(4_000, adaptiveTimeout.millisFor(100, 2_000, 30_000));
+        assertEquals(2_000, adaptiveTimeout.millisFor(100, 2_000, 3_000));
+    }
+
+    @Test
     void largeRequest_getsTimeForASlowLink_andLeavesTimeForARetry() {
-        assertEquals(1_000, adaptiveTimeout.millisFor(128_000, 30_000));
-        assertEquals(8_000, adaptiveTimeout.millisFor(4_000_000, 30_000));
-        assertEquals(3_000, adaptiveTimeout.millisFor(4_000_000, 4_000));
-        assertEquals(1_000, adaptiveTimeout.millisFor(4_000_000, 10));
+        assertEquals(1_000, adaptiveTimeout.millisFor(128_000, 0, 30_000));
+        assertEquals(8_000, adaptiveTimeout.millisFor(4_000_000, 0, 30_000));
+        assertEquals(3_000, adaptiveTimeout.millisFor(4_000_000, 0, 4_000));
+        assertEquals(1_000, adaptiveTimeout.millisFor(4_000_000, 0, 10));
     }
 }
