@@ -14,8 +14,16 @@ final class ClientHosts implements AutoCloseable {
     /** 500 clients with about 2,000 threads. */
     private static final int SERVICES_PER_HOST = 250;
 
-    /** The hosts stand for other machines, so the servers and the timed sends get the CPU first. */
-    private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "10");
+    /**
+     * The hosts stand for other machines, so the servers and the timed sends get the CPU first. Where Linux shares the CPU out
+     * by session, only the session's priority counts. Linux allows a user one change of it in 100 ms.
+     */
+    private static final List<String> LOW_PRIORITY = List.of(
+            "setsid",
+            "sh",
+            "-c",
+            "for try in 1 2 3; do echo 7 >/proc/self/autogroup && break; sleep 0.2; done; exec nice -n 10 \"$@\"",
+            "sh");
 
     /** Shorter than an event's timeout, so that a host can still name the missing messages. */
     private static final long DELIVERY_TIMEOUT_SECONDS =
