@@ -227,6 +227,40 @@ final class FailoverAtBarrierIT {
         });
     }
 
+    @Test
+    void followerThatLags_delaysOnlyTheFirstPull() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            Command pull = Probe.pull("readers", FIRST_QUEUE, 0);
+            assertTrue(getsMessages(leader, pull, 1));
+            sim.sleep(Duration.ofSeconds(1));
+            // The lag grows in steps, so that the follower keeps its leader.
+            for (int step = 1; step <= 25; step++) {
+                cluster.logs.setLag(follower.host, Duration.ofMillis(200L * step));
+                send("later");
+                sim.sleep(Duration.ofMillis(100));
+            }
+            assertTrue(getsMessages(follower, pull, 1));
+
+            long before = sim.nanos();
+            assertTrue(getsMessages(follower, pull, 1));
+
+            assertEquals(0, Duration.ofNanos(sim.nanos() - before).toSeconds());
+        });
+    }
+
+    @Test
+    void readerWhosePullCreatesItsConsumerGroup_stopsAtTheBarrier() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            Command pull = Probe.pull("readers", FIRST_QUEUE, KEYS - 1);
+
+            Command response = sim.join(probe.ask(leader, pull)).orElseThrow();
+
+            assertEquals(KEYS, response.fields().requiredLong("nextBeginOffset"));
+        });
+    }
+
     private void lock(String group) {
         triad("triad group create " + group);
         var queue = new io.triadmq.protocol.body.MessageQueue("Orders", "broker-a", 0);

@@ -36,6 +36,9 @@ public final class BarrierConfirmation implements ReadConfirmation {
     private final SharedBarrier raftReadBarrier;
     private final BooleanSupplier survivorMode;
 
+    /** Whether the last Raft read barrier has failed. */
+    private volatile boolean lags;
+
     public BarrierConfirmation(
             ConsumerOffsets offsets,
             ReadHistoryTable reads,
@@ -80,9 +83,16 @@ public final class BarrierConfirmation implements ReadConfirmation {
         if (!obeysBarriers(pull)) {
             return CompletableFuture.completedFuture(true);
         }
-        return view.leaderId() == null
-                ? CompletableFuture.completedFuture(false)
-                : raftReadBarrier.await().handle((done, failure) -> failure == null);
+        return view.leaderId() == null ? CompletableFuture.completedFuture(false) : catchUp();
+    }
+
+    /** A follower that lags leaves pulls to the leader at once. Otherwise each would first wait for the timeout. */
+    private CompletableFuture<Boolean> catchUp() {
+        CompletableFuture<Boolean> caughtUp = raftReadBarrier.await().handle((done, failure) -> {
+            lags = failure != null;
+            return failure == null;
+        });
+        return lags ? CompletableFuture.completedFuture(false) : caughtUp;
     }
 
     /** Whether a leader could take this consumer's next pull for its start. The barrier may come later than the read. */

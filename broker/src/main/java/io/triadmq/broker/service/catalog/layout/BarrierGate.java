@@ -207,6 +207,10 @@ public final class BarrierGate implements ReadLimits {
 
     /** Only a heartbeat tells a consumer that will commit from a reader that never does, and would wait forever. */
     private boolean awaitsHeartbeat(String consumerGroup) {
+        if (groupTable.get(consumerGroup) == null) {
+            // A full disk or budget may refuse its creation. Each sweep would then restart the wait.
+            return false;
+        }
         long now = nanoClock.getAsLong();
         return now - withoutHeartbeatSince.computeIfAbsent(consumerGroup, unused -> now) < HEARTBEAT_TIMEOUT_NANOS;
     }
