@@ -192,6 +192,30 @@ final class FailoverAtBarrierIT {
     }
 
     @Test
+    void firstReadOfARecreatedConsumerGroup_isLoggedAgain() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            triad("triad group create readers");
+            Command first = Probe.pull("readers", FIRST_QUEUE, 0);
+            assertTrue(getsMessages(leader, first, 1));
+            Command commit = Command.request(RequestCode.UPDATE_CONSUMER_OFFSET)
+                    .with("consumerGroup", "readers")
+                    .with("topic", "Orders")
+                    .with("queueId", 0)
+                    .with("commitOffset", 1);
+            assertTrue(succeeds(leader, commit));
+            sim.sleep(Duration.ofSeconds(5));
+            triad("triad group delete readers");
+            triad("triad group create readers");
+            assertTrue(getsMessages(leader, first, 1));
+
+            failOver();
+
+            assertFalse(getsMessages(leader, Probe.pull("readers", FIRST_QUEUE, KEYS), 10));
+        });
+    }
+
+    @Test
     void readerWithoutAHeartbeat_waitsUntilTheHeartbeatIsOverdue() {
         Simulation.run(1, sim -> {
             start(sim);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ final class OffsetTable implements ConsumerOffsets {
     private final FinishedTable finished = new FinishedTable();
     private final LossTable losses;
     private final ReadHistoryTable reads;
+    private final AtomicLong deletions = new AtomicLong();
 
     OffsetTable(LossTable losses, ReadHistoryTable reads) {
         this.reads = reads;
@@ -225,6 +227,12 @@ final class OffsetTable implements ConsumerOffsets {
     private void deleteRows(String group, QueueId queue, StoreBatch batch) {
         batch.delete(Table.OFFSETS, QueueGroupKey.of(queue.packed(), group));
         reads.delete(group, queue, batch);
+        deletions.incrementAndGet();
+    }
+
+    @Override
+    public long deletions() {
+        return deletions.get();
     }
 
     private void forgetTopic(String group, int topicId) {

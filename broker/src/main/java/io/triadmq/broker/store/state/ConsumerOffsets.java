@@ -40,6 +40,11 @@ public interface ConsumerOffsets extends GroupRows {
     /** All saved offsets of a group. */
     Map<QueueId, Long> ofGroup(String group);
 
+    /** Grows whenever this node deletes a consumer group's offset in a queue that remains. Not for use in apply. */
+    default long deletions() {
+        return 0;
+    }
+
     /** The consumer groups with a saved offset. */
     default Set<String> groups() {
         return Set.of();

@@ -44,19 +44,27 @@ public final class ReadNotes implements PulledOffsets.ReadListener {
 
     private record Reader(String group, QueueId queue) {}
 
-    /** @param servedUpTo the end of the furthest read if the consumer may seek; else {@link Long#MAX_VALUE} */
-    private record Noted(long term, long lastReset, List<TopicFilter> filters, boolean hasOffset, long servedUpTo) {
+    /**
+     * @param deletions see {@link ConsumerOffsets#deletions}
+     * @param servedUpTo the end of the furthest read if the consumer may seek; else {@link Long#MAX_VALUE}
+     */
+    private record Noted(
+            long term, long lastReset, List<TopicFilter> filters, boolean hasOffset, long deletions, long servedUpTo) {
         /** Whether a later read changes nothing. Readers that lag behind another one must not cause notes. */
         boolean includes(Noted later) {
             return covers(later) && hasOffset == later.hasOffset && later.servedUpTo <= servedUpTo;
         }
 
-        /** A consumer group that has lost its offset was deleted, and its history with it. */
         boolean covers(Noted later) {
             return term == later.term
                     && lastReset == later.lastReset
                     && filters.equals(later.filters)
-                    && (!hasOffset || later.hasOffset);
+                    && (later.hasOffset || isFirstReadAfter(later.deletions));
+        }
+
+        /** A consumer group without an offset may have had one, which was deleted together with its history. */
+        boolean isFirstReadAfter(long currentDeletions) {
+            return !hasOffset && deletions == currentDeletions;
         }
     }
 
@@ -110,7 +118,7 @@ public final class ReadNotes implements PulledOffsets.ReadListener {
         Proposal last = noted.get(new Reader(group, queue));
         return last != null
                 && last.read().term() == leadership.current().term()
-                && !last.read().hasOffset()
+                && last.read().isFirstReadAfter(offsets.deletions())
                 && last.logged().getNow(false);
     }
 
@@ -131,6 +139,7 @@ public final class ReadNotes implements PulledOffsets.ReadListener {
                 offsets.lastReset(group, queue),
                 filtersOf(group, topic.name(), unfiltered),
                 offsets.get(group, queue).isPresent(),
+                offsets.deletions(),
                 maySeek(group) ? next : Long.MAX_VALUE);
         Proposal before = noted.get(reader);
         if (before != null && before.read().includes(now)) {
