@@ -166,6 +166,8 @@ public final class GroupRequests {
         }
         if (!rpc.isConnected(target) && group.members().stream().anyMatch(rpc::isConnected)) {
             gate.probeNow();
+        } else if (!rpc.isConnected(target) && routes.isWatched(group)) {
+            gate.failedWhileWatched(code);
         } else {
             gate.failed(code);
         }

@@ -32,6 +32,9 @@ final class RetryGate {
     /** A node without a leader holds a request for this long, so a probe is already there when the election ends. */
     static final long PROBE_MILLIS = 500;
 
+    /** The interval while no node could hold a probe, and a NameServer would report the outage's end. */
+    private static final long SLOW_PROBE_MILLIS = 1_000;
+
     /** An outage also ends after this time without a failure, because a failing code may never be sent again. */
     private static final long QUIET_MILLIS = 10_000;
 
@@ -52,6 +55,8 @@ final class RetryGate {
     private long firstFailureAt;
     private long lastFailureAt;
     private long nextProbeAt = Long.MIN_VALUE;
+    private long probeMillis = PROBE_MILLIS;
+    private boolean inOutage;
     private boolean pacing;
 
     /** Numbers the timer tasks, so that only the latest runs a probe. */
@@ -74,12 +79,25 @@ final class RetryGate {
         if (!hasRecentFailure()) {
             failingCodes.clear();
             firstFailureAt = clock.getAsLong();
+            inOutage = false;
             pacing = false;
             releaseAll();
         }
         lastFailureAt = clock.getAsLong();
+        inOutage |= lastFailureAt - firstFailureAt >= ELECTION_MILLIS;
         failingCodes.add(code);
         failing = true;
+        probeMillis = PROBE_MILLIS;
+    }
+
+    /**
+     * As {@link #failed}, when no node is connected and a NameServer reports the changes of the route. The outage then
+     * begins sooner, because in a failover the client reaches a follower.
+     */
+    synchronized void failedWhileWatched(int code) {
+        failed(code);
+        probeMillis = SLOW_PROBE_MILLIS;
+        inOutage |= lastFailureAt - firstFailureAt >= SLOW_PROBE_MILLIS;
     }
 
     /** Records that a node has served a request, with any result. */
@@ -105,9 +123,7 @@ final class RetryGate {
             return false;
         }
         synchronized (this) {
-            return hasRecentFailure()
-                    && lastFailureAt - firstFailureAt >= ELECTION_MILLIS
-                    && failingCodes.contains(code);
+            return hasRecentFailure() && inOutage && failingCodes.contains(code);
         }
     }
 
@@ -175,7 +191,7 @@ final class RetryGate {
             return null;
         }
         Retry probe = waiting.remove();
-        nextProbeAt = clock.getAsLong() + PROBE_MILLIS;
+        nextProbeAt = clock.getAsLong() + probeMillis;
         scheduleProbe();
         return probe;
     }

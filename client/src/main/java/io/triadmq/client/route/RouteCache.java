@@ -288,6 +288,12 @@ public final class RouteCache {
         isWatched = test;
     }
 
+    /** Whether a NameServer would report a new leader of the broker group. */
+    boolean isWatched(BrokerGroup group) {
+        String topic = topicOn(group.name());
+        return topic != null && isWatched.test(topic);
+    }
+
     /** The digest of a cached route; 0 if there is none yet. */
     long digest(String topic) {
         return digests.getOrDefault(topic, 0L);

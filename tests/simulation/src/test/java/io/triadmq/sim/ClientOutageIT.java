@@ -66,6 +66,11 @@ final class ClientOutageIT {
             cluster.nodes().stream().filter(Cluster.Node::runs).limit(down - 1).forEach(Cluster.Node::crash);
             sim.sleep(Duration.ofSeconds(5));
             List<Integer> inOutage = attemptsInWindow(consumers);
+            if (down == size && !nameServersDown) {
+                int probes = consumers.get(2).attemptsByCode().get(RequestCode.POP_MESSAGE);
+                // One per second, and one for each route that still names the leader.
+                assertTrue(probes <= WINDOW.toSeconds() * 3 / 2, probes + " probes");
+            }
 
             received.clear();
             cluster.nodes().forEach(Cluster.Node::start);
