@@ -193,8 +193,8 @@ public final class SiteRun {
     private void restoreServers() throws InterruptedException {
         try {
             servers.startAll();
-            servers.nodes.awaitReady(Duration.ofMinutes(1));
-        } catch (ClusterException e) {
+            servers.awaitReady(Duration.ofMinutes(1));
+        } catch (ClusterException | IOException e) {
             report.failure(size + " restart of the servers", e);
         }
     }

@@ -13,6 +13,9 @@ import io.triadmq.ops.cluster.NodeSite;
 import io.triadmq.ops.cluster.Placement;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
@@ -110,6 +114,29 @@ final class SiteServers implements AutoCloseable {
     /** Starts the nodes that do not run, and does not wait for them. */
     void startAll() {
         nodes.nodes().forEach(node -> nodes.startNode(node.name()));
+    }
+
+    /** Waits until all brokers are in the routes and have opened their metrics ports, which they do later. */
+    void awaitReady(Duration timeout) throws InterruptedException, IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        nodes.awaitReady(timeout);
+        for (NodePlan node : nodes.nodes()) {
+            while (node.isBroker() && !hasMetricsPort(node)) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new IOException(node.name() + " has not opened its metrics port");
+                }
+                Thread.sleep(100);
+            }
+        }
+    }
+
+    private boolean hasMetricsPort(NodePlan node) throws IOException {
+        int port = Objects.requireNonNull(metricsPorts.get(node.name()));
+        try (Socket unused = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return true;
+        } catch (ConnectException notYet) {
+            return false;
+        }
     }
 
     /** @throws IllegalStateException if a node has ended by itself */
