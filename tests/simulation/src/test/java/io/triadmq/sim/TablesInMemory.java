@@ -57,6 +57,7 @@ final class TablesInMemory {
             // Changes since the process started.
             "store.state.RecentTopics",
             "store.apply.GroupRegistry#deletions",
+            "store.apply.OffsetTable#deletions",
             "store.apply.SettingRegistry#revision",
             "store.apply.SharedQueueTable#leaseBalance",
             "store.catalog.Catalog#revision",
