@@ -130,7 +130,8 @@ final class GrpcSends {
             int first = all.size();
             byte[] records;
             do {
-                Command pull = WireClient.pull("reader", topic, queue, all.size() - first, 0);
+                // An order barrier would hold an ordinary consumer group.
+                Command pull = WireClient.pull("TOOLS_CONSUMER", topic, queue, all.size() - first, 0);
                 records = cluster.ask(brokers.address(brokers.leader()), pull).body();
             } while (records != null && all.addAll(StoredMessage.decodeAll(records)));
         }
