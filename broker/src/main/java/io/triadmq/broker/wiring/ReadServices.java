@@ -83,6 +83,7 @@ final class ReadServices {
         pulled.onRead(notes);
         confirmation = new BarrierConfirmation(
                 state.offsets(),
+                state.locks(),
                 replica.readHistories(),
                 state.leadership(),
                 shared.layouts().store(),

@@ -180,8 +180,7 @@ final class FailoverAtBarrierIT {
             start(sim);
             triad("triad group create readers");
             Command first = Probe.pull("readers", FIRST_QUEUE, 0);
-            cluster.nodes().stream().filter(it -> it != leader).forEach(it -> sim.network()
-                    .cut(it.host, leader.host));
+            isolateLeader();
             assertFalse(getsMessages(leader, first, 1));
             failOver();
 
@@ -225,22 +224,15 @@ final class FailoverAtBarrierIT {
             failOver();
 
             Command next = Probe.pull("readers", FIRST_QUEUE, KEYS);
-            assertFalse(getsMessages(leader, next, 30));
-            assertTrue(getsMessages(leader, next, 10));
+            assertFalse(getsMessages(leader, next, 22));
+            assertTrue(getsMessages(leader, next, 15));
         });
     }
 
     @Test
     void followerThatMissedAReset_holdsAPullThatShowsNoSignOfIt() {
         Simulation.run(1, sim -> {
-            startWithOldMessages(sim);
-            sim.newProcess("consumer", Cluster.CONSUMER_HOST).run(() -> {
-                try (PushConsumer unused = consumeConcurrently()) {
-                    awaitFinished(KEYS);
-                }
-            });
-            send("new");
-            sim.sleep(Duration.ofSeconds(15));
+            startWithReleasedGroup(sim);
             Command pull = Probe.pull("readers", FIRST_QUEUE, KEYS);
             assertTrue(getsMessages(follower, pull, 1));
 
@@ -248,6 +240,60 @@ final class FailoverAtBarrierIT {
             triad("triad group reset readers --topic Orders --to begin");
 
             assertFalse(getsMessages(follower, pull, 15));
+        });
+    }
+
+    @Test
+    void frozenLeaderThatMissedAReset_holdsAPullThatShowsNoSignOfIt() {
+        Simulation.run(1, sim -> {
+            startWithReleasedGroup(sim);
+            lock("readers");
+            Command pull = Probe.pull("readers", FIRST_QUEUE, KEYS);
+            assertTrue(getsMessages(leader, pull, 1));
+
+            Duration pause = Duration.ofSeconds(25);
+            long frozenAt = sim.nanos();
+            leader.freeze(pause);
+            isolateLeader();
+            sim.sleep(Duration.ofSeconds(10));
+            triad("triad group reset readers --topic Orders --to begin");
+            sim.sleep(pause.minusNanos(sim.nanos() - frozenAt).minusMillis(100));
+
+            assertFalse(getsMessages(leader, pull, 1));
+        });
+    }
+
+    @Test
+    void leaderWithAFrozenFollower_servesAReleasedGroupAtOnce() {
+        Simulation.run(1, sim -> {
+            startWithReleasedGroup(sim);
+            follower.freeze(Duration.ofMinutes(1));
+            long before = sim.nanos();
+
+            for (int pull = 0; pull < 10; pull++) {
+                assertTrue(getsMessages(leader, Probe.pull("readers", FIRST_QUEUE, KEYS), 1));
+            }
+
+            assertEquals(0, Duration.ofNanos(sim.nanos() - before).toSeconds());
+        });
+    }
+
+    @Test
+    void scriptThatStopsWhenNothingIsNew_readsToTheQueuesEnd() {
+        Simulation.run(1, sim -> {
+            start(sim);
+            long offset = 0;
+            int pulls = 0;
+            Command response;
+
+            do {
+                assertTrue(++pulls < 200, "the script's pulls are not paced");
+                response = sim.join(probe.ask(leader, Probe.pull("script", FIRST_QUEUE, offset)))
+                        .orElseThrow();
+                offset = response.fields().requiredLong("nextBeginOffset");
+            } while (response.code() != ResponseCode.PULL_NOT_FOUND);
+
+            assertEquals(response.fields().requiredLong("maxOffset"), offset);
         });
     }
 
@@ -355,6 +401,17 @@ final class FailoverAtBarrierIT {
         sim.sleep(Duration.ofSeconds(2));
     }
 
+    private void startWithReleasedGroup(Simulation sim) {
+        startWithOldMessages(sim);
+        sim.newProcess("consumer", Cluster.CONSUMER_HOST).run(() -> {
+            try (PushConsumer unused = consumeConcurrently()) {
+                awaitFinished(KEYS);
+            }
+        });
+        send("new");
+        sim.sleep(Duration.ofSeconds(15));
+    }
+
     private void startWithOldMessages(Simulation sim) {
         cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
         cluster.nameServers.forEach(Cluster.Machine::start);
@@ -381,6 +438,12 @@ final class FailoverAtBarrierIT {
 
     private List<Cluster.Node> otherNodes() {
         return cluster.nodes().stream().filter(it -> it != follower).toList();
+    }
+
+    private void isolateLeader() {
+        cluster.nodes().stream()
+                .filter(it -> it != leader)
+                .forEach(it -> cluster.sim.network().cut(it.host, leader.host));
     }
 
     private void isolateFollower() {

@@ -9,6 +9,7 @@ import io.triadmq.broker.service.messaging.pull.SharedBarrier;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.history.ReadHistoryTable;
 import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.broker.store.state.QueueLocks;
 import io.triadmq.protocol.body.ConsumeType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,12 +23,14 @@ import java.util.function.BooleanSupplier;
  *   <li>A consumer group without a saved offset has read from a queue. The log records that read before the consumer
  *       gets a message. If a later leader finds no record, the consumer group has no message in process there.
  *   <li>An offset reset has voided a release. In a topic with barriers, a follower first applies all committed entries.
+ *       A leader first confirms that it still leads, unless the pull shows that no successor has reset the consumer.
  * </ul>
  *
  * <p>A survivor of a broker group without a majority can do neither, and serves the pull. Thread-safe.
  */
 public final class BarrierConfirmation implements ReadConfirmation {
     private final ConsumerOffsets offsets;
+    private final QueueLocks locks;
     private final ReadHistoryTable reads;
     private final Leadership leadership;
     private final LayoutStore store;
@@ -41,6 +44,7 @@ public final class BarrierConfirmation implements ReadConfirmation {
 
     public BarrierConfirmation(
             ConsumerOffsets offsets,
+            QueueLocks locks,
             ReadHistoryTable reads,
             Leadership leadership,
             LayoutStore store,
@@ -49,6 +53,7 @@ public final class BarrierConfirmation implements ReadConfirmation {
             SharedBarrier raftReadBarrier,
             BooleanSupplier survivorMode) {
         this.offsets = offsets;
+        this.locks = locks;
         this.reads = reads;
         this.leadership = leadership;
         this.store = store;
@@ -61,7 +66,7 @@ public final class BarrierConfirmation implements ReadConfirmation {
     @Override
     public boolean isNeeded(Pull pull) {
         if (leadership.current().leading()) {
-            return needsLoggedRead(pull) && !notes.isFirstReadLogged(pull.consumerGroup(), pull.queue());
+            return lacksLoggedRead(pull) || mayFollowSuccessorsReset(pull);
         }
         return !survivorMode.getAsBoolean() && (needsLoggedRead(pull) || obeysBarriers(pull));
     }
@@ -70,11 +75,7 @@ public final class BarrierConfirmation implements ReadConfirmation {
     public CompletableFuture<Boolean> confirm(Pull pull) {
         Leadership.View view = leadership.current();
         if (view.leading()) {
-            return notes.logRead(
-                    pull.consumerGroup(),
-                    pull.queue(),
-                    pull.offset(),
-                    pull.wanted().takesAll());
+            return confirmAsLeader(pull);
         }
         if (needsLoggedRead(pull)
                 && reads.get(pull.consumerGroup(), pull.queue()).firstRead().isEmpty()) {
@@ -84,6 +85,39 @@ public final class BarrierConfirmation implements ReadConfirmation {
             return CompletableFuture.completedFuture(true);
         }
         return view.leaderId() == null ? CompletableFuture.completedFuture(false) : catchUp();
+    }
+
+    private CompletableFuture<Boolean> confirmAsLeader(Pull pull) {
+        CompletableFuture<Boolean> logged = lacksLoggedRead(pull)
+                ? notes.logRead(
+                        pull.consumerGroup(),
+                        pull.queue(),
+                        pull.offset(),
+                        pull.wanted().takesAll())
+                : CompletableFuture.completedFuture(true);
+        if (!mayFollowSuccessorsReset(pull)) {
+            return logged;
+        }
+        return raftReadBarrier
+                .await()
+                .handle((done, failure) -> failure == null)
+                .thenCombine(logged, Boolean::logicalAnd);
+    }
+
+    private boolean lacksLoggedRead(Pull pull) {
+        return needsLoggedRead(pull) && !notes.isFirstReadLogged(pull.consumerGroup(), pull.queue());
+    }
+
+    /** TriadMQ's client names the last reset that it has followed, which saves the round of heartbeats. */
+    private boolean mayFollowSuccessorsReset(Pull pull) {
+        if (!obeysBarriers(pull)) {
+            return false;
+        }
+        long followed = pull.origin().lastReset();
+        if (followed >= 0 && followed <= offsets.lastReset(pull.consumerGroup(), pull.queue())) {
+            return false;
+        }
+        return locks.wasEverLocked(pull.consumerGroup(), pull.queue()) || mayBePullConsumer(pull);
     }
 
     /** A follower that lags leaves pulls to the leader at once. Otherwise each would first wait for the timeout. */
@@ -100,9 +134,10 @@ public final class BarrierConfirmation implements ReadConfirmation {
         if (offsets.get(pull.consumerGroup(), pull.queue()).isPresent() || !notes.records(pull.consumerGroup())) {
             return false;
         }
-        if (pull.origin().mayOmitStart()) {
-            return true;
-        }
+        return pull.origin().mayOmitStart() || mayBePullConsumer(pull);
+    }
+
+    private boolean mayBePullConsumer(Pull pull) {
         // A reader without a heartbeat may be a tool, which must be able to read any node.
         List<ConsumerMember> members = directory.members(pull.consumerGroup());
         return members.isEmpty()

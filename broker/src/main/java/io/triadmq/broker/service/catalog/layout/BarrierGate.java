@@ -124,6 +124,14 @@ public final class BarrierGate implements ReadLimits {
         return limit(consumerGroup, queue, offset, Pull.Origin.UNKNOWN, null);
     }
 
+    @Override
+    public boolean isProvisional(String consumerGroup, QueueId queue) {
+        return leadership.current().leading()
+                && directory.members(consumerGroup).isEmpty()
+                && offsets.get(consumerGroup, queue).isEmpty()
+                && !locks.wasEverLocked(consumerGroup, queue);
+    }
+
     private long limit(
             String consumerGroup, QueueId queue, long offset, Pull.Origin origin, @Nullable Selection wanted) {
         TopicSettings topic = topics.get(queue.topicId());

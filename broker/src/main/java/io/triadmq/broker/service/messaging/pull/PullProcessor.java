@@ -183,7 +183,9 @@ public final class PullProcessor {
         } else if (pull.offset() < range.min()) {
             belowBegin(pull, range);
         } else if (pull.offset() >= limit) {
-            waitAtBarrier(pull);
+            boolean isTemporary =
+                    pull.offset() < range.next() && rules.limits().isProvisional(pull.consumerGroup(), pull.queue());
+            waitAtBarrier(pull, isTemporary);
         } else if (pull.offset() == range.next()) {
             waitForMessages(pull);
         } else if (needsConfirmation(pull)) {
@@ -205,23 +207,32 @@ public final class PullProcessor {
                         pull.markConfirmed();
                         serve(pull);
                     } else {
-                        waitAtBarrier(pull);
+                        waitAtBarrier(pull, /* isTemporary= */ true);
                     }
                 }));
     }
 
-    /** The leader decides when a barrier or a {@link ReadGate} opens, so it must see the consumers that wait. */
-    private void waitAtBarrier(Pull pull) {
+    /**
+     * The leader decides when a barrier or a {@link ReadGate} opens, so it must see the consumers that wait.
+     *
+     * @param isTemporary whether the wait ends without any action of the consumer. A script would take "no new message"
+     *     for the queue's end, so it is told to pull again. That response always waits, which paces the script.
+     */
+    private void waitAtBarrier(Pull pull, boolean isTemporary) {
         Leadership.View view = leadership.current();
         if (!view.leading() && view.leaderAddress() != null) {
             pull.notLeader(view);
-        } else if (!mayWait(pull) || !waiters.park(new HeldPull(pull, deadlineAfter(BARRIER_WAIT_MILLIS)))) {
-            nothingNew(pull);
+            return;
+        }
+        Runnable answer = () -> answerEmpty(pull, isTemporary ? Status.NO_MATCH : Status.NO_NEW_MESSAGE);
+        boolean waits = isTemporary || mayWait(pull);
+        if (!waits || !waiters.park(new HeldPull(pull, deadlineAfter(BARRIER_WAIT_MILLIS), answer))) {
+            answer.run();
         }
     }
 
     /** A pull that no new message wakes. */
-    private record HeldPull(Pull pull, long deadlineNanos) implements WaitingPull {
+    private record HeldPull(Pull pull, long deadlineNanos, Runnable answer) implements WaitingPull {
         @Override
         public QueueId queue() {
             return pull.queue();
@@ -244,7 +255,7 @@ public final class PullProcessor {
 
         @Override
         public void giveUp() {
-            pull.giveUp();
+            answer.run();
         }
     }
 
@@ -298,8 +309,12 @@ public final class PullProcessor {
 
     /** Responds that there is no new message. */
     void nothingNew(Pull pull) {
+        answerEmpty(pull, Status.NO_NEW_MESSAGE);
+    }
+
+    private void answerEmpty(Pull pull, Status status) {
         QueueRange range = reader.range(pull.queue());
-        pull.answer(Status.NO_NEW_MESSAGE, replicas.suggest(-1, pull.queue().number()), pull.offset(), range, null);
+        pull.answer(status, replicas.suggest(-1, pull.queue().number()), pull.offset(), range, null);
     }
 
     private void read(Pull pull, QueueRange range, long limit) {
@@ -329,7 +344,7 @@ public final class PullProcessor {
             return;
         }
         if (batch == null) {
-            waitAtBarrier(pull);
+            waitAtBarrier(pull, /* isTemporary= */ false);
             return;
         }
         if (!batch.complete() && !leadership.current().leading()) {

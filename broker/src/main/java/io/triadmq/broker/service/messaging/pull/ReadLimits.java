@@ -18,6 +18,11 @@ public interface ReadLimits {
         return UNLIMITED;
     }
 
+    /** Whether a limit holds only until the leader knows the kind of the reader. It then ends without a commit. */
+    default boolean isProvisional(String consumerGroup, QueueId queue) {
+        return false;
+    }
+
     /** The first offset that an ordered pop must not take. */
     default long forOrderedPop(String consumerGroup, QueueId queue, long offset) {
         return UNLIMITED;
