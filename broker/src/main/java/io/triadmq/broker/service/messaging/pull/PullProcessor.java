@@ -225,8 +225,10 @@ public final class PullProcessor {
             return;
         }
         Runnable answer = () -> answerEmpty(pull, isTemporary ? Status.NO_MATCH : Status.NO_NEW_MESSAGE);
-        boolean waits = isTemporary || mayWait(pull);
-        if (!waits || !waiters.park(new HeldPull(pull, deadlineAfter(BARRIER_WAIT_MILLIS), answer))) {
+        HeldPull held = new HeldPull(pull, deadlineAfter(BARRIER_WAIT_MILLIS), answer);
+        if (isTemporary) {
+            parkOrRefuse(pull, held);
+        } else if (!mayWait(pull) || !waiters.park(held)) {
             answer.run();
         }
     }
@@ -407,7 +409,13 @@ public final class PullProcessor {
     private void waitForMessages(Pull pull) {
         if (!mayWait(pull)) {
             nothingNew(pull);
-        } else if (!waiters.park(pull)) {
+        } else {
+            parkOrRefuse(pull, pull);
+        }
+    }
+
+    private void parkOrRefuse(Pull pull, WaitingPull waiting) {
+        if (!waiters.park(waiting)) {
             pull.fail(Cause.OVERLOADED, "[OVERLOAD]" + waiters.size() + " pulls wait for messages, the limit");
         }
     }
