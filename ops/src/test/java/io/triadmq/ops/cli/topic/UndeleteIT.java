@@ -161,7 +161,8 @@ final class UndeleteIT {
 
             assertEquals(Map.of(), admin.catalog().placement("Halfway"));
 
-            cluster.ok("topic undelete Halfway");
+            // The owner reconnects only 100 ms after a refused connection, and b can restart in less.
+            cluster.await("topic undelete Halfway", ExitCode.OK, "undeleted");
             load.send(200);
             consumeAll(load.new Received(), "late", StartPosition.first());
             refused("topic undelete Halfway", "has no topic Halfway");
@@ -299,7 +300,7 @@ final class UndeleteIT {
             startAll();
 
             cluster.await("status", ExitCode.OK, "the trash holds messages of topic Cut");
-            cluster.ok("topic undelete Cut");
+            cluster.await("topic undelete Cut", ExitCode.OK, "undeleted");
             consumeAll(load.new Received(), "cut", StartPosition.first());
         }
     }
