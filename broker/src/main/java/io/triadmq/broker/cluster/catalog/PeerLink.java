@@ -137,6 +137,11 @@ public final class PeerLink {
     public <R> CompletableFuture<R> call(String peer, String address, PeerCall<R> call, Duration timeout) {
         String nonce = Long.toHexString(Environment.current().secureRandom().nextLong());
         byte[] body = seal(peer, nonce, call.getClass().getSimpleName(), CatalogCodec.encode(call));
+        if (!rpc.isConnected(address)) {
+            // Otherwise the client would repeat its last failed connect's result, and a restarted node would count as
+            // down.
+            var unused = rpc.connect(address);
+        }
         return rpc.invoke(address, Command.request(ClusterCode.CATALOG_CALL).withBody(body), timeout)
                 .handleAsync(
                         (response, failure) -> {

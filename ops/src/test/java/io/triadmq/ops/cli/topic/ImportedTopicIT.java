@@ -92,7 +92,7 @@ final class ImportedTopicIT {
     }
 
     @Test
-    void whileABrokerGroupWithOldMessagesIsDown_noKeyMoves() throws Exception {
+    void brokerGroupWithOldMessagesThatIsDown_stopsAChangeUntilItReturns() throws Exception {
         cluster.kill("b");
         cluster.until("routes without b", () -> admin.routes("Halved").stream()
                 .allMatch(route -> route.queueDatas().size() == 1));
@@ -101,5 +101,9 @@ final class ImportedTopicIT {
                         RequestFailedException.class, () -> admin.putTopic(TopicSpec.of("Halved", 2), List.of("a")))
                 .toString();
         assertTrue(refusal.contains("cannot move in order: broker group b"), refusal);
+
+        startBoth();
+        admin.putTopic(TopicSpec.of("Halved", 2), List.of("a"));
+        assertTrue(admin.layouts().isOrdered("Halved"));
     }
 }

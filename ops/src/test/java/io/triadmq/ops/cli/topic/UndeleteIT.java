@@ -161,8 +161,7 @@ final class UndeleteIT {
 
             assertEquals(Map.of(), admin.catalog().placement("Halfway"));
 
-            // The owner reconnects only 100 ms after a refused connection, and b can restart in less.
-            cluster.await("topic undelete Halfway", ExitCode.OK, "undeleted");
+            cluster.ok("topic undelete Halfway");
             load.send(200);
             consumeAll(load.new Received(), "late", StartPosition.first());
             refused("topic undelete Halfway", "has no topic Halfway");
@@ -300,7 +299,7 @@ final class UndeleteIT {
             startAll();
 
             cluster.await("status", ExitCode.OK, "the trash holds messages of topic Cut");
-            cluster.await("topic undelete Cut", ExitCode.OK, "undeleted");
+            cluster.ok("topic undelete Cut");
             consumeAll(load.new Received(), "cut", StartPosition.first());
         }
     }
