@@ -188,6 +188,7 @@ final class ServiceLayerTest {
                 PullRequest.ClientKind.OTHER,
                 false,
                 false,
+                false,
                 null,
                 null);
         return call(done -> consuming.pullServices.pulls.pull(session, request, done));

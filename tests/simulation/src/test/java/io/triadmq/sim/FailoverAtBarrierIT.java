@@ -17,6 +17,7 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.Language;
+import io.triadmq.protocol.command.PullField;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.sim.kernel.Simulation;
@@ -187,6 +188,78 @@ final class FailoverAtBarrierIT {
             assertTrue(getsMessages(follower, first, 5));
 
             assertFalse(getsMessages(leader, Probe.pull("readers", FIRST_QUEUE, KEYS), 10));
+        });
+    }
+
+    @Test
+    void readAtAFollowerBeforeTheFirstHeartbeat_countsAtALaterBarrier() {
+        Simulation.run(1, sim -> {
+            startWithoutBarrier(sim);
+            triad("triad group create readers");
+            assertTrue(getsMessages(follower, Probe.pull("readers", FIRST_QUEUE, 0), 1));
+
+            expand();
+            send("new");
+
+            assertFalse(getsMessages(leader, Probe.pull("readers", FIRST_QUEUE, KEYS), 10));
+        });
+    }
+
+    @Test
+    void readAtAnIsolatedLeaderBeforeTheFirstHeartbeat_isNotServed() {
+        Simulation.run(1, sim -> {
+            startWithoutBarrier(sim);
+            triad("triad group create readers");
+            Command first = Probe.pull("readers", FIRST_QUEUE, 0);
+            isolateLeader();
+
+            assertFalse(getsMessages(leader, first, 1));
+
+            failOver();
+            assertTrue(getsMessages(leader, first, 1));
+        });
+    }
+
+    @Test
+    void firstReadBesideAFrozenFollower_isServedAtOnce() {
+        Simulation.run(1, sim -> {
+            startWithoutBarrier(sim);
+            follower.freeze(Duration.ofMinutes(1));
+            long before = sim.nanos();
+
+            for (Cluster.Node node : otherNodes()) {
+                String group = node == leader ? "first" : "second";
+                assertTrue(getsMessages(node, Probe.pull(group, FIRST_QUEUE, 0), 1));
+            }
+
+            assertEquals(0, Duration.ofNanos(sim.nanos() - before).toSeconds());
+        });
+    }
+
+    @Test
+    void tools_readAnIsolatedFollower() {
+        Simulation.run(1, sim -> {
+            startWithoutBarrier(sim);
+            triad("triad group create auditors");
+            sim.sleep(Duration.ofSeconds(1));
+            isolateFollower();
+
+            Command ofOneReplica = Probe.pull("auditors", FIRST_QUEUE, 0).with(PullField.REPLICA, follower.id);
+            assertTrue(getsMessages(follower, ofOneReplica, 1));
+            assertTrue(getsMessages(follower, Probe.pull("TOOLS_CONSUMER", FIRST_QUEUE, 0), 1));
+        });
+    }
+
+    @Test
+    void readerWithoutAHeartbeat_readsASurvivor() {
+        Simulation.run(1, sim -> {
+            startWithoutBarrier(sim);
+            triad("triad group create readers");
+            sim.sleep(Duration.ofSeconds(1));
+
+            otherNodes().forEach(Cluster.Node::crash);
+
+            assertTrue(getsMessages(follower, Probe.pull("readers", FIRST_QUEUE, 0), 10));
         });
     }
 
@@ -413,15 +486,23 @@ final class FailoverAtBarrierIT {
     }
 
     private void startWithOldMessages(Simulation sim) {
+        startWithoutBarrier(sim);
+        expand();
+    }
+
+    private void startWithoutBarrier(Simulation sim) {
         cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
         cluster.nameServers.forEach(Cluster.Machine::start);
         cluster.nodes().forEach(Cluster.Node::start);
         sim.sleep(Duration.ofSeconds(5));
         triad("triad topic create Orders --queues 1");
         send("old");
-        triad("triad topic expand Orders -q 5");
         probe = new Probe(cluster, null);
         findRoles();
+    }
+
+    private void expand() {
+        triad("triad topic expand Orders -q 5");
     }
 
     private void findRoles() {

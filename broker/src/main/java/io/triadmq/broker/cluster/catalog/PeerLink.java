@@ -138,8 +138,7 @@ public final class PeerLink {
         String nonce = Long.toHexString(Environment.current().secureRandom().nextLong());
         byte[] body = seal(peer, nonce, call.getClass().getSimpleName(), CatalogCodec.encode(call));
         if (!rpc.isConnected(address)) {
-            // Otherwise the client would repeat its last failed connect's result, and a restarted node would count as
-            // down.
+            // The transport remembers a failed connect for a moment. A restarted node must not count as down.
             var unused = rpc.connect(address);
         }
         return rpc.invoke(address, Command.request(ClusterCode.CATALOG_CALL).withBody(body), timeout)

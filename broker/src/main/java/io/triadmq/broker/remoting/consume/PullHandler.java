@@ -110,6 +110,7 @@ final class PullHandler implements RequestHandler {
                 clientKind(request.language(), subVersion > 0 && type != null),
                 fromMember,
                 forwarded,
+                fields.get(PullField.REPLICA) != null,
                 fields.get(OffsetField.SAVED_BY),
                 RequestUser.of(fields, forwarded));
     }

@@ -131,18 +131,19 @@ public final class BarrierConfirmation implements ReadConfirmation {
 
     /** Whether a leader could take this consumer's next pull for its start. The barrier may come later than the read. */
     private boolean needsLoggedRead(Pull pull) {
-        if (offsets.get(pull.consumerGroup(), pull.queue()).isPresent() || !notes.records(pull.consumerGroup())) {
+        if (pull.origin().inspectsReplica()
+                || offsets.get(pull.consumerGroup(), pull.queue()).isPresent()
+                || !notes.records(pull.consumerGroup())) {
             return false;
         }
         return pull.origin().mayOmitStart() || mayBePullConsumer(pull);
     }
 
+    /** RocketMQ's pull consumers read before their first heartbeat. */
     private boolean mayBePullConsumer(Pull pull) {
-        // A reader without a heartbeat may be a tool, which must be able to read any node.
         List<ConsumerMember> members = directory.members(pull.consumerGroup());
         return members.isEmpty()
-                ? obeysBarriers(pull)
-                : members.stream().anyMatch(member -> member.consumeType() != ConsumeType.CONSUME_PASSIVELY);
+                || members.stream().anyMatch(member -> member.consumeType() != ConsumeType.CONSUME_PASSIVELY);
     }
 
     private boolean obeysBarriers(Pull pull) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param follows number of the last reset or loss that the offset follows; {@link #ASKS} or {@link #UNTRACKED}
  * @param fromMember whether only a member of the consumer group sends such a pull
  * @param forwarded whether another node forwarded the pull; the session then belongs to that node
+ * @param inspectsReplica whether a tool asks for this node's own copy; such a pull is never forwarded
  * @param savedBy client id of the consumer of a forwarded pull; null when unknown
  * @param user whose quota the pull counts against; null for an unsigned pull
  */
@@ -37,6 +38,7 @@ public record PullRequest(
         ClientKind client,
         boolean fromMember,
         boolean forwarded,
+        boolean inspectsReplica,
         @Nullable String savedBy,
         @Nullable String user) {
 

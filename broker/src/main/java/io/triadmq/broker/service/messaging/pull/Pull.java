@@ -24,9 +24,10 @@ public final class Pull implements WaitingPull {
      *
      * @param lastReset the number of the last offset reset that the consumer has followed; -1 if it does not say
      * @param mayOmitStart whether the consumer may never commit its start, even if it holds the queue's lock
+     * @param inspectsReplica whether a tool reads this node's own copy; its offset is no consumer's position
      */
-    public record Origin(long lastReset, boolean mayOmitStart) {
-        public static final Origin UNKNOWN = new Origin(-1, /* mayOmitStart= */ false);
+    public record Origin(long lastReset, boolean mayOmitStart, boolean inspectsReplica) {
+        public static final Origin UNKNOWN = new Origin(-1, /* mayOmitStart= */ false, /* inspectsReplica= */ false);
     }
 
     private final PullProcessor processor;

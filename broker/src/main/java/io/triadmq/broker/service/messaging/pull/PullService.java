@@ -187,7 +187,7 @@ public final class PullService {
                 request.topic(),
                 queue,
                 request.queueOffset(),
-                new Pull.Origin(request.lastReset(), mayOmitStart(request)),
+                new Pull.Origin(request.lastReset(), mayOmitStart(request), request.inspectsReplica()),
                 wanted,
                 gateOf(session, request, member),
                 new Pull.Size(

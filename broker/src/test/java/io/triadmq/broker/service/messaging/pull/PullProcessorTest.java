@@ -47,6 +47,18 @@ final class PullProcessorTest {
     private OptionalLong saved = OptionalLong.empty();
     private final PullWaiters waiters = new PullWaiters(index, pool, () -> now, 2);
     private final TrafficMeter traffic = new TrafficMeter();
+    private boolean lacksMajority;
+    private final ReadConfirmation confirmation = new ReadConfirmation() {
+        @Override
+        public boolean isNeeded(Pull pull) {
+            return lacksMajority;
+        }
+
+        @Override
+        public CompletableFuture<Boolean> confirm(Pull pull) {
+            return CompletableFuture.completedFuture(false);
+        }
+    };
     private final PullProcessor service = new PullProcessor(
             new QueueReader(index, index),
             waiters,
@@ -64,7 +76,7 @@ final class PullProcessorTest {
             traffic,
             (group, queue) -> saved,
             new PulledOffsets(),
-            new PullProcessor.Rules(ReadLimits.NONE, ReadConfirmation.NONE, pull -> true, () -> false));
+            new PullProcessor.Rules(ReadLimits.NONE, confirmation, pull -> true, () -> false));
 
     @BeforeEach
     void leading() {
@@ -318,6 +330,22 @@ final class PullProcessorTest {
 
         assertEquals(ResponseCode.SYSTEM_BUSY, pull(0, 1000).code());
         assertEquals(2, waiters.size());
+    }
+
+    @Test
+    void unconfirmedPulls_arePacedUpToTheLimitOfWaitingPulls() throws Exception {
+        index.add(QUEUE, 5);
+        lacksMajority = true;
+        Answer held = pull(0, 0);
+        pull(0, 0);
+
+        assertEquals(ResponseCode.SYSTEM_BUSY, pull(0, 0).code());
+        assertFalse(held.isGiven());
+
+        now += TimeUnit.SECONDS.toNanos(1);
+        waiters.sweep();
+        assertEquals(ResponseCode.PULL_RETRY_IMMEDIATELY, held.code());
+        assertEquals(0, field(held, "nextBeginOffset"));
     }
 
     @Test

@@ -264,6 +264,7 @@ final class PullServiceTest {
                 PullRequest.ClientKind.OTHER,
                 true,
                 false,
+                false,
                 null,
                 null);
     }
@@ -466,6 +467,7 @@ final class PullServiceTest {
                 -1,
                 PullRequest.UNTRACKED,
                 PullRequest.ClientKind.COMPARES_TAGS,
+                false,
                 false,
                 false,
                 null,
