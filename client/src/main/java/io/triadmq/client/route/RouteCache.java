@@ -58,6 +58,9 @@ public final class RouteCache {
     /** While the watch would report a new leader, only one in this many fast polls asks a NameServer. */
     private static final int POLLS_PER_WATCHED_REQUEST = 25;
 
+    /** While the watch would report a new leader, this many fast polls share one wake-up of the timer. */
+    private static final int POLLS_PER_WATCHED_WAKE_UP = 5;
+
     /** After so many polls (about 4 s) the group is not electing but down. */
     private static final int FAST_POLLS = 100;
 
@@ -369,8 +372,10 @@ public final class RouteCache {
             refresh(topic);
         }
         if (!timer.isShutdown()) {
-            long pause = polls < FAST_POLLS ? TROUBLE_POLL_MILLIS : SLOW_POLL_MILLIS;
-            timer.schedule(() -> pollTrouble(brokerName, polls + 1), pause, TimeUnit.MILLISECONDS);
+            boolean skipsPolls = polls < FAST_POLLS && topic != null && isWatched.test(topic);
+            int step = skipsPolls ? POLLS_PER_WATCHED_WAKE_UP - polls % POLLS_PER_WATCHED_WAKE_UP : 1;
+            long pause = polls < FAST_POLLS ? step * TROUBLE_POLL_MILLIS : SLOW_POLL_MILLIS;
+            timer.schedule(() -> pollTrouble(brokerName, polls + step), pause, TimeUnit.MILLISECONDS);
         }
     }
 

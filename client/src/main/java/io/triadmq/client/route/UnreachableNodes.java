@@ -7,11 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Slows down periodic requests to nodes that have been unreachable for longer than a failover. Such requests address one
+ * Backs off periodic requests to unreachable nodes: each pause is as long as the node has been failing. Such requests address one
  * node, so they cannot take turns in a {@link RetryGate}. A node that a probe has connected to is due at once. Thread-safe.
  */
 final class UnreachableNodes {
-    private static final long RETRY_MILLIS = 5_000;
+    /** A shorter interruption delays no request. */
+    private static final long GRACE_MILLIS = 1_000;
+
+    private static final long LONGEST_PAUSE_MILLIS = 5_000;
 
     private record Failures(long firstAt, long lastAt) {}
 
@@ -28,11 +31,11 @@ final class UnreachableNodes {
     /** Returns whether a request may go to the node now. Only one caller gets an unreachable node's turn. */
     boolean tryAcquire(String address) {
         Failures known = byAddress.get(address);
-        if (known == null || known.lastAt - known.firstAt < RetryGate.ELECTION_MILLIS || rpc.isConnected(address)) {
+        if (known == null || known.lastAt - known.firstAt < GRACE_MILLIS || rpc.isConnected(address)) {
             return true;
         }
         long now = clock.getAsLong();
-        return now - known.lastAt >= RETRY_MILLIS
+        return now - known.lastAt >= Math.min(known.lastAt - known.firstAt, LONGEST_PAUSE_MILLIS)
                 && byAddress.replace(address, known, new Failures(known.firstAt, now));
     }
 

@@ -87,6 +87,25 @@ final class ClientOutageIT {
     }
 
     @Test
+    void heartbeatsToDeadNodes_backOffInTheFirstSeconds() {
+        Simulation.run(1, simulation -> {
+            start(simulation, 3);
+            SimProcess consumer = process("concurrent");
+            consumer.run(this::startConcurrent);
+            sim.sleep(Duration.ofSeconds(10));
+            cluster.nodes().forEach(Cluster.Node::crash);
+            sim.sleep(Duration.ofSeconds(2));
+            Map<Integer, Integer> attempts = consumer.attemptsByCode();
+            attempts.clear();
+
+            sim.sleep(Duration.ofSeconds(4));
+
+            assertTrue(
+                    attempts.get(RequestCode.HEART_BEAT) <= 2 * cluster.nodes().size(), attempts::toString);
+        });
+    }
+
+    @Test
     void locksAndCommits_shareRequests_andTheNextOwnerRepeatsNothing() {
         Simulation.run(1, simulation -> {
             start(simulation, 1);
