@@ -261,7 +261,7 @@ public final class PullConsumer implements AutoCloseable {
         Subscriptions.check(runtime, config.group, wanted);
         assign(Ordered.copyOf(queues), wanted);
         member = true;
-        heartbeats.tellAll();
+        heartbeats.subscriptionsChanged();
     }
 
     private synchronized void assign(Set<MessageQueue> wanted, Map<String, Filter> filters) {

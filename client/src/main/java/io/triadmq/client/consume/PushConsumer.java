@@ -486,7 +486,7 @@ public final class PushConsumer implements AutoCloseable {
     private void publishSubscriptions(Map<String, Filter> wanted) {
         topics = Ordered.copyOf(wanted);
         subscribedAt = Environment.current().currentTimeMillis();
-        heartbeats.tellAll();
+        heartbeats.subscriptionsChanged();
     }
 
     private void requireOpen() {

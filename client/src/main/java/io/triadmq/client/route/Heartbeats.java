@@ -123,6 +123,12 @@ public final class Heartbeats implements RouteListener {
                 .toList();
     }
 
+    /** As {@link #tellAll}, but ends the backoff from unreachable nodes. One may be back, and filter by the old subscriptions. */
+    public void subscriptionsChanged() {
+        unreachable.clear();
+        tellAll();
+    }
+
     /** Sends a heartbeat to all nodes now, because its content has changed. */
     public void tellAll() {
         version.incrementAndGet();

@@ -105,6 +105,24 @@ final class ClientOutageIT {
         });
     }
 
+    /** A node may be back, and let another member pass over the messages that only the new filter takes. */
+    @Test
+    void subscribe_triesANodeInSpiteOfTheBackoff() {
+        Simulation.run(1, simulation -> {
+            start(simulation, 1);
+            SimProcess process = process("concurrent");
+            PushConsumer consumer = process.call(this::startConcurrent);
+            cluster.nodes().forEach(Cluster.Node::crash);
+            sim.sleep(Duration.ofSeconds(20));
+            Map<Integer, Integer> attempts = process.attemptsByCode();
+            attempts.clear();
+
+            process.run(() -> consumer.subscribe("Orders", "paid"));
+
+            assertTrue(attempts.containsKey(RequestCode.HEART_BEAT), attempts::toString);
+        });
+    }
+
     @Test
     void locksAndCommits_shareRequests_andTheNextOwnerRepeatsNothing() {
         Simulation.run(1, simulation -> {
