@@ -375,7 +375,7 @@ public final class RouteCache {
             boolean skipsPolls = polls < FAST_POLLS && topic != null && isWatched.test(topic);
             int step = skipsPolls ? POLLS_PER_WATCHED_WAKE_UP - polls % POLLS_PER_WATCHED_WAKE_UP : 1;
             long pause = polls < FAST_POLLS ? step * TROUBLE_POLL_MILLIS : SLOW_POLL_MILLIS;
-            timer.schedule(() -> pollTrouble(brokerName, polls + step), pause, TimeUnit.MILLISECONDS);
+            var unused = timer.schedule(() -> pollTrouble(brokerName, polls + step), pause, TimeUnit.MILLISECONDS);
         }
     }
 
