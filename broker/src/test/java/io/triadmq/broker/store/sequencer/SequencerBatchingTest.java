@@ -13,6 +13,7 @@ import io.triadmq.broker.store.entry.SendResult;
 import io.triadmq.broker.store.model.ProducerStamp;
 import io.triadmq.broker.testing.Records;
 import io.triadmq.raftlog.AppendOutcome;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -270,9 +271,18 @@ final class SequencerBatchingTest extends SequencerFixture {
         }
         alone.apply();
         log.next().apply();
+        recordEntryLatency(farAway);
         for (int i = 9; i <= 16; i++) {
             send(i);
+            Thread.sleep(10); // Without the linger, the first send would leave alone.
         }
         assertTrue(log.next().tags().size() >= 2, "several go together, long before the limit");
+    }
+
+    /** The linger time follows the latency of entries, which is only microseconds with a manual log. */
+    private void recordEntryLatency(long nanos) throws ReflectiveOperationException {
+        Field linger = Sequencer.class.getDeclaredField("linger");
+        linger.setAccessible(true);
+        ((AdaptiveLinger) linger.get(sequencer)).answered(nanos);
     }
 }
