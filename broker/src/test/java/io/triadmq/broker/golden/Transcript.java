@@ -81,14 +81,15 @@ final class Transcript implements AutoCloseable {
 
     /** @return position of the message; -1 when it has none */
     long sends(String name, SendRequest request) {
-        long[] positions =
-                apply(name, Payloads.batch(now, List.of(request))).sends()[0].positions();
+        long[] positions = apply(name, Payloads.batch(driver.applier().state().featureLevel(), now, List.of(request)))
+                .sends()[0]
+                .positions();
         return positions.length == 0 ? -1 : positions[0];
     }
 
     void both(String name, List<SendRequest> requests, GroupCommand... all) {
         note(List.of(all));
-        apply(name, Payloads.batch(now, requests, all));
+        apply(name, Payloads.batch(driver.applier().state().featureLevel(), now, requests, all));
     }
 
     /** A change that a node makes by itself. */

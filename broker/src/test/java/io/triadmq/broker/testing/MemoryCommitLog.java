@@ -209,6 +209,10 @@ public final class MemoryCommitLog<R> implements CommitLog<R> {
         }
     }
 
+    /** This log has no corrupt entries. */
+    @Override
+    public void mend(long position) {}
+
     @Override
     public int readUpTo(long position, byte[] target) throws IOException, PositionGoneException {
         synchronized (stored) {

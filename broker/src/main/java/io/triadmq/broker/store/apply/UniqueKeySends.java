@@ -1,6 +1,7 @@
 package io.triadmq.broker.store.apply;
 
 import io.triadmq.broker.store.entry.MessageBatchCursor;
+import io.triadmq.broker.store.entry.RecordChecksum;
 import io.triadmq.broker.store.entry.SendResult;
 import io.triadmq.broker.store.entry.SendResult.Status;
 import io.triadmq.broker.store.index.IndexWriter;
@@ -87,7 +88,7 @@ final class UniqueKeySends {
         String key = found < 0 || length > UniqueKeyTable.MAX_KEY_BYTES
                 ? null
                 : new String(data, (int) (found >>> Integer.SIZE), length, StandardCharsets.UTF_8);
-        int bodyCrc = MessageRecord.bodyCrc(data, at);
+        int bodyCrc = RecordChecksum.bodyCrc(data, at);
         boolean repeated = key != null && message.messageCount() > 1 && !seen.add(bodyCrc + key);
         return new Part(key, bodyCrc, at, message.recordBytes(), message.tagHash(), repeated);
     }

@@ -2,6 +2,7 @@ package io.triadmq.broker.store.entry;
 
 import io.triadmq.broker.store.bytes.BigEndian;
 import io.triadmq.broker.store.bytes.ByteSink;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.NameChange;
 import io.triadmq.broker.store.model.ProducerStamp;
 import io.triadmq.protocol.message.MessageNames;
@@ -68,8 +69,13 @@ public final class MessageBatchEncoder {
 
     private final ByteSink heads = new ByteSink(4096);
     private final ByteSink behind = new ByteSink(4096);
+    private final FeatureLevel level;
     private int requests;
     private int recordBytes;
+
+    public MessageBatchEncoder(FeatureLevel level) {
+        this.level = level;
+    }
 
     /** @throws IllegalArgumentException if the request cannot be encoded or applied */
     public static void check(SendRequest request) {
@@ -201,6 +207,7 @@ public final class MessageBatchEncoder {
                 if (later != null) {
                     MessageRecord.setPhysicalOffset(payload, at, later.dueMillis());
                 }
+                RecordChecksum.extend(payload, at, level);
                 at += message.size();
             }
         }

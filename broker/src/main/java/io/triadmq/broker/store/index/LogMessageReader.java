@@ -6,6 +6,7 @@ import io.triadmq.broker.store.bytes.BigEndian;
 import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.entry.CommandCodec;
 import io.triadmq.broker.store.entry.MessageMove;
+import io.triadmq.broker.store.entry.RecordChecksum;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Move;
@@ -132,7 +133,8 @@ public final class LogMessageReader implements MessageReader {
         int at = 0;
         for (int i = 0; i < rows.size(); i++) {
             IndexRow row = rows.get(i);
-            if (!index.logTail().read(row.position(), bytes, at, row.size()) || !isIntact(row, bytes, at)) {
+            if (!index.logTail().read(row.position(), bytes, at, row.size())
+                    || !RecordChecksum.restoreAndVerify(bytes, at, row.size())) {
                 return null;
             }
             at += row.size();
@@ -189,39 +191,29 @@ public final class LogMessageReader implements MessageReader {
         if (missing != null) {
             throw missing;
         }
-        checkBodies(rows, bytes);
+        verifyRecords(rows, bytes);
         return bytes;
     }
 
-    /** Verifies the body checksums and repairs corrupt records, so that no consumer receives one. */
-    private void checkBodies(List<IndexRow> rows, byte[] bytes) throws IOException, PositionGoneException {
+    /** Verifies the checksums and repairs corrupt records, so that no consumer receives one. */
+    private void verifyRecords(List<IndexRow> rows, byte[] bytes) throws IOException, PositionGoneException {
         int at = 0;
         for (int i = 0; i < rows.size(); i++) {
             IndexRow row = rows.get(i);
-            if (!isIntact(row, bytes, at)) {
+            if (!RecordChecksum.restoreAndVerify(bytes, at, row.size())) {
                 log.mend(row.position());
                 try {
                     log.read(row.position(), bytes, at, row.size());
                 } catch (ArchiveReadException e) {
                     throw e.after(at);
                 }
-                if (!isIntact(row, bytes, at)) {
+                if (!RecordChecksum.restoreAndVerify(bytes, at, row.size())) {
                     throw new IOException("the record at position " + row.position()
-                            + " fails its body checksum, although its log entry is intact");
+                            + " fails its checksum, although its log entry is intact");
                 }
             }
             at += row.size();
         }
-    }
-
-    private static boolean isIntact(IndexRow row, byte[] bytes, int at) {
-        int end = at + row.size();
-        int bodyAt = MessageRecord.bodyAt(bytes, at);
-        if (MessageRecord.totalSize(bytes, at) != row.size() || bodyAt > end) {
-            return false;
-        }
-        int length = MessageRecord.bodyLength(bytes, at);
-        return length >= 0 && length <= end - bodyAt && MessageRecord.isBodyIntact(bytes, at);
     }
 
     /** Returns the records as consumers receive them. Usually modifies and returns {@code bytes} itself. */
@@ -310,6 +302,13 @@ public final class LogMessageReader implements MessageReader {
     @Override
     public @Nullable Located locate(long position) throws IOException {
         byte[] record = readCandidate(position);
+        Located located = locate(position, record);
+        return located == null && record == null && repair(position)
+                ? locate(position, readCandidate(position))
+                : located;
+    }
+
+    private @Nullable Located locate(long position, byte @Nullable [] record) throws IOException {
         QueueId queue = record == null ? queueNamedAt(position) : queueOf(record, position);
         if (queue == null || topics.isDeleted(queue.topicId())) {
             return null;
@@ -370,7 +369,7 @@ public final class LogMessageReader implements MessageReader {
         if (leasedFrom == null) {
             return readAt(newer.position());
         }
-        return topics.get(leasedFrom.topicId()) == null ? null : readCandidate(newer.position());
+        return topics.get(leasedFrom.topicId()) == null ? null : readIntact(newer.position());
     }
 
     /**
@@ -449,14 +448,28 @@ public final class LogMessageReader implements MessageReader {
     @Override
     public byte @Nullable [] readIntact(long position) throws IOException {
         byte[] record = readCandidate(position);
-        if (record != null && !MessageRecord.isBodyIntact(record, 0)) {
-            log.mend(log.isLocal(position) ? readable(position) : index.placeOf(position));
-            record = readCandidate(position);
-            if (record != null && !MessageRecord.isBodyIntact(record, 0)) {
-                throw new IOException("the message at position " + position + " fails its body checksum");
+        return record == null && repair(position) ? readCandidate(position) : record;
+    }
+
+    /**
+     * Verifies the log entry of a message that was not found, and repairs it if needed. Only the entry's checksum tells a corrupt
+     * message from a position that never had one.
+     *
+     * @return false if the local log has no such entry
+     */
+    private boolean repair(long position) throws IOException {
+        long place = log.isLocal(position) ? readable(position) : index.placeOf(position);
+        if (!log.isLocal(place) || isGone(place) || place >= appliedEnd.getAsLong()) {
+            return false;
+        }
+        try {
+            log.mend(place);
+        } catch (IOException e) {
+            if (log.isLocal(place)) { // otherwise retention has just deleted the segment
+                throw e;
             }
         }
-        return record;
+        return true;
     }
 
     /**
@@ -469,7 +482,7 @@ public final class LogMessageReader implements MessageReader {
     }
 
     private @Nullable QueueId queueOfRecordAt(long position) throws IOException {
-        byte[] record = readCandidate(position);
+        byte[] record = readIntact(position);
         return record == null ? null : queueOf(record, position);
     }
 
@@ -510,7 +523,7 @@ public final class LogMessageReader implements MessageReader {
         }
     }
 
-    /** Bytes at a position that look like a record; null when they do not, or are not there. */
+    /** Bytes at a position that look like an intact record; null when they do not, or are not there. */
     private byte @Nullable [] readCandidate(long position) throws IOException {
         long place = log.isLocal(position) || index.copies.queueOfMove(position) != null
                 ? position
@@ -543,7 +556,7 @@ public final class LogMessageReader implements MessageReader {
             if (log.readUpTo(position, record) < size) {
                 return null;
             }
-            return MessageRecord.defect(record, 0, size) == null ? record : null;
+            return RecordChecksum.restoreAndVerify(record, 0, size) ? record : null;
         } catch (PositionGoneException e) {
             return null;
         }

@@ -1,5 +1,6 @@
 package io.triadmq.broker.store.inspection;
 
+import io.triadmq.broker.store.entry.RecordChecksum;
 import io.triadmq.broker.store.index.StoredIndex;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.protocol.message.MessageProperties;
@@ -42,8 +43,8 @@ final class RowCheck {
         if (size != record.length) {
             return "the message has " + size + " bytes";
         }
-        if (!MessageRecord.isBodyIntact(record, 0)) {
-            return "the body does not match its checksum";
+        if (!RecordChecksum.restoreAndVerify(record, 0, size)) {
+            return "the message does not match its checksum";
         }
         String tag = MessageProperties.get(MessageRecord.properties(record, 0), PropertyName.TAGS);
         if (TagExpression.hash(tag) != row.tagHash()) {

@@ -133,4 +133,7 @@ public record Feature(int level) {
 
     /** The commands and the rows that record where consumer groups start, which filters they read with, and why they fail. */
     public static final Feature CONSUMPTION_HISTORY = new Feature(7);
+
+    /** Stored records whose checksum covers all their bytes. An older node would take them for corrupt. */
+    public static final Feature EXTENDED_CHECKSUMS = new Feature(7);
 }

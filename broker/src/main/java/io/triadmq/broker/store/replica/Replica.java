@@ -190,7 +190,7 @@ public final class Replica implements AutoCloseable {
             CommitLog<EntryAnswer> log = opener.open(config.log(), applier);
             started.complete(log);
             clock.attach(log, applier::timeSteps, applier.state().featureLevel());
-            sequencer.attach(log);
+            sequencer.attach(log, applier.state().featureLevel());
             log.attach(new StallHandling(config.clientAddress(), sequencer, leadership));
             StateFlusher flusher =
                     new StateFlusher(name, store, log::force, store::hasRoomToFlush, config.flushInterval(), onBroken);

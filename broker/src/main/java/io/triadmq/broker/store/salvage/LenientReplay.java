@@ -11,7 +11,9 @@ import io.triadmq.broker.store.entry.MessageBatchCursor;
 import io.triadmq.broker.store.entry.MessageBatchEncoder;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
+import io.triadmq.broker.store.entry.RecordChecksum;
 import io.triadmq.broker.store.entry.SendRequest;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.Timer;
 import io.triadmq.broker.store.model.TopicSettings;
@@ -48,7 +50,7 @@ final class LenientReplay {
     private final LongPredicate unseen;
     private final SortedMap<Long, Long> ends;
     private final CommandCodec codec = new CommandCodec();
-    private final MessageBatchEncoder encoder = new MessageBatchEncoder();
+    private final MessageBatchEncoder encoder = new MessageBatchEncoder(() -> FeatureLevel.FIRST);
 
     /** By the topic ids in the log. */
     private final Map<Integer, String> names = new HashMap<>();
@@ -101,6 +103,7 @@ final class LenientReplay {
             for (int i = 0; i < batch.messageCount(); i++) {
                 batch.nextMessage();
                 byte[] record = Arrays.copyOfRange(payload, batch.recordAt(), batch.end());
+                RecordChecksum.restore(record, 0);
                 String topic = MessageRecord.topic(record, 0);
                 names.put(batch.topicId(), topic);
                 List<Long> keys = batch.untilResolved() ? List.of(batch.orderKey()) : List.of();
@@ -209,6 +212,7 @@ final class LenientReplay {
         if (unseen.test(original) && copies.putIfAbsent(original, position) == null) {
             byte[] record = new byte[bytes.remaining()];
             bytes.duplicate().get(record);
+            RecordChecksum.restore(record, 0);
             Map<String, String> properties = MessageProperties.parse(MessageRecord.properties(record, 0));
             String producers = mayBeHalf ? properties.get(PropertyName.PRODUCER_GROUP) : null;
             send(

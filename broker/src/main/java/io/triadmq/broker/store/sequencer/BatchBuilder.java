@@ -3,6 +3,7 @@ package io.triadmq.broker.store.sequencer;
 import io.triadmq.broker.store.entry.CommandCodec;
 import io.triadmq.broker.store.entry.MessageBatchEncoder;
 import io.triadmq.broker.store.entry.SendRequest;
+import io.triadmq.broker.store.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,7 +22,7 @@ final class BatchBuilder {
     private final Window window;
     private final int maxEntryBytes;
     private final Consumer<Pending> refuse;
-    private final MessageBatchEncoder encoder = new MessageBatchEncoder();
+    private final MessageBatchEncoder encoder;
 
     private List<Pending.Send> sends = new ArrayList<>();
     private List<Pending.Command> commands = new ArrayList<>();
@@ -34,7 +35,13 @@ final class BatchBuilder {
     record Entry(List<Pending.Send> sends, List<Pending.Command> commands, byte[] payload) {}
 
     /** @param refuse answers a request that cannot go on in its term */
-    BatchBuilder(MessagePassingQueue<Pending> waiting, Window window, int maxEntryBytes, Consumer<Pending> refuse) {
+    BatchBuilder(
+            MessagePassingQueue<Pending> waiting,
+            Window window,
+            int maxEntryBytes,
+            FeatureLevel level,
+            Consumer<Pending> refuse) {
+        this.encoder = new MessageBatchEncoder(level);
         this.waiting = waiting;
         this.window = window;
         this.maxEntryBytes = maxEntryBytes;

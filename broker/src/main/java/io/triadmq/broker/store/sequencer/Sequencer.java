@@ -8,6 +8,7 @@ import io.triadmq.broker.store.entry.MessageBatchEncoder;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.entry.SendResult;
 import io.triadmq.broker.store.entry.TimeCommand;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.ProducerStamp;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.AppendOutcome;
@@ -88,6 +89,7 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
     private final BatchBuilder batchBuilder;
     private final Appender appender;
     private final LogClock clock;
+    private volatile FeatureLevel level = () -> FeatureLevel.FIRST;
 
     /**
      * @param maxRequestBytes largest request that the log can take
@@ -122,13 +124,15 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
                 Math.min(QUEUE_CHUNK, limits.maxWaitingRequests() / 2), limits.maxWaitingRequests());
         this.window = new Window(limits);
         this.linger = new AdaptiveLinger(limits.maxGatherNanos(), cpuIsScarce);
-        this.batchBuilder = new BatchBuilder(waiting, window, limits.maxEntryBytes(), this::refuse);
+        this.batchBuilder =
+                new BatchBuilder(waiting, window, limits.maxEntryBytes(), () -> level.current(), this::refuse);
         this.appender = new Appender(clock, window, linger, this::wakeIfUseful);
         this.thread = Environment.current().newThread("sequencer-" + name, this::run);
     }
 
     /** Starts the thread. Until then everything is refused or waits. */
-    public void attach(CommitLog<EntryAnswer> commitLog) {
+    public void attach(CommitLog<EntryAnswer> commitLog, FeatureLevel featureLevel) {
+        level = featureLevel;
         appender.attach(commitLog);
         ended = new CompletableFuture<>();
         thread.start();

@@ -48,7 +48,7 @@ public interface MessageReader {
     @Nullable
     Located locate(long position) throws IOException;
 
-    /** The bytes of a record as they are stored; null when it is gone. */
+    /** The bytes of a record as they are stored, but with the wire's checksum; null when it is gone. */
     byte @Nullable [] readIntact(long position) throws IOException;
 
     /**

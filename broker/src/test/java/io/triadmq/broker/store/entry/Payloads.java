@@ -1,5 +1,6 @@
 package io.triadmq.broker.store.entry;
 
+import io.triadmq.broker.store.model.FeatureLevel;
 import java.util.Arrays;
 import java.util.List;
 
@@ -12,7 +13,11 @@ public final class Payloads {
 
     /** Encodes send requests, followed by optional commands. */
     public static byte[] batch(long logTime, List<SendRequest> requests, GroupCommand... commands) {
-        MessageBatchEncoder encoder = new MessageBatchEncoder();
+        return batch(() -> FeatureLevel.FIRST, logTime, requests, commands);
+    }
+
+    public static byte[] batch(FeatureLevel level, long logTime, List<SendRequest> requests, GroupCommand... commands) {
+        MessageBatchEncoder encoder = new MessageBatchEncoder(level);
         requests.forEach(encoder::add);
         return encoder.encode(requests, encoded(commands), logTime);
     }

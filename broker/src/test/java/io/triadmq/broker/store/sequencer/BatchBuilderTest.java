@@ -9,6 +9,7 @@ import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
 import io.triadmq.broker.store.entry.SendRequest;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.protocol.message.MessageRecordBuilder;
 import java.util.List;
@@ -25,7 +26,8 @@ final class BatchBuilderTest {
     @Test
     void entry_isStamped_whenItsRequestsAreKnown() {
         MpscChunkedArrayQueue<Pending> waiting = new MpscChunkedArrayQueue<>(8, 64);
-        BatchBuilder batchBuilder = new BatchBuilder(waiting, new Window(LIMITS), 5_000, refused -> {});
+        BatchBuilder batchBuilder =
+                new BatchBuilder(waiting, new Window(LIMITS), 5_000, () -> FeatureLevel.KNOWN, refused -> {});
         GroupCommand command = new MetadataCommand.DeleteTopic("t");
         waiting.offer(new Pending.Command(TERM, command, new CommandCodec().encode(command), outcome -> {}));
         AtomicBoolean stamped = new AtomicBoolean();
@@ -46,7 +48,8 @@ final class BatchBuilderTest {
 
     private static int sendsThatJoin(GroupCommand command) {
         MpscChunkedArrayQueue<Pending> waiting = new MpscChunkedArrayQueue<>(8, 64);
-        BatchBuilder batchBuilder = new BatchBuilder(waiting, new Window(LIMITS), 5_000, refused -> {});
+        BatchBuilder batchBuilder =
+                new BatchBuilder(waiting, new Window(LIMITS), 5_000, () -> FeatureLevel.KNOWN, refused -> {});
         waiting.offer(new Pending.Command(TERM, command, new CommandCodec().encode(command), outcome -> {}));
         SendRequest.Message message = new SendRequest.Message(new MessageRecordBuilder().build(), 0);
         SendRequest send = new SendRequest(new QueueId(1, 0), List.of(message), null);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.entry.SendResult;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.testing.Records;
 import io.triadmq.raftlog.AppendOutcome;
@@ -44,7 +45,7 @@ abstract class SequencerFixture {
     }
 
     void lead() throws InterruptedException {
-        sequencer.attach(log);
+        sequencer.attach(log, () -> FeatureLevel.KNOWN);
         sequencer.leaderStarted(TERM, 0);
         ManualLog.Append start = log.next();
         assertEquals(List.of(new GroupCommand.StartTerm(TERM, "n0", "h:1", 1)), start.commands());

@@ -10,6 +10,7 @@ import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.entry.SendResult;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.testing.Records;
 import io.triadmq.raftlog.AppendOutcome;
 import io.triadmq.raftlog.AppendOutcome.Reason;
@@ -66,7 +67,7 @@ final class SequencerTest extends SequencerFixture {
 
     @Test
     void logTime_neverFalls_whateverTheClock() throws Exception {
-        sequencer.attach(log);
+        sequencer.attach(log, () -> FeatureLevel.KNOWN);
         sequencer.leaderStarted(TERM, 9_000);
         ManualLog.Append start = log.next();
         assertEquals(9_000, start.logTime(), "the log was ahead of this clock");
@@ -85,7 +86,7 @@ final class SequencerTest extends SequencerFixture {
 
     @Test
     void sendOnFollower_isRefusedWithTheLeader() throws Exception {
-        sequencer.attach(log);
+        sequencer.attach(log, () -> FeatureLevel.KNOWN);
         AppendOutcome<SendResult> outcome = get(send(1));
         AppendOutcome.Refused<SendResult> refused = assertInstanceOf(AppendOutcome.Refused.class, outcome);
         assertEquals(Reason.NOT_LEADER, refused.reason());
@@ -119,7 +120,7 @@ final class SequencerTest extends SequencerFixture {
         sequencer.leaderStopped(TERM);
         sequencer.leaderStarted(TERM + 1, 0);
         CompletableFuture<AppendOutcome<SendResult>> current = send(2);
-        sequencer.attach(log);
+        sequencer.attach(log, () -> FeatureLevel.KNOWN);
         log.next().apply();
         ManualLog.Append append = log.next();
         assertEquals(List.of(2), append.tags());
@@ -131,7 +132,7 @@ final class SequencerTest extends SequencerFixture {
 
     @Test
     void firstEntryOfATerm_isTriedAgain_andComesBeforeAllOthers() throws Exception {
-        sequencer.attach(log);
+        sequencer.attach(log, () -> FeatureLevel.KNOWN);
         sequencer.leaderStarted(TERM, 0);
         CompletableFuture<AppendOutcome<SendResult>> outcome = send(1);
         log.next().refuse(Reason.BUSY);
@@ -230,7 +231,7 @@ final class SequencerTest extends SequencerFixture {
 
     @Test
     void badRequest_isTheCallersBug() {
-        sequencer.attach(log);
+        sequencer.attach(log, () -> FeatureLevel.KNOWN);
         SendRequest empty = new SendRequest(QUEUE, List.of(), null);
         assertThrows(IllegalArgumentException.class, () -> sequencer.send(empty, outcome -> {}));
         SendRequest tooLarge = Records.request("t", QUEUE, null, 0, "x".repeat(10_000));

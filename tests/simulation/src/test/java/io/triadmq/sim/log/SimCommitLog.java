@@ -159,6 +159,10 @@ final class SimCommitLog<R> implements CommitLog<R> {
         }
     }
 
+    /** This log has no corrupt entries. */
+    @Override
+    public void mend(long position) {}
+
     @Override
     public int readUpTo(long position, byte[] target) throws PositionGoneException {
         return disk.read(position, target, 0, target.length);

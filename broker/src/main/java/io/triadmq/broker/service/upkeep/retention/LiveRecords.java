@@ -8,6 +8,7 @@ import io.triadmq.broker.store.entry.DelayCommand;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.LeaseCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
+import io.triadmq.broker.store.entry.RecordChecksum;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.HalfMessage;
@@ -255,7 +256,7 @@ public final class LiveRecords {
                 holder,
                 done -> propose(
                         new GroupCommand.CopyRecord(
-                                position, visibleAt, queue, present(messages.readIntact(position)), 0),
+                                position, visibleAt, queue, forLog(messages.readIntact(position)), 0),
                         done));
     }
 
@@ -297,17 +298,18 @@ public final class LiveRecords {
                                         one.group(),
                                         one.queue(),
                                         row,
-                                        present(messages.read(one.queue(), List.of(row))),
+                                        forLog(messages.read(one.queue(), List.of(row))),
                                         0),
                                 done);
                     }
                 });
     }
 
-    private static ByteBuffer present(byte @Nullable [] record) throws IOException {
+    private ByteBuffer forLog(byte @Nullable [] record) throws IOException {
         if (record == null || record.length == 0) {
             throw new IOException("the record is missing");
         }
+        RecordChecksum.extend(record, 0, featureLevel);
         return ByteBuffer.wrap(record);
     }
 

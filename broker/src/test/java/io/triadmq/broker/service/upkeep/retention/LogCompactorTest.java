@@ -3,6 +3,7 @@ package io.triadmq.broker.service.upkeep.retention;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.service.messaging.pull.QueueReader;
@@ -32,10 +33,12 @@ import io.triadmq.broker.testing.TestReplica;
 import io.triadmq.broker.testing.TestRetention;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.message.MessageProperties;
+import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.MessageRecordBuilder;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.message.SystemTopic;
+import io.triadmq.raftlog.CommittedEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -333,6 +336,36 @@ final class LogCompactorTest {
                 1,
                 StoredMessage.decodeAll(replica.replica().reader().read(orders, List.of(kept)))
                         .size());
+    }
+
+    @Test
+    void copiesOfUnreadAndLeasedMessages_areNotServedWithCorruptProperties() throws Exception {
+        start(7);
+        send("orders", orders, "held", null, null);
+        send("%DLQ%billing", dead, "unread", null, null);
+        replica.propose(
+                new LeaseCommand.TakeMessages("billing", orders, 1, MONTH.toMillis(), 0, 1, List.of(0L), List.of()));
+        traffic(3 * SEGMENTS);
+        List<IndexRow> kept =
+                List.of(replica.state().shared().lease("billing", orders, 0).kept());
+        assertTrue(MessageRecord.isBodyIntact(replica.replica().reader().read(orders, kept), 0));
+        assertEquals(List.of("unread"), bodies(dead));
+
+        corrupt("id-held");
+        corrupt("id-unread");
+
+        assertThrows(IOException.class, () -> replica.replica().reader().read(orders, kept));
+        List<IndexRow> unread = replica.state().index().scan(dead, 0, 1);
+        assertThrows(IOException.class, () -> replica.replica().reader().read(dead, unread));
+    }
+
+    private void corrupt(String text) {
+        for (CommittedEntry entry : stored.entries()) {
+            int at = new String(entry.payload(), StandardCharsets.ISO_8859_1).indexOf(text);
+            if (at >= 0) {
+                entry.payload()[at] ^= 1;
+            }
+        }
     }
 
     @Test
