@@ -70,8 +70,7 @@ public enum PlantedBug {
             new Patch.OnResult("raftlog.segment.EntryCursor", "look", "crcMatches", "matches"),
             new Patch.OnResult("raftlog.segment.EntryDecoder", "check", "crcMatches", "matches"),
             new Patch.OnResult("raftlog.segment.RangeCheck", "endEntry", "crcMatches", "matches"),
-            new Patch.OnResult("broker.store.index.LogMessageReader", "readIntact", "isBodyIntact", "matches"),
-            new Patch.OnResult("broker.store.index.LogMessageReader", "isIntact", "isBodyIntact", "matches")),
+            new Patch.OnResult("broker.store.entry.RecordChecksum", "restoreAndVerify", "isBodyIntact", "matches")),
 
     /** A node truncates the last entries of its log when it starts, although they may be committed. */
     DROP_TAIL(
