@@ -301,14 +301,12 @@ public final class LogMessageReader implements MessageReader {
 
     @Override
     public @Nullable Located locate(long position) throws IOException {
-        byte[] record = readCandidate(position);
-        Located located = locate(position, record);
-        return located == null && record == null && repair(position)
-                ? locate(position, readCandidate(position))
-                : located;
+        Located located = tryLocate(position);
+        return located == null && repair(position) ? tryLocate(position) : located;
     }
 
-    private @Nullable Located locate(long position, byte @Nullable [] record) throws IOException {
+    private @Nullable Located tryLocate(long position) throws IOException {
+        byte[] record = readCandidate(position);
         QueueId queue = record == null ? queueNamedAt(position) : queueOf(record, position);
         if (queue == null || topics.isDeleted(queue.topicId())) {
             return null;

@@ -148,6 +148,14 @@ final class CorruptRecordIT {
         assertTrue(MessageRecord.isBodyIntact(pull(row(0)), 0));
     }
 
+    @Test
+    void beforeLevelSeven_sendBack_findsAMessageWithACorruptTopic() throws Exception {
+        raiseLevel(6);
+        long position = send();
+
+        assertSurvivesFlip(position, MessageRecord.topicAt(RECORD, 0), () -> find(position));
+    }
+
     private void assertSurvivesFlip(long position, int offset, Callable<byte[]> read) throws Exception {
         byte[] expected = read.call();
         assertTrue(MessageRecord.isBodyIntact(expected, 0), "clients verify the body's checksum");
