@@ -29,7 +29,11 @@ public final class RecordChecksum {
     /** The body's checksum as the wire has it. */
     public static int bodyCrc(byte[] data, int at) {
         int field = MessageRecord.bodyCrc(data, at);
-        return (field & EXTENDED) == 0 ? field : field ^ mask(data, at);
+        return isExtended(data, at) ? field ^ mask(data, at) : field;
+    }
+
+    public static boolean isExtended(byte[] data, int at) {
+        return (MessageRecord.bodyCrc(data, at) & EXTENDED) != 0;
     }
 
     /** Restores the wire's checksum in place. */

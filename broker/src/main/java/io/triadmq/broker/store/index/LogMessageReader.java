@@ -24,6 +24,7 @@ import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.message.SystemTopic;
+import io.triadmq.protocol.message.TagExpression;
 import io.triadmq.raftlog.PositionGoneException;
 import java.io.IOException;
 import java.util.List;
@@ -200,7 +201,9 @@ public final class LogMessageReader implements MessageReader {
         int at = 0;
         for (int i = 0; i < rows.size(); i++) {
             IndexRow row = rows.get(i);
-            if (!RecordChecksum.restoreAndVerify(bytes, at, row.size())) {
+            boolean bodyOnly = !RecordChecksum.isExtended(bytes, at);
+            if (!RecordChecksum.restoreAndVerify(bytes, at, row.size())
+                    || (bodyOnly && !hasIndexedTag(row, bytes, at))) {
                 log.mend(row.position());
                 try {
                     log.read(row.position(), bytes, at, row.size());
@@ -214,6 +217,12 @@ public final class LogMessageReader implements MessageReader {
             }
             at += row.size();
         }
+    }
+
+    /** A consumer that filters by tag would skip a message whose tag is corrupt. */
+    private static boolean hasIndexedTag(IndexRow row, byte[] bytes, int at) {
+        String tag = MessageProperties.get(MessageRecord.properties(bytes, at), PropertyName.TAGS);
+        return TagExpression.hash(tag) == row.tagHash();
     }
 
     /** Returns the records as consumers receive them. Usually modifies and returns {@code bytes} itself. */

@@ -119,6 +119,8 @@ final class CorruptRecordIT {
         raiseLevel(7);
         long position = send();
         byte[] expected = pull(row(0));
+        send();
+        byte[] intact = pull(row(1));
         group.stop(1);
         group.stop(2);
 
@@ -126,6 +128,7 @@ final class CorruptRecordIT {
 
         assertThrows(IOException.class, () -> pull(row(0)));
         assertThrows(IOException.class, () -> find(position), "a send-back must not hear that the message is gone");
+        assertArrayEquals(intact, pull(row(1)), "other messages are still served");
         group.start(1);
         group.awaitLeader();
         assertArrayEquals(expected, pull(row(0)));
@@ -154,6 +157,16 @@ final class CorruptRecordIT {
         long position = send();
 
         assertSurvivesFlip(position, MessageRecord.topicAt(RECORD, 0), () -> find(position));
+    }
+
+    @Test
+    void beforeLevelSeven_pull_getsTheTagAsItWasSent() throws Exception {
+        raiseLevel(6);
+        long first = send();
+        long second = send();
+
+        assertSurvivesFlip(first, RECORD.length - "paid ".length(), () -> pull(row(0)));
+        assertSurvivesFlip(second, RECORD.length - "TAGS paid ".length(), () -> pull(row(1)));
     }
 
     private void assertSurvivesFlip(long position, int offset, Callable<byte[]> read) throws Exception {
