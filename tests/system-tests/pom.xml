@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.triadmq</groupId>
         <artifactId>triadmq</artifactId>
-        <version>0.6.0</version>
+        <version>0.7.0</version>
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
@@ -108,7 +108,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-client-4.3.2</artifactId>
-                    <version>0.6.0</version>
+                    <version>0.7.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -116,7 +116,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-client-4.9.8</artifactId>
-                    <version>0.6.0</version>
+                    <version>0.7.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -124,7 +124,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-client-5.5.0</artifactId>
-                    <version>0.6.0</version>
+                    <version>0.7.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -132,7 +132,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>grpc-sdk-5.2.2</artifactId>
-                    <version>0.6.0</version>
+                    <version>0.7.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -140,7 +140,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-mqadmin-5.5.0</artifactId>
-                    <version>0.6.0</version>
+                    <version>0.7.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

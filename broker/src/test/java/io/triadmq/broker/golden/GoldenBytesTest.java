@@ -169,6 +169,10 @@ final class GoldenBytesTest {
                 "passedOver":{"queues":{},"missedBy":[],"lastMillis":0}}}}"""));
     }
 
+    private static void levelEight(Transcript log) {
+        log.commands("raise", new GroupCommand.RaiseFeatureLevel(8));
+    }
+
     private static void consumptionHistory(Transcript log) {
         log.commands("topic for a history", new MetadataCommand.PutTopic(Records.topic("Stories", 1), false));
         QueueId queue = new QueueId(log.topicId("Stories"), 0);
@@ -449,6 +453,8 @@ final class GoldenBytesTest {
             assertHistory(6, log.take());
             levelSeven(log);
             assertHistory(7, log.take());
+            levelEight(log);
+            assertHistory(8, log.take());
             return log.commandsUsed();
         }
     }

@@ -24,9 +24,10 @@ public enum Release {
     V0_2_0("871c7da0", 3),
     V0_3_0("390f2722", 4),
     V0_4_0("e0d672c6", 5),
-    V0_5_0("52b526c4", 6);
+    V0_5_0("52b526c4", 6),
+    V0_6_0("3353e37a", 7);
 
-    public static final Release LAST = V0_5_0;
+    public static final Release LAST = V0_6_0;
 
     /** Names a directory with a built checkout for each commit, to be used instead. */
     private static final String PROPERTY = "triad.releases";

@@ -79,6 +79,12 @@ final class ReleasedStoresIT {
     }
 
     @Test
+    @Tag("release")
+    void backupOfTheFifthRelease_isRestoredWhole() throws Exception {
+        assertBackupIsRestoredWhole(Release.V0_5_0);
+    }
+
+    @Test
     void backupOfTheLastRelease_isRestoredWhole() throws Exception {
         assertBackupIsRestoredWhole(Release.LAST);
     }
@@ -96,6 +102,12 @@ final class ReleasedStoresIT {
     @Tag("long")
     void archiveOfTheFourthRelease_isRestoredWhole() throws Exception {
         assertArchiveIsRestoredWhole(Release.V0_4_0);
+    }
+
+    @Test
+    @Tag("long")
+    void archiveOfTheFifthRelease_isRestoredWhole() throws Exception {
+        assertArchiveIsRestoredWhole(Release.V0_5_0);
     }
 
     @Test

@@ -64,6 +64,12 @@ final class RollingUpgradeIT {
 
     @Test
     @Tag("long")
+    void secureClusterOfTheFifthRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
+        upgradeArchivedCluster(Release.V0_5_0);
+    }
+
+    @Test
+    @Tag("long")
     void secureClusterOfTheFourthRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
         upgradeArchivedCluster(Release.V0_4_0);
     }
