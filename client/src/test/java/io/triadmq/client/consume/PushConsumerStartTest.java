@@ -9,9 +9,13 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
+import io.triadmq.client.SharedListener;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.TriadClientException;
+import io.triadmq.client.testing.FakeCluster;
 import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.message.TagExpression;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -234,6 +238,86 @@ final class PushConsumerStartTest extends PushConsumerFixture {
 
     private static void unwatchLog(ListAppender<ILoggingEvent> log) {
         ((Logger) LoggerFactory.getLogger("io.triadmq.client")).detachAppender(log);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "paid,refunded",
+                "paid, refunded",
+                "paid|refunded",
+                "paid ||| refunded",
+                "paid;refunded",
+                "paid，refunded",
+                "[paid, refunded]",
+                "\"paid || refunded\""
+            })
+    void tagsWithAnotherSeparator_areWarnedOf_andKeepTheirMeaning(String tags) {
+        String literalTag = TagExpression.parse(tags).tags().stream()
+                .filter(tag -> !tag.equals("paid"))
+                .findFirst()
+                .orElseThrow();
+        producer.send(new Message(TOPIC, bytes("other")).withTag("refunded").withShardingKey("key"));
+        producer.send(new Message(TOPIC, bytes("literal")).withTag(literalTag).withShardingKey("key"));
+        ListAppender<ILoggingEvent> log = watchLog();
+        try (PushConsumer consumer = builder().subscribe(TOPIC, tags).threads(1).start(this::take)) {
+            await(() -> !received.isEmpty());
+            assertEquals("literal", text(received.element()));
+            assertEquals(1, tagWarnings(log), () -> lines(log, Level.WARN).toString());
+        } finally {
+            unwatchLog(log);
+        }
+    }
+
+    @Test
+    void everyWayToSubscribe_warnsOfAComma_butNotOfCorrectTags() {
+        String wrong = "paid,refunded";
+        ListAppender<ILoggingEvent> log = watchLog();
+        try (PushConsumer push = builder().subscribe(TOPIC, "paid || refunded").start(this::take);
+                PullConsumer pull = PullConsumer.builder("assigning")
+                        .nameServers(cluster.nameServers())
+                        .build()) {
+            assertEquals(0, tagWarnings(log));
+            push.subscribe(TOPIC, wrong);
+            pull.assign(List.of(new MessageQueue(TOPIC, FakeCluster.GROUP, 0)), wrong);
+            PullConsumer.builder("polling")
+                    .nameServers(cluster.nameServers())
+                    .subscribe(TOPIC, wrong)
+                    .build()
+                    .close();
+            SharedConsumer.builder("sharing")
+                    .nameServers(cluster.nameServers())
+                    .subscribe(TOPIC, wrong)
+                    .start(message -> SharedListener.Result.SUCCESS)
+                    .close();
+            assertEquals(4, tagWarnings(log));
+        } finally {
+            unwatchLog(log);
+        }
+    }
+
+    @Test
+    void tagsInTheWrongEncoding_areWarnedOf() {
+        String tags = "已支付 || Köln";
+        String misread = new String(tags.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        ListAppender<ILoggingEvent> log = watchLog();
+        try (PushConsumer consumer = builder().subscribe(TOPIC, tags).start(this::take)) {
+            consumer.subscribe(TOPIC, "Köln");
+            consumer.subscribe(TOPIC, misread);
+            List<String> warnings = lines(log, Level.WARN).stream()
+                    .filter(line -> line.contains("whole tag"))
+                    .toList();
+            assertEquals(1, warnings.size(), warnings::toString);
+            assertTrue(warnings.get(0).endsWith(tags), warnings::toString);
+        } finally {
+            unwatchLog(log);
+        }
+    }
+
+    private static long tagWarnings(ListAppender<ILoggingEvent> log) {
+        return lines(log, Level.WARN).stream()
+                .filter(line -> line.contains(TOPIC) && line.endsWith("paid || refunded"))
+                .count();
     }
 
     @Test

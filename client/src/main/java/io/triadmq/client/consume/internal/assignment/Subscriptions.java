@@ -80,7 +80,7 @@ public final class Subscriptions {
 
     /**
      * Has the brokers validate the SQL92 filters, so that a wrong filter fails at once instead of delivering nothing.
-     * Skips unreachable brokers, because a consumer may start before them.
+     * Skips unreachable brokers, because a consumer may start before them. Warns of tag filters that look mistyped.
      *
      * @throws IllegalArgumentException if a broker rejects a filter
      */
@@ -88,6 +88,8 @@ public final class Subscriptions {
         filters.forEach((topic, filter) -> {
             if (filter.isSql()) {
                 check(runtime, group, topic, filter);
+            } else {
+                MistypedTags.warn(group, topic, filter);
             }
         });
     }
