@@ -1,14 +1,15 @@
 package io.triadmq.spring.internal;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Declares the keys below {@code triadmq.listener.groups.GROUP}, for the starter and for IDEs. A component replaces the attribute of
  * {@code TriadListener}, or the {@code triadmq.listener} property, that has its name. Null means that the key is not set.
  *
- * @param topic Topics of the only method, separated by commas.
- * @param tags Tag filter of the only method.
+ * @param topic Topics of the only method, as a list or separated by commas.
+ * @param tags Tags of the only method, as a list or separated by ||.
  * @param sql SQL filter of the only method.
  * @param orderly Whether each queue is delivered in order.
  * @param keysInParallel Whether the keys of a queue are processed at the same time.
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param broadcasting Whether every process gets all messages.
  * @param once Whether a call runs in a transaction that skips duplicates.
  * @param batched Whether waiting messages share a transaction.
- * @param batchMillis Milliseconds after which a shared transaction commits.
+ * @param batchMillis Time after which a shared transaction commits; milliseconds if it has no unit.
  * @param batchSize Most messages in a call of a method that takes lists.
  * @param threads Most calls at a time.
  * @param maxRetries Retries before a message becomes a dead letter.
@@ -32,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxPullPause Longest pause between the pulls of a queue.
  */
 public record GroupProperties(
-        @Nullable String topic,
-        @Nullable String tags,
+        @Nullable List<String> topic,
+        @Nullable List<String> tags,
         @Nullable String sql,
         @Nullable Boolean orderly,
         @Nullable Boolean keysInParallel,
@@ -42,7 +43,7 @@ public record GroupProperties(
         @Nullable Boolean broadcasting,
         @Nullable Boolean once,
         @Nullable Boolean batched,
-        @Nullable Integer batchMillis,
+        @Nullable Duration batchMillis,
         @Nullable Integer batchSize,
         @Nullable Integer threads,
         @Nullable Integer maxRetries,
@@ -54,4 +55,6 @@ public record GroupProperties(
         @Nullable Duration suspendTime,
         @Nullable Duration memberTimeout,
         @Nullable Duration invisibleTime,
-        @Nullable Duration maxPullPause) {}
+        @Nullable Duration maxPullPause) {
+    public static final String PREFIX = "triadmq.listener.groups";
+}

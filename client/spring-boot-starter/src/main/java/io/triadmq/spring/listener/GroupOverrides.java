@@ -57,7 +57,7 @@ final class GroupOverrides {
         settingsOf(group)
                 .forEach((key, setting) ->
                         attributes.computeIfPresent(key, (name, old) -> DefaultConversionService.getSharedInstance()
-                                .convert(setting.value(), old.getClass())));
+                                .convert(setting.attributeValue(), old.getClass())));
         if (declared.batchSize() == 0) {
             attributes.put(BATCH_SIZE, 0); // The method takes one message, and a List parameter is its payload.
         }
