@@ -101,23 +101,27 @@ final class FatalMessageIT {
 
     /** Pops each queue once. */
     private List<Leased> pop(WireClient process, long leaseMillis) throws Exception {
+        List<Leased> leased = new ArrayList<>(pop(process, 0, leaseMillis));
+        leased.addAll(pop(process, 1, leaseMillis));
+        return leased;
+    }
+
+    private List<Leased> pop(WireClient process, int queue, long leaseMillis) throws Exception {
+        Command answer = ask(
+                process,
+                request(RequestCode.POP_MESSAGE)
+                        .with("queueId", queue)
+                        .with("maxMsgNums", 32)
+                        .with("invisibleTime", leaseMillis)
+                        .with("order", Boolean.toString(order == Order.QUEUE)));
         List<Leased> leased = new ArrayList<>();
-        for (int queue = 0; queue < 2; queue++) {
-            Command answer = ask(
-                    process,
-                    request(RequestCode.POP_MESSAGE)
-                            .with("queueId", queue)
-                            .with("maxMsgNums", 32)
-                            .with("invisibleTime", leaseMillis)
-                            .with("order", Boolean.toString(order == Order.QUEUE)));
-            if (answer.code() != ResponseCode.POLLING_TIMEOUT) {
-                for (StoredMessage message : StoredMessage.decodeAll(ok(answer).body())) {
-                    leased.add(new Leased(
-                            new String(message.body(1024), StandardCharsets.UTF_8),
-                            queue,
-                            message.queueOffset(),
-                            answer.fields().required("popTime")));
-                }
+        if (answer.code() != ResponseCode.POLLING_TIMEOUT) {
+            for (StoredMessage message : StoredMessage.decodeAll(ok(answer).body())) {
+                leased.add(new Leased(
+                        new String(message.body(1024), StandardCharsets.UTF_8),
+                        queue,
+                        message.queueOffset(),
+                        answer.fields().required("popTime")));
             }
         }
         return leased;
@@ -141,10 +145,13 @@ final class FatalMessageIT {
         ok(ask(process, about(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, message).with("invisibleTime", millis)));
     }
 
+    /** Uses a process for each queue, because a second pop would show that the process has outlived its first leases. */
     private void crashWithAllMessages(int count) throws Exception {
         prepare(count);
-        try (WireClient process = new WireClient()) {
-            assertEquals(count, pop(process, 1).size());
+        for (int queue = 0; queue < 2; queue++) {
+            try (WireClient process = new WireClient()) {
+                assertEquals(count / 2, pop(process, queue, 1).size());
+            }
         }
     }
 
@@ -189,32 +196,53 @@ final class FatalMessageIT {
     }
 
     @Test
-    void lastAttemptsAfterReportedFailures_comeTogether() throws Exception {
+    void lastAttemptsAfterReportedFailures_comeTogether_alsoForANewMember() throws Exception {
         prepare(6);
-        try (WireClient process = new WireClient()) {
-            for (Leased message : pop(process, LONG_LEASE)) {
-                changeTime(process, message, 0);
+        try (WireClient buggy = new WireClient()) {
+            for (Leased message : pop(buggy, LONG_LEASE)) {
+                changeTime(buggy, message, 0);
             }
-            assertEquals(6, awaitPop(process, LONG_LEASE).size());
         }
+        awaitHoldingAtOnce(6);
     }
 
     @Test
-    void memberThatFailsBySilence_getsEverMoreLastAttemptsAtOnce_untilAnotherOneStarts() throws Exception {
-        crashWithAllMessages(30);
-        try (WireClient process = new WireClient()) {
-            int rounds = 0;
-            for (int left = 30; left > 0; rounds++) {
-                left -= awaitPop(process, 1).size();
-            }
-            assertTrue(rounds <= 6, rounds + " rounds");
+    void lastAttemptsAfterLeasesThatAMemberOutlived_comeTogether_alsoForANewMember() throws Exception {
+        prepare(6);
+        try (WireClient silent = new WireClient();
+                WireClient other = new WireClient()) {
+            assertEquals(3, pop(silent, 0, 1).size());
+            await().until(() -> pop(other, 0, LONG_LEASE).size(), count -> count == 1);
+            assertEquals(3, pop(silent, 1, LONG_LEASE).size());
+        }
+        awaitHoldingAtOnce(2);
+    }
 
-            ok(ask(process, send(name, 0, "fatal", "")));
-            ok(ask(process, send(name, 0, "healthy", "")));
-            try (WireClient doomed = new WireClient()) {
-                assertEquals(2, awaitPop(doomed, 1).size());
-            }
-            assertEquals(1, awaitPop(process, LONG_LEASE).size());
+    @Test
+    void isolatedAttemptThatIsGivenBack_staysIsolated() throws Exception {
+        crashWithAllMessages(6);
+        try (WireClient closing = new WireClient()) {
+            Leased last = awaitPop(closing, LONG_LEASE).get(0);
+            ok(ask(
+                    closing,
+                    about(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, last)
+                            .with("invisibleTime", 0)
+                            .with("suspend", "true")));
+        }
+        try (WireClient next = new WireClient()) {
+            assertEquals(1, awaitPop(next, LONG_LEASE).size());
+            assertEquals(List.of(), pop(next, LONG_LEASE));
+        }
+    }
+
+    /** A new member gets so many messages without finishing any. */
+    private void awaitHoldingAtOnce(int count) {
+        List<Leased> held = new ArrayList<>();
+        try (WireClient repaired = new WireClient()) {
+            await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+                held.addAll(pop(repaired, LONG_LEASE));
+                assertEquals(count, held.size());
+            });
         }
     }
 

@@ -10,6 +10,7 @@ import io.triadmq.protocol.command.RequestCode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A gRPC consumer that dies whenever it receives one certain message, and starts again. */
+/** The broker tells a gRPC consumer that dies whenever it receives one certain message from one that only fails. */
 @Tag("system")
 final class GrpcFatalMessageIT {
     private static final int MESSAGES = 24;
@@ -27,6 +28,17 @@ final class GrpcFatalMessageIT {
     private final Set<String> consumed = new HashSet<>();
     private GrpcConsumer process;
     private int crashes;
+
+    private static void prepare(GrpcCluster cluster, int retries) throws Exception {
+        cluster.createTopic("jobs", 4);
+        String group = "{\"groupName\":\"G\",\"retryMaxTimes\":" + retries + "}";
+        cluster.group(0)
+                .admin(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+                        .withBody(group.getBytes(StandardCharsets.UTF_8)));
+        for (int i = 0; i < MESSAGES; i++) {
+            cluster.group(0).admin(WireClient.send("jobs", i % 4, "m" + i, ""));
+        }
+    }
 
     private void receiveOnce(GrpcCluster cluster) {
         List<Message> batch = process.receive(process.simple().setBatchSize(32).setInvisibleDuration(millis(1_000)))
@@ -44,13 +56,7 @@ final class GrpcFatalMessageIT {
     @Test
     void healthyMessages_surviveAllAttemptsOfTheFatalOne(@TempDir Path root) throws Exception {
         try (GrpcCluster cluster = new GrpcCluster(root, 1, Map.of())) {
-            cluster.createTopic("jobs", 4);
-            cluster.group(0)
-                    .admin(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
-                            .withBody("{\"groupName\":\"G\",\"retryMaxTimes\":2}".getBytes(StandardCharsets.UTF_8)));
-            for (int i = 0; i < MESSAGES; i++) {
-                cluster.group(0).admin(WireClient.send("jobs", i % 4, "m" + i, ""));
-            }
+            prepare(cluster, 2);
             process = new GrpcConsumer(cluster.client(0), "G", "jobs");
 
             await().atMost(Duration.ofSeconds(45))
@@ -62,5 +68,46 @@ final class GrpcFatalMessageIT {
                         assertEquals(MESSAGES - 1, consumed.size());
                     });
         }
+    }
+
+    @Test
+    void pushConsumerWhoseBackOffEqualsItsLease_leavesNoIsolatedAttempt(@TempDir Path root) throws Exception {
+        try (GrpcCluster cluster = new GrpcCluster(root, 1, Map.of())) {
+            prepare(cluster, 1);
+            GrpcConsumer buggy = new GrpcConsumer(cluster.client(0), "G", "jobs");
+            for (Message message : buggy.await(MESSAGES, buggy.push().setInvisibleDuration(millis(5_000)))) {
+                buggy.retryAfter(message, 5_000);
+            }
+            buggy.client.close();
+
+            assertRepairHoldsAllAtOnce(cluster);
+        }
+    }
+
+    @Test
+    void simpleConsumerThatFailedBySilence_andWasStoppedWithOpenLeases_leavesNoIsolatedAttempt(@TempDir Path root)
+            throws Exception {
+        try (GrpcCluster cluster = new GrpcCluster(root, 1, Map.of())) {
+            prepare(cluster, 2);
+            GrpcConsumer buggy = new GrpcConsumer(cluster.client(0), "G", "jobs");
+            List<Message> failed = new ArrayList<>();
+            BrokerGroup.until("two attempts of each message", () -> {
+                failed.addAll(buggy.receive(buggy.simple().setInvisibleDuration(millis(1_000)))
+                        .ok());
+                return failed.size() >= 2 * MESSAGES;
+            });
+            // The receive that has brought the second attempts may have begun before the first ones expired.
+            cluster.createTopic("idle", 1);
+            GrpcConsumer sameProcess = new GrpcConsumer(buggy.client, "G", "idle");
+            assertEquals(List.of(), sameProcess.receive(sameProcess.simple()).ok());
+            buggy.client.close();
+
+            assertRepairHoldsAllAtOnce(cluster);
+        }
+    }
+
+    private static void assertRepairHoldsAllAtOnce(GrpcCluster cluster) throws Exception {
+        GrpcConsumer repaired = new GrpcConsumer(cluster.client(0), "G", "jobs");
+        assertEquals(MESSAGES, repaired.await(MESSAGES, repaired.simple()).size());
     }
 }

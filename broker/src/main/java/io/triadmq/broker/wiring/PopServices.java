@@ -5,6 +5,7 @@ import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.pop.DeadLetters;
+import io.triadmq.broker.service.messaging.pop.LastAttempts;
 import io.triadmq.broker.service.messaging.pop.LeaseLimit;
 import io.triadmq.broker.service.messaging.pop.LeaseProposer;
 import io.triadmq.broker.service.messaging.pop.MessageTaker;
@@ -98,6 +99,7 @@ final class PopServices {
                 popProcessor,
                 proposer,
                 shared.limiter(),
+                new LastAttempts(state.shared(), replica.logClock()::millis),
                 retryPolicies);
         conditions.watch(new UnreadRetries(
                 state.topics(),

@@ -3,6 +3,7 @@ package io.triadmq.broker.grpc.consume;
 import apache.rocketmq.v2.Status;
 import io.triadmq.broker.grpc.base.Statuses;
 import io.triadmq.broker.service.messaging.pop.PopService;
+import io.triadmq.broker.service.messaging.pop.PopService.TimeChange;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import java.util.Iterator;
@@ -54,7 +55,8 @@ final class LeaderLeases {
         if (handle.isRenewed()) {
             endRenewal(receipt);
         }
-        return propose(receipt, millis, suspend);
+        // A consumer whose leases a node renews changes the time only after a failure.
+        return propose(receipt, millis, TimeChange.of(suspend, /* failed= */ handle.isRenewed()));
     }
 
     /** Extends the lease by its length. Only checks that the lease exists if the handle asks for no renewal. */
@@ -67,7 +69,7 @@ final class LeaderLeases {
         synchronized (this) {
             return ended.containsKey(receipt)
                     ? CompletableFuture.completedFuture(Outcome.done(ConsumeStatuses.NOT_LEASED))
-                    : propose(receipt, handle.renewMillis(), /* suspend= */ false);
+                    : propose(receipt, handle.renewMillis(), TimeChange.UNSTATED);
         }
     }
 
@@ -85,12 +87,12 @@ final class LeaderLeases {
         }
     }
 
-    private CompletableFuture<Outcome<Status>> propose(PopService.Receipt receipt, long millis, boolean suspend) {
+    private CompletableFuture<Outcome<Status>> propose(PopService.Receipt receipt, long millis, TimeChange change) {
         CompletableFuture<Outcome<Status>> answer = new CompletableFuture<>();
         pops.changeInvisibleTime(
                 receipt,
                 millis,
-                suspend,
+                change,
                 outcome -> answer.complete(
                         hasEnded(outcome)
                                 ? Outcome.done(ConsumeStatuses.NOT_LEASED)

@@ -12,6 +12,7 @@ import io.triadmq.broker.service.messaging.group.ClientSession;
 import io.triadmq.broker.service.messaging.pop.PopRequest;
 import io.triadmq.broker.service.messaging.pop.PopResult;
 import io.triadmq.broker.service.messaging.pop.PopService;
+import io.triadmq.broker.service.messaging.pop.PopService.TimeChange;
 import io.triadmq.broker.service.messaging.pop.ValidatedPop;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -108,6 +109,6 @@ final class LeaderReceives implements CallHandler<ReceiveMessageRequest, List<Re
      * invisible time ends.
      */
     private void release(List<PopService.Receipt> receipts) {
-        receipts.forEach(receipt -> pops.changeInvisibleTime(receipt, 0, /* suspend= */ true, outcome -> {}));
+        receipts.forEach(receipt -> pops.changeInvisibleTime(receipt, 0, TimeChange.GIVE_BACK, outcome -> {}));
     }
 }

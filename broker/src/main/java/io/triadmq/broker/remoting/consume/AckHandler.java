@@ -3,6 +3,7 @@ package io.triadmq.broker.remoting.consume;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.messaging.history.FailureNotes;
 import io.triadmq.broker.service.messaging.pop.PopService;
+import io.triadmq.broker.service.messaging.pop.PopService.TimeChange;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.store.model.LeaseId;
 import io.triadmq.protocol.body.BatchAckRequest;
@@ -48,17 +49,16 @@ final class AckHandler implements RequestHandler {
         HeaderFields fields = request.fields();
         PopService.Receipt receipt = receipt(fields);
         FailureReport failure = FailureReport.in(fields);
-        pops.changeInvisibleTime(
-                receipt, fields.requiredLong("invisibleTime"), fields.booleanOr("suspend", false), outcome -> {
-                    if (failure != null && outcome instanceof Outcome.Done<?>) {
-                        failures.failed(receipt.group(), receipt.topic(), receipt.queueId(), receipt.offset(), failure);
-                    }
-                    responder.respond(
-                            Responses.of(request, outcome, renewal -> Command.response(request, ResponseCode.SUCCESS)
-                                    .with("popTime", renewal.popTime())
-                                    .with("invisibleTime", renewal.invisibleMillis())
-                                    .with("reviveQid", 0)));
-                });
+        TimeChange change = TimeChange.of(fields.booleanOr("suspend", false), failure != null);
+        pops.changeInvisibleTime(receipt, fields.requiredLong("invisibleTime"), change, outcome -> {
+            if (failure != null && outcome instanceof Outcome.Done<?>) {
+                failures.failed(receipt.group(), receipt.topic(), receipt.queueId(), receipt.offset(), failure);
+            }
+            responder.respond(Responses.of(request, outcome, renewal -> Command.response(request, ResponseCode.SUCCESS)
+                    .with("popTime", renewal.popTime())
+                    .with("invisibleTime", renewal.invisibleMillis())
+                    .with("reviveQid", 0)));
+        });
     }
 
     private static PopService.Receipt receipt(HeaderFields fields) {

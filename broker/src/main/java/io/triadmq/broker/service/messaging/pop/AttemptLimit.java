@@ -5,8 +5,8 @@ import io.triadmq.broker.store.model.QueueId;
 
 /**
  * Decides which redeliveries one POP request may take. A message that crashes its consumer uses up an attempt of every
- * message that the process holds. So a member may hold only a few messages on their last attempt; {@link LastAttempts}
- * implements that.
+ * message that the process holds. So after crashes, a member may hold only one such message on its last attempt;
+ * {@link LastAttempts} implements that.
  *
  * <p>A lease is a consumer's time-limited hold on one POP message. Times are log times: milliseconds on the clock with
  * which the leader stamps log entries.
@@ -29,6 +29,6 @@ public interface AttemptLimit {
         return true;
     }
 
-    /** Notes that the lease of a message's last attempt has ended. */
-    default void exhausted(QueueId queue, Lease lease) {}
+    /** Notes the messages that the pop's member gets, once their leases are applied. */
+    default void delivered(PopBatch batch) {}
 }

@@ -6,66 +6,83 @@ import io.triadmq.broker.store.model.LeaseId;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.SharedQueues;
 import io.triadmq.protocol.env.Environment;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a message that ends its consumer's process from taking other messages to the dead letters. Each crash uses an
- * attempt of every message that the process holds. So after a lease has expired without a result, a member gets that
- * message's last attempt only while it holds no other such attempt.
+ * attempt of every message that the process holds. So if crashes have ended the 2 attempts before a message's last one,
+ * the last attempt is isolated: a member holds only one such attempt at a time. With 1 retry, 1 crash must suffice.
  *
- * <p>Some consumers let the lease expire to report a failure. A member that outlives such a last attempt may hold one
- * more from then on. Its limit thus doubles with each lease time, and a backlog of failing messages still drains. A new
- * member may be the restart after a crash, so it sets all limits of its consumer group back to 1.
+ * <p>An attempt has ended in a crash if its member has reported no failure, and has not asked for messages since the lease
+ * expired. A fatal message ends every attempt that way. A failing listener ends none, and a deployment ends only one.
  *
- * <p>The leader keeps this state in memory, and forgets the entries that it has not used for longest. After a loss of
- * the state, a member may get one last attempt too many. Thread-safe; never touches the disk.
+ * <p>The leader keeps this state in memory, and forgets the entries that it has not used for longest. It isolates no
+ * message whose latest attempt it does not know, so a failover never slows a healthy consumer down.
  *
- * <p>A lease is a consumer's time-limited hold on one POP message.
+ * <p>Thread-safe; never touches the disk. Times are log times.
  */
-final class LastAttempts {
+public final class LastAttempts {
     /** An offer that the log has not applied in this time has failed. */
     private static final long OFFER_MILLIS = 10_000;
 
     /** A client chooses its id, so only a hash is kept. */
     private record MemberId(String group, long idHash) {}
 
-    private record DeliveryId(String group, LeaseId lease) {}
+    /** @param number 1 for the first delivery of the message */
+    private record AttemptId(String group, QueueId queue, long offset, int number) {
+        static AttemptId of(String group, QueueId queue, Lease lease) {
+            return new AttemptId(group, queue, lease.offset(), lease.deliveries());
+        }
 
-    /** How a delivery has ended without an acknowledgement. */
-    private record Ending(boolean reported, long memberCount) {}
-
-    /** @param before the message's lease before its last attempt */
-    private record Held(QueueId queue, Lease before, long offeredAt) {}
-
-    private static final class Member {
-        final List<Held> held = new ArrayList<>(0);
-        int limit = 1;
-
-        /** The consumer group's count when the limit was last set to 1. */
-        long memberCount;
+        AttemptId previous() {
+            return new AttemptId(group, queue, offset, number - 1);
+        }
     }
 
-    private static final class Group {
-        long leaseMillis;
-        int retries;
+    /** @param before the message's lease before the isolated attempt */
+    private record Isolated(QueueId queue, Lease before, long offeredAt) {}
 
-        /** The members that have ever popped. */
-        long memberCount;
+    private static final class Member {
+        /** When its latest pop arrived. A waiting long poll is no sign of life, because it can outlast the process. */
+        long askedAt;
+
+        /** Its latest isolated attempt, which may be over. */
+        @Nullable
+        Isolated isolated;
+    }
+
+    private static final class Attempt {
+        final Member member;
+        final long leaseMillis;
+        long expiresAt;
+        boolean failureReported;
+
+        Attempt(Member member, long leaseMillis, long expiresAt) {
+            this.member = member;
+            this.leaseMillis = leaseMillis;
+            this.expiresAt = expiresAt;
+        }
+
+        /** Valid once the lease has expired. */
+        boolean endedInCrash() {
+            return !failureReported && member.askedAt < expiresAt;
+        }
     }
 
     private final SharedQueues shared;
+    private final LongSupplier logTime;
 
     // Guarded by this, as their values are.
-    private final Map<String, Group> groups = boundedMap(10_000);
     private final Map<MemberId, Member> members = boundedMap(50_000);
-    private final Map<DeliveryId, Ending> endings = boundedMap(50_000);
+    private final Map<AttemptId, Attempt> attempts = boundedMap(50_000);
 
-    LastAttempts(SharedQueues shared) {
+    public LastAttempts(SharedQueues shared, LongSupplier logTime) {
         this.shared = shared;
+        this.logTime = logTime;
     }
 
     private static <K, V> Map<K, V> boundedMap(int wanted) {
@@ -78,97 +95,128 @@ final class LastAttempts {
         };
     }
 
-    /** The limit for one pop of a member. */
-    synchronized AttemptLimit limitOf(GroupSettings settings, String memberId, long leaseMillis) {
-        Group group = groups.computeIfAbsent(settings.name(), name -> new Group());
-        group.leaseMillis = leaseMillis;
-        group.retries = settings.retryMaxTimes();
-        Member member = members.computeIfAbsent(new MemberId(settings.name(), Lease.hashOf(memberId)), id -> {
-            group.memberCount++;
-            return new Member();
-        });
-        return new MemberLimit(settings, group, member);
+    /**
+     * Notes that a member asks for messages, and returns the limit for that pop.
+     *
+     * @param processId differs after a restart of the member
+     */
+    synchronized AttemptLimit popArrived(GroupSettings settings, String processId, long leaseMillis) {
+        Member member =
+                members.computeIfAbsent(new MemberId(settings.name(), Lease.hashOf(processId)), id -> new Member());
+        member.askedAt = logTime.getAsLong();
+        return new PopLimit(settings, member, leaseMillis);
     }
 
-    /** One request both renews a lease and schedules a retry. A renewal asks for the lease time again, so any other time reports a failure. */
-    synchronized void timeChanged(String groupName, LeaseId id, long millis) {
-        Group group = groups.get(groupName);
-        Lease lease = shared.lease(groupName, id.queue(), id.offset());
-        if (group != null && lease != null && lease.deliveries() >= group.retries && millis != group.leaseMillis) {
-            endings.put(new DeliveryId(groupName, id), new Ending(/* reported= */ true, group.memberCount));
+    /**
+     * Notes a renewal or a failure. RocketMQ's clients use the same request for both. A renewal asks for the lease time
+     * again, so any other time reports a failure.
+     *
+     * @param failed whether the request is known to report a failure
+     */
+    synchronized void timeChanged(String group, LeaseId id, long millis, boolean failed) {
+        AttemptId attemptId = currentAttempt(group, id);
+        Attempt attempt = attemptId == null ? null : attempts.get(attemptId);
+        if (attempt != null) {
+            attempt.failureReported |= failed || millis != attempt.leaseMillis;
+            attempt.expiresAt = logTime.getAsLong() + millis;
         }
     }
 
-    private final class MemberLimit implements AttemptLimit {
-        private final GroupSettings settings;
-        private final Group group;
-        private final Member member;
+    /** Forgets attempts that have succeeded. With 1 or 2 retries, they would soon push all others out of the table. */
+    synchronized void acknowledged(String group, List<LeaseId> leases) {
+        if (attempts.isEmpty()) {
+            return;
+        }
+        for (LeaseId id : leases) {
+            AttemptId attemptId = currentAttempt(group, id);
+            if (attemptId != null) {
+                attempts.remove(attemptId);
+            }
+        }
+    }
 
-        MemberLimit(GroupSettings settings, Group group, Member member) {
-            this.settings = settings;
-            this.group = group;
+    /** Null if the lease has ended. */
+    private @Nullable AttemptId currentAttempt(String group, LeaseId id) {
+        Lease lease = shared.lease(group, id.queue(), id.offset());
+        return lease == null || lease.popTime() != id.popTime() ? null : AttemptId.of(group, id.queue(), lease);
+    }
+
+    private final class PopLimit implements AttemptLimit {
+        private final String group;
+        private final int retries;
+        private final Member member;
+        private final long leaseMillis;
+
+        PopLimit(GroupSettings settings, Member member, long leaseMillis) {
+            this.group = settings.name();
+            this.retries = settings.retryMaxTimes();
             this.member = member;
+            this.leaseMillis = leaseMillis;
         }
 
         @Override
         public boolean covers(QueueId queue, Lease lease) {
-            if (lease.deliveries() == 0 || lease.deliveries() != settings.retryMaxTimes()) {
+            if (lease.deliveries() == 0 || lease.deliveries() != retries) {
                 return false;
             }
+            AttemptId id = AttemptId.of(group, queue, lease);
             synchronized (LastAttempts.this) {
-                // A new member may replace one that had only extended the lease, and then crashed.
-                Ending ending = endingOf(lease.idIn(queue));
-                return ending == null || ending.memberCount() != group.memberCount;
+                Attempt latest = attempts.get(id);
+                Attempt previous = attempts.get(id.previous());
+                return latest != null && latest.endedInCrash() && (previous == null || previous.endedInCrash());
             }
         }
 
         @Override
         public boolean isReached(long now) {
             synchronized (LastAttempts.this) {
-                member.held.removeIf(held -> settle(held, now));
-                if (member.memberCount != group.memberCount) {
-                    member.memberCount = group.memberCount;
-                    member.limit = 1;
+                if (member.isolated != null && isOver(member.isolated, now)) {
+                    member.isolated = null;
                 }
-                return member.held.size() >= member.limit;
+                return member.isolated != null;
             }
         }
 
         @Override
         public boolean tryTake(QueueId queue, Lease lease, long now) {
             synchronized (LastAttempts.this) {
-                return !isReached(now) && member.held.add(new Held(queue, lease, now));
+                if (isReached(now)) {
+                    return false;
+                }
+                member.isolated = new Isolated(queue, lease, now);
+                return true;
             }
         }
 
         @Override
-        public void exhausted(QueueId queue, Lease lease) {
-            synchronized (LastAttempts.this) {
-                endings.putIfAbsent(
-                        new DeliveryId(settings.name(), lease.idIn(queue)),
-                        new Ending(/* reported= */ false, group.memberCount));
+        public void delivered(PopBatch batch) {
+            for (long offset : batch.offsets()) {
+                Lease lease = shared.lease(group, batch.queue(), offset);
+                if (lease != null && isAmongLastThree(lease)) {
+                    Attempt attempt = new Attempt(member, leaseMillis, shared.dueAt(lease));
+                    synchronized (LastAttempts.this) {
+                        attempts.put(AttemptId.of(group, batch.queue(), lease), attempt);
+                    }
+                }
             }
         }
 
-        /** Returns whether the attempt is over, and raises the member's limit if the attempt has expired. */
-        private boolean settle(Held held, long now) {
-            Lease before = held.before();
-            Lease lease = shared.lease(settings.name(), held.queue(), before.offset());
-            if (lease != null && lease.deliveries() <= before.deliveries()) {
+        private boolean isAmongLastThree(Lease lease) {
+            return retries > 0 && lease.deliveries() >= retries - 1;
+        }
+
+        private boolean isOver(Isolated isolated, long now) {
+            Lease before = isolated.before();
+            Lease lease = shared.lease(group, isolated.queue(), before.offset());
+            if (lease == null) {
+                return true;
+            }
+            if (lease.deliveries() <= before.deliveries()) {
                 boolean givenBack = lease.popTime() != before.popTime();
-                return givenBack || now - held.offeredAt() >= OFFER_MILLIS;
+                return givenBack || now - isolated.offeredAt() >= OFFER_MILLIS;
             }
-            long popTime = lease == null ? held.offeredAt() : lease.popTime();
-            Ending ending = endingOf(new LeaseId(held.queue(), before.offset(), popTime));
-            boolean expired = ending != null ? !ending.reported() : lease != null && shared.dueAt(lease) <= now;
-            if (expired) {
-                member.limit++;
-            }
-            return expired || ending != null || lease == null || lease.acknowledged();
-        }
-
-        private @Nullable Ending endingOf(LeaseId lease) {
-            return endings.get(new DeliveryId(settings.name(), lease));
+            Attempt attempt = attempts.get(AttemptId.of(group, isolated.queue(), lease));
+            return shared.dueAt(lease) <= now || (attempt != null && attempt.failureReported);
         }
     }
 }

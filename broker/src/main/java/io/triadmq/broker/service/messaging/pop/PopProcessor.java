@@ -270,6 +270,7 @@ public final class PopProcessor {
                         batch.offsets(),
                         batch.popTime()));
             }
+            found.forEach(pop.validated().attempts()::delivered);
             pop.found(found);
         } else if (popBatches.stream().noneMatch(PopBatch::applied)) {
             pop.failed(popBatches.get(0).outcome());

@@ -76,6 +76,25 @@ public final class PopService {
     /** A lease ends {@code invisibleMillis} after its pop time. The pop time never changes. */
     public record Renewal(long popTime, long invisibleMillis) {}
 
+    /** Why a consumer changes the invisible time of a message. */
+    public enum TimeChange {
+        /** It extends the lease or schedules a retry, and the request does not say which. */
+        UNSTATED,
+
+        /** Its listener has failed. */
+        FAILURE,
+
+        /** It has not tried the message, so the delivery does not count as an attempt. */
+        GIVE_BACK;
+
+        public static TimeChange of(boolean suspend, boolean failed) {
+            if (suspend) {
+                return GIVE_BACK;
+            }
+            return failed ? FAILURE : UNSTATED;
+        }
+    }
+
     private final TopicTable topics;
     private final GroupTable groups;
     private final SharedQueues sharedQueues;
@@ -101,6 +120,7 @@ public final class PopService {
             PopProcessor processor,
             CommandProposer proposer,
             QuotaLimiter quotas,
+            LastAttempts lastAttempts,
             IgnoredRetryPolicies retryPolicies) {
         this.retryPolicies = retryPolicies;
         this.topics = topics;
@@ -114,7 +134,7 @@ public final class PopService {
         this.processor = processor;
         this.proposer = proposer;
         this.quotas = quotas;
-        this.lastAttempts = new LastAttempts(sharedQueues);
+        this.lastAttempts = lastAttempts;
     }
 
     /** Returns the refusal if this node may serve no reads now; otherwise null. */
@@ -234,7 +254,6 @@ public final class PopService {
         // A retry topic is created with its first message, which a start at the end would skip.
         boolean fromEnd = request.fromEnd() && !SystemTopic.isRetry(request.topic());
         GroupSettings effective = settings == null ? GroupSettings.defaults(group) : settings;
-        String memberId = Objects.requireNonNullElseGet(request.clientId(), session::address);
         return new ValidatedPop(
                 effective,
                 topic,
@@ -253,7 +272,18 @@ public final class PopService {
                         request.topic(),
                         membership.member(group, request.clientId()),
                         TopicFilter.of(request.expressionType(), request.expression())),
-                peek ? AttemptLimit.NONE : lastAttempts.limitOf(effective, memberId, request.invisibleMillis()));
+                peek
+                        ? AttemptLimit.NONE
+                        : lastAttempts.popArrived(effective, processIdOf(session, request), request.invisibleMillis()));
+    }
+
+    /**
+     * A remoting client may keep its id over a restart, so its connection identifies the process. A gRPC client may call
+     * through several nodes, and a forwarded request comes on a node's connection.
+     */
+    private static String processIdOf(ClientSession session, PopRequest request) {
+        boolean ownConnection = !request.selfContained() && !request.forwarded();
+        return ownConnection ? session.address() : Objects.requireNonNullElseGet(request.clientId(), session::address);
     }
 
     /**
@@ -310,6 +340,7 @@ public final class PopService {
     private void finish(String group, List<LeaseId> leases, Consumer<Outcome<List<LeaseId>>> done) {
         boolean ordered = isOrdered(group);
         boolean keepsOrder = featureLevel.allows(Feature.ORDERED_LEASES);
+        lastAttempts.acknowledged(group, leases);
         proposer.propose(new LeaseCommand.FinishMessages(group, leases, keepsOrder), outcome -> {
             if (ordered) {
                 leases.stream().map(LeaseId::queue).distinct().forEach(queue -> processor.finished(group, queue));
@@ -351,13 +382,9 @@ public final class PopService {
         processor.leave(session, group);
     }
 
-    /**
-     * Sets when a popped message becomes visible again, to extend the lease or to schedule a retry.
-     *
-     * @param suspend the delivery does not count as an attempt
-     */
+    /** Sets when a popped message becomes visible again, to extend the lease or to schedule a retry. */
     public void changeInvisibleTime(
-            Receipt receipt, long invisibleMillis, boolean suspend, Consumer<Outcome<Renewal>> done) {
+            Receipt receipt, long invisibleMillis, TimeChange change, Consumer<Outcome<Renewal>> done) {
         LeaseId lease;
         try {
             lease = leaseOf(receipt);
@@ -366,8 +393,9 @@ public final class PopService {
             done.accept(e.outcome());
             return;
         }
+        boolean suspend = change == TimeChange.GIVE_BACK;
         if (!suspend) {
-            lastAttempts.timeChanged(receipt.group(), lease, invisibleMillis);
+            lastAttempts.timeChanged(receipt.group(), lease, invisibleMillis, change == TimeChange.FAILURE);
         }
         proposer.propose(
                 new LeaseCommand.PostponeMessage(receipt.group(), lease, invisibleMillis, suspend),

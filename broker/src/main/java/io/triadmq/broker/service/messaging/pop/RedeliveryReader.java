@@ -74,7 +74,6 @@ public final class RedeliveryReader {
             } else if (failures > Math.max(0, validated.group().retryMaxTimes())) {
                 List<Long> held = List.of(lease.offset());
                 open.hold(held);
-                validated.attempts().exhausted(key.queue(), lease);
                 deadLetters.bury(key.group(), id, row, failures, done -> {
                     if (done) {
                         traffic.sentBack(validated.topic().name(), key.group());
