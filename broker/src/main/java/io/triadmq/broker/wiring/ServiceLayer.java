@@ -202,6 +202,7 @@ final class ServiceLayer {
                 state.topics(),
                 state.index(),
                 replica.reader(),
+                replica.failures(),
                 state.featureLevel(),
                 proposer,
                 node.threads().pools().sendBacks());

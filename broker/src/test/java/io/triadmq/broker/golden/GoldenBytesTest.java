@@ -171,6 +171,7 @@ final class GoldenBytesTest {
 
     private static void levelEight(Transcript log) {
         log.commands("raise", new GroupCommand.RaiseFeatureLevel(8));
+        log.commands("count a failure", new ConsumerCommand.CountFailure("late", 90, 4));
     }
 
     private static void consumptionHistory(Transcript log) {

@@ -247,6 +247,7 @@ final class CommandApplier {
                 case START_TERM -> startTerm((GroupCommand.StartTerm) command);
                 case NOTE_READ -> noteRead((ConsumerCommand.NoteRead) command);
                 case NOTE_FAILURE -> noteFailure((ConsumerCommand.NoteFailure) command);
+                case COUNT_FAILURE -> countFailure((ConsumerCommand.CountFailure) command);
                 case RECORD_WIPE -> recordWipe();
                 case MARK_BROADCASTER -> markBroadcaster((ConsumerCommand.MarkBroadcaster) command);
                 case MARK_DEAD_LETTERS -> markDeadLetters((ConsumerCommand.MarkDeadLetters) command);
@@ -427,6 +428,11 @@ final class CommandApplier {
 
         private CommandResult noteFailure(ConsumerCommand.NoteFailure c) {
             failures.put(c, position, batch);
+            return DONE;
+        }
+
+        private CommandResult countFailure(ConsumerCommand.CountFailure c) {
+            failures.count(c, position, batch);
             return DONE;
         }
 

@@ -110,6 +110,14 @@ public enum CommandType {
                     ConsumerCommand.NoteFailure.class,
                     ConsumerCommand.NoteFailure::encode,
                     ConsumerCommand.NoteFailure::decode)),
+    COUNT_FAILURE(
+            114,
+            needs(Feature.FAILURE_COUNTS),
+            CommandType::sendsPass,
+            bytes(
+                    ConsumerCommand.CountFailure.class,
+                    ConsumerCommand.CountFailure::encode,
+                    ConsumerCommand.CountFailure::decode)),
     RECORD_WIPE(
             89,
             needs(Feature.BROADCAST_POSITIONS),

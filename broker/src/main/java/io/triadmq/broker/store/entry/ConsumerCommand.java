@@ -205,4 +205,24 @@ public sealed interface ConsumerCommand extends GroupCommand {
                     cursor.getVarint());
         }
     }
+
+    /**
+     * Records a further failure with the error of the message's last {@link NoteFailure}. It changes no delivery.
+     *
+     * @param failures all failed attempts so far
+     */
+    record CountFailure(String group, long origin, int failures) implements ConsumerCommand {
+        byte[] encode() {
+            return new ByteSink(64)
+                    .putText(group)
+                    .putVarint(origin)
+                    .putVarint(failures)
+                    .toArray();
+        }
+
+        static CountFailure decode(byte[] fields) {
+            ByteCursor cursor = new ByteCursor().over(fields);
+            return new CountFailure(cursor.getText(), cursor.getVarint(), cursor.getCount());
+        }
+    }
 }

@@ -136,4 +136,7 @@ public record Feature(int level) {
 
     /** Stored records whose checksum covers all their bytes. An older node would take them for corrupt. */
     public static final Feature EXTENDED_CHECKSUMS = new Feature(7);
+
+    /** The command and the rows that count a failure without repeating its error. */
+    public static final Feature FAILURE_COUNTS = new Feature(8);
 }

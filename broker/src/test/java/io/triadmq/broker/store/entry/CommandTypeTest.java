@@ -55,6 +55,7 @@ final class CommandTypeTest {
                         CommandType.MARK_DEAD_LETTERS,
                         CommandType.NOTE_READ,
                         CommandType.NOTE_FAILURE,
+                        CommandType.COUNT_FAILURE,
                         CommandType.DROP_SUBSCRIPTION,
                         CommandType.CHECK_HALVES,
                         CommandType.FIRE_TIMER,

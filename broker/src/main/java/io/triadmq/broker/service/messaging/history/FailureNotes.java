@@ -3,6 +3,7 @@ package io.triadmq.broker.service.messaging.history;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.entry.GroupCommand;
+import io.triadmq.broker.store.history.FailureTable;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.IndexRow;
@@ -18,11 +19,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Puts consumers' failure reports into the log. Below the feature level that stores them, it drops them. Runs on the leader. Thread-safe. */
+/**
+ * Puts consumers' failure reports into the log. Below the feature level that stores them, it drops them. An error can be several times as
+ * large as the rest of a retry, so a report with an unchanged error writes only its count. Runs on the leader. Thread-safe.
+ */
 public final class FailureNotes {
     private final TopicTable topics;
     private final ConsumeQueueIndex index;
     private final MessageReader reader;
+    private final FailureTable stored;
     private final FeatureLevel level;
     private final CommandProposer proposer;
     private final PullPool pool;
@@ -34,18 +39,20 @@ public final class FailureNotes {
             TopicTable topics,
             ConsumeQueueIndex index,
             MessageReader reader,
+            FailureTable stored,
             FeatureLevel level,
             CommandProposer proposer,
             PullPool pool) {
         this.topics = topics;
         this.index = index;
         this.reader = reader;
+        this.stored = stored;
         this.level = level;
         this.proposer = proposer;
         this.pool = pool;
     }
 
-    /** Joins the commands that retry or give up a message with the note of its failure, so that a failover keeps both or neither. */
+    /** Joins the commands that retry or give up a message with the note of its failure, so that a failover keeps both or neither. Reads from disk. */
     public GroupCommand attach(
             List<GroupCommand> commands, String group, IndexRow row, @Nullable FailureReport report) {
         List<GroupCommand> all = new ArrayList<>(commands);
@@ -69,6 +76,11 @@ public final class FailureNotes {
     }
 
     private GroupCommand noteOf(String group, IndexRow row, FailureReport report) {
+        if (level.allows(Feature.FAILURE_COUNTS)
+                && !report.skipped()
+                && stored.hasLastError(group, row.origin(), report.error())) {
+            return new ConsumerCommand.CountFailure(group, row.origin(), report.failures());
+        }
         long start = reader.minPosition();
         long forgetBefore = forgottenBefore.getAndSet(start) < start ? start : 0;
         return new ConsumerCommand.NoteFailure(

@@ -170,7 +170,14 @@ final class ProduceServiceTest {
                 proposer,
                 new LeaderCheck(new SharedBarrier(() -> barrier), pool, outcomes),
                 traffic,
-                new FailureNotes(state.topics(), state.index(), node.reader(), state.featureLevel(), proposer, pool));
+                new FailureNotes(
+                        state.topics(),
+                        state.index(),
+                        node.reader(),
+                        node.failures(),
+                        state.featureLevel(),
+                        proposer,
+                        pool));
         recalls = new RecallService(state.topics(), state.timers(), proposer, "broker-a");
         replica.createTopic("Orders", 1);
     }
