@@ -20,13 +20,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 
 /** Starts the members of one consumer group, each with its own subscription and listener. The body of each message is a number. */
 record Application(Cluster cluster, String group, Style style, OptionalInt pushRetries) {
     Application(Cluster cluster, String group, Style style) {
         this(cluster, group, style, OptionalInt.empty());
+    }
+
+    enum Verdict {
+        SUCCESS,
+        RETRY,
+        GIVE_UP
     }
 
     record Member(SimProcess process, AutoCloseable consumer) {
@@ -59,20 +66,31 @@ record Application(Cluster cluster, String group, Style style, OptionalInt pushR
 
     /** @param listener gets the number of a message, and returns whether the call has succeeded */
     Member start(Map<String, String> tagsByTopic, AllocationStrategy allocation, IntPredicate listener) {
+        return startDeciding(
+                tagsByTopic, allocation, number -> listener.test(number) ? Verdict.SUCCESS : Verdict.RETRY);
+    }
+
+    Member startDeciding(
+            Map<String, String> tagsByTopic, AllocationStrategy allocation, IntFunction<Verdict> listener) {
         SimProcess process = cluster.sim.newProcess(group, Cluster.CONSUMER_HOST);
-        Predicate<ReceivedMessage> call = message -> listener.test(Integer.parseInt(new String(message.body(), UTF_8)));
+        Function<ReceivedMessage, Verdict> call =
+                message -> listener.apply(Integer.parseInt(new String(message.body(), UTF_8)));
         return new Member(process, process.call(() -> consumer(new TreeMap<>(tagsByTopic), allocation, call)));
     }
 
+    /** Each call of a push consumer has one message. */
     private AutoCloseable consumer(
-            Map<String, String> tags, AllocationStrategy allocation, Predicate<ReceivedMessage> call) {
+            Map<String, String> tags, AllocationStrategy allocation, Function<ReceivedMessage, Verdict> call) {
         if (style == Style.SHARED) {
             SharedConsumerBuilder builder = SharedConsumer.builder(group)
                     .nameServers(cluster.addresses())
                     .invisibleTime(Duration.ofSeconds(10));
             tags.forEach(builder::subscribe);
-            return builder.start(
-                    message -> call.test(message) ? SharedListener.Result.SUCCESS : SharedListener.Result.LATER);
+            return builder.start(message -> switch (call.apply(message)) {
+                case SUCCESS -> SharedListener.Result.SUCCESS;
+                case RETRY -> SharedListener.Result.LATER;
+                case GIVE_UP -> SharedListener.Result.DEAD_LETTER;
+            });
         }
         PushConsumerBuilder builder = PushConsumer.builder(group)
                 .nameServers(cluster.addresses())
@@ -80,11 +98,17 @@ record Application(Cluster cluster, String group, Style style, OptionalInt pushR
                 .saveInterval(Duration.ofSeconds(1));
         tags.forEach(builder::subscribe);
         pushRetries.ifPresent(builder::maxReconsumeTimes);
-        return style == Style.ORDERLY
-                ? builder.startOrderly(all ->
-                        all.stream().allMatch(call) ? OrderlyListener.Result.SUCCESS : OrderlyListener.Result.SUSPEND)
-                : builder.startConcurrent(all -> all.stream().allMatch(call)
-                        ? ConcurrentListener.Result.SUCCESS
-                        : ConcurrentListener.Result.RETRY_LATER);
+        if (style == Style.ORDERLY) {
+            return builder.startOrderly(one -> switch (call.apply(one.get(0))) {
+                case SUCCESS -> OrderlyListener.Result.SUCCESS;
+                case RETRY -> OrderlyListener.Result.SUSPEND;
+                case GIVE_UP -> OrderlyListener.Result.DEAD_LETTER;
+            });
+        }
+        return builder.startConcurrent(one -> switch (call.apply(one.get(0))) {
+            case SUCCESS -> ConcurrentListener.Result.SUCCESS;
+            case RETRY -> ConcurrentListener.Result.RETRY_LATER;
+            case GIVE_UP -> ConcurrentListener.Result.DEAD_LETTER;
+        });
     }
 }

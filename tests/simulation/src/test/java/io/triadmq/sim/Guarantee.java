@@ -49,6 +49,8 @@ enum Guarantee {
     ROLLOUT_IN_FAILOVER,
     /** The progress of healthy members was judged beside a sick one. */
     SICK_MEMBER,
+    /** Healthy members were judged after a rollback, a repair or malformed messages. */
+    HEALTHY_CONSUMER,
     /** Objects of the archive were damaged, and it could be restored up to the present all the same, or again. */
     ARCHIVE_STAYS_FRESH,
     /** The restorable moment has stood still or moved back. */

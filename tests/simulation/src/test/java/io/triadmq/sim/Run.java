@@ -29,6 +29,7 @@ final class Run {
     /** Every so many seeds run with exact timers, and the others with {@link #TIMER_SLACK}. */
     private static final int EXACT_EVERY = 10;
 
+    private static final int HEALTHY_STEPS = 4;
     private static final Duration TIMER_SLACK = Duration.ofMillis(500);
 
     private static final Pattern TABLE_ROW = Pattern.compile("^\\S+  ");
@@ -88,6 +89,9 @@ final class Run {
     /** The families of steps that a seed enables. */
     static List<Family> familiesOf(long seed) {
         Random random = new Random(new SplittableRandom(~seed).nextLong());
+        if (HealthyConsumerJudge.has(seed)) {
+            return List.of(Family.HEALTHY_CONSUMERS);
+        }
         if (Everyday.has(seed)) {
             return Everyday.families(random);
         }
@@ -125,6 +129,13 @@ final class Run {
             return archiveDamage(seed, random);
         }
         List<Family> families = familiesOf(seed);
+        if (HealthyConsumerJudge.has(seed)) {
+            return new Run(seed, HealthyConsumerJudge.setup(random), cluster -> menu -> {}, (sources, taker) -> {
+                for (int left = HEALTHY_STEPS; left > 0; left--) {
+                    taker.take(new StepMenu(sources).pick(families, random));
+                }
+            });
+        }
         if (Everyday.has(seed)) {
             return new Run(seed, Everyday.setup(random, families), cluster -> menu -> {}, (sources, taker) -> {
                 for (Family family : Everyday.plan(random, families)) {
@@ -248,6 +259,7 @@ final class Run {
                 retention,
                 rollouts,
                 new SickMemberJudge(cluster, oracle),
+                new HealthyConsumerJudge(cluster, oracle),
                 skips,
                 further.apply(cluster));
 

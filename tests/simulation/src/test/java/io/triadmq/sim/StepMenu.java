@@ -43,7 +43,9 @@ final class StepMenu {
         ROLLOUTS,
         SICK_MEMBERS,
         SKIPS,
-        RETENTION;
+        RETENTION,
+        /** The seeds that have it have no other family. */
+        HEALTHY_CONSUMERS;
 
         boolean isFault() {
             return compareTo(CLIENT_FAULTS) >= 0 && compareTo(CLOCKS) <= 0;
@@ -76,7 +78,11 @@ final class StepMenu {
 
     @SuppressWarnings("AnnotateFormatMethod") // The template also names the kind of step.
     void offer(Family family, Action action, String template, Object... arguments) {
-        steps.add(new Step(family, template, template.formatted(arguments), action));
+        add(new Step(family, template, template.formatted(arguments), action));
+    }
+
+    void add(Step step) {
+        steps.add(step);
     }
 
     StepMenu without(String word) {

@@ -46,7 +46,7 @@ record Violation(Kind kind, String text, long at, Oracle.@Nullable Sent message)
         REPLICAS_DIFFER,
         /** During a fault, something does not flow that the fault does not concern. */
         STALLED,
-        /** A sick member costs its consumer group more than its own share. */
+        /** A sick member costs its consumer group more than its own share, or a safeguard delays healthy members. */
         HELD_UP,
         REVOKED_LOGIN,
         /** A node allows a request that the user's rules deny, or the reverse. */
