@@ -250,13 +250,13 @@ final class RolloutOutcomesIT {
     }
 
     @Test
-    void fewRetries_ofAnOrderlyMember_endTheDisplacement_andFailTheStatus() {
+    void fewRetries_ofAnOrderlyMember_failTheStatusAtTheFirstDeadLetter_andItsStopEndsTheDisplacement() {
         run(Style.ORDERLY, List.of(1), () -> {
             Member sick = failBesideOneHealthyMember();
-            sim.sleep(Duration.ofSeconds(60));
+            sim.sleep(Duration.ofSeconds(10));
 
             assertStatusNames(sick);
-            assertFalse(atNarrowMembers.isEmpty(), "the healthy member reads the rest of its queue");
+            sick.close();
             int before = atNarrowMembers.size();
             send("broker-a", ORDERS, PAID);
             assertTrue(Run.await(sim, Duration.ofSeconds(5), () -> atNarrowMembers.size() > before));

@@ -194,11 +194,6 @@ public final class Coverage {
                 && isAdded(topic);
     }
 
-    /** The fraction of the load that the {@link #displacingMembers} have without a displacement. */
-    public double widerShare() {
-        return (double) displacingMembers.size() / Math.max(1, readers.entries().size());
-    }
-
     /** The reason for each refused client id, oldest first. */
     Map<String, String> refusals() {
         return refusals;

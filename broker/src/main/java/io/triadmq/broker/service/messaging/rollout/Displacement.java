@@ -29,7 +29,7 @@ public final class Displacement {
     public enum Vote {
         SHARE,
         DISPLACE,
-        /** The wider members have left a queue unread or made too many dead letters, so the narrower members get queues again. */
+        /** The wider members have left a queue unread, so the narrower members get queues again. */
         GIVE_UP;
 
         public Vote and(Vote other) {
@@ -52,7 +52,6 @@ public final class Displacement {
 
     private final Map<QueueId, Pulled> pulledByWider = new HashMap<>();
     private final Map<QueueId, Long> lowestPulls = new HashMap<>();
-    private DeadLetterShare deadLetters = new DeadLetterShare();
     private Map<QueueId, Idle> idle = Map.of();
     private Set<String> widerMembers = Set.of();
     private boolean needed;
@@ -102,12 +101,11 @@ public final class Displacement {
 
     /**
      * Updates this broker group's vote. It asks for a displacement once a message needs a wider member, and gives up if
-     * those members leave a queue unread for {@link #TAKEOVER_TIMEOUT}, or exceed their {@link DeadLetterShare}.
+     * those members leave a queue unread for {@link #TAKEOVER_TIMEOUT}.
      *
      * @param wider the client ids of the members that would get all queues
      */
-    synchronized void look(
-            Set<String> wider, List<Backlog> backlogs, DeadLetterShare.Progress progress, long nowNanos) {
+    synchronized void look(Set<String> wider, List<Backlog> backlogs, long nowNanos) {
         boolean changed = !wider.equals(widerMembers);
         if (changed) {
             needed &= widerMembers.isEmpty() || !Collections.disjoint(wider, widerMembers);
@@ -117,15 +115,12 @@ public final class Displacement {
         if (own == Vote.GIVE_UP && !changed && nowNanos - gaveUpNanos < RETRY_PAUSE.toNanos()) {
             return;
         }
-        if (changed || !isActive()) {
-            deadLetters = new DeadLetterShare();
-        }
         needed |= backlogs.stream().anyMatch(backlog -> backlog.needsWiderMember() && backlog.started());
         own = needed || backlogs.stream().anyMatch(Backlog::needsWiderMember) ? Vote.DISPLACE : Vote.SHARE;
         idle = isActive() ? idleAmong(backlogs, nowNanos) : Map.of();
         boolean leftUnread =
                 idle.values().stream().anyMatch(queue -> nowNanos - queue.sinceNanos() >= TAKEOVER_TIMEOUT.toNanos());
-        if (leftUnread || (isActive() && deadLetters.isExceeded(progress, nowNanos))) {
+        if (leftUnread) {
             own = Vote.GIVE_UP;
             gaveUpNanos = nowNanos;
             idle = Map.of();

@@ -112,17 +112,6 @@ public final class GroupQueues {
                 .map(topic -> new QueueId(topic.id(), 0));
     }
 
-    /** How far the consumer group has come in the topics of the members that can displace others. */
-    DeadLetterShare.Progress progress(String group, Coverage members) {
-        Map<QueueId, Long> positions = new HashMap<>();
-        for (String topic : members.dividedTopics()) {
-            of(topic).forEach(queue -> position(group, queue).ifPresent(position -> positions.put(queue, position)));
-        }
-        long deadLetters =
-                deadLetters(group).map(queue -> index.range(queue).next()).orElse(0L);
-        return new DeadLetterShare.Progress(positions, deadLetters, members.widerShare());
-    }
-
     long firstOffsetSince(QueueId queue, long logMillis) {
         return index.firstOffsetAtOrAfter(queue, logMillis);
     }

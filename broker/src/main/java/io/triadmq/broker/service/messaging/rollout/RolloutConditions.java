@@ -104,12 +104,18 @@ public final class RolloutConditions {
                         .map(member -> member.clientId() + " at " + member.address())
                         .collect(Collectors.joining(", "))
                 + (wider.size() > MEMBERS_NAMED ? " and " + (wider.size() - MEMBERS_NAMED) + " more" : "");
+        String advice = stall.deadLetter()
+                ? "read the dead letters with triad dlq list " + ShellWords.quote(group)
+                        + "; if the messages are at fault, go on with the deployment, and this error ends "
+                        + StallFinder.FAILURE_KEPT.toMinutes()
+                        + " minutes after the last one; if that version is sick, stop "
+                        + names
+                : "if that version is sick, stop " + names + "; if it is healthy, run it on more members";
         return Optional.of(ConditionKind.ROLLOUT_STALLED.of(
                 group,
                 "in consumer group " + group + ", " + stall.problem()
                         + "; only the version with the wider subscription may take it: " + names,
-                "if that version is sick, stop " + names + "; if it is healthy, run it on more members;"
-                        + " triad group members " + ShellWords.quote(group) + " lists the versions"));
+                advice + "; triad group members " + ShellWords.quote(group) + " lists the versions"));
     }
 
     /** Without a member that wants the messages, a rollback looks like a tag that was removed on purpose. A crash loop does not. */

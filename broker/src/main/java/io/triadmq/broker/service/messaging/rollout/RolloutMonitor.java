@@ -154,7 +154,6 @@ public final class RolloutMonitor {
                     wider.isEmpty()
                             ? List.of()
                             : queues.backlogs(watched.group, members, watched.added, watched.displacement, millis),
-                    queues.progress(watched.group, members),
                     nanos);
             apply(watched);
             watched.topicsWithOlderMessages = queues.topicsWithOlderMessages(watched.group, members);

@@ -29,13 +29,22 @@ final class StallFinder {
     private static final int MAX_RETRIES_TRACKED = 256;
 
     /** The broker does not see a retry succeed. So a retry counts for this long, in which the next one is usually due. */
-    private static final Duration FAILURE_KEPT = Duration.ofMinutes(5);
+    static final Duration FAILURE_KEPT = Duration.ofMinutes(5);
 
     /**
      * @param topic the members with its covering filter are the cause
      * @param problem names the message, and says what has happened to it
+     * @param deadLetter whether the message was given up. A malformed message ends like that under a healthy member too
      */
-    record Stall(String topic, String problem) {}
+    record Stall(String topic, String problem, boolean deadLetter) {
+        static Stall waiting(String topic, String problem) {
+            return new Stall(topic, problem, /* deadLetter= */ false);
+        }
+
+        static Stall givenUp(String topic, String problem) {
+            return new Stall(topic, problem, /* deadLetter= */ true);
+        }
+    }
 
     private final String group;
     private final GroupQueues queues;
@@ -82,7 +91,7 @@ final class StallFinder {
                 waiting = firstWaiting(SystemTopic.retryTopic(group), differences, storedBy);
             }
             if (waiting != null) {
-                return new Stall(topic, waiting + " has waited for more than " + MAX_WAIT.toSeconds() + " s");
+                return Stall.waiting(topic, waiting + " has waited for more than " + MAX_WAIT.toSeconds() + " s");
             }
         }
         return recentFailure;
@@ -134,7 +143,7 @@ final class StallFinder {
                     if (row.storeTime() >= sinceMillis
                             && matcher.isReserved(queue, row)
                             && noteRetry(row) >= MAX_WAIT.toMillis()) {
-                        failure = new Stall(
+                        failure = Stall.waiting(
                                 topic,
                                 name(retryTopic, queue, row) + " has been retried for more than " + MAX_WAIT.toSeconds()
                                         + " s");
@@ -160,7 +169,7 @@ final class StallFinder {
             Matcher matcher = reserved.inRetries(group, differences(members, topic, displacement.hasBegun()));
             for (IndexRow row : rows) {
                 if (row.storeTime() > failureMillis && matcher.isReserved(queue, row)) {
-                    failure = new Stall(
+                    failure = Stall.givenUp(
                             topic,
                             "a message of " + topic + " has become the dead letter at offset " + row.queueOffset());
                     failureMillis = row.storeTime();
