@@ -12,6 +12,7 @@ import io.triadmq.broker.service.messaging.offset.StockStarts;
 import io.triadmq.broker.service.messaging.offset.SurvivorOffsets;
 import io.triadmq.broker.service.messaging.pull.ConsumerStarts;
 import io.triadmq.broker.service.messaging.rollout.PassedOverService;
+import io.triadmq.broker.service.messaging.rollout.StartSaver;
 import io.triadmq.broker.service.messaging.rollout.SubscriptionRemoval;
 import io.triadmq.broker.service.messaging.stale.StaleOffsetGuard;
 import io.triadmq.broker.service.outcome.CommandProposer;
@@ -31,6 +32,7 @@ final class OffsetServices {
     final OffsetResetService resets;
     final PassedOverService passedOver;
     final SubscriptionRemoval removal;
+    final StartSaver startSaver;
     final StaleOffsetGuard guard;
 
     OffsetServices(
@@ -102,6 +104,15 @@ final class OffsetServices {
                 proposer.outcomes(),
                 rollouts.tracker::offsetsReset);
         passedOver = new PassedOverService(rollouts.tracker, membership, resets);
+        startSaver = new StartSaver(
+                rollouts.tracker,
+                state.topics(),
+                state.offsets(),
+                queueOffsets,
+                young,
+                replica.stateBudget(),
+                offsetBuffer,
+                pools.queries()::tryExecute);
         removal = new SubscriptionRemoval(
                 state.topics(), state.featureLevel(), directory, membership, offsetBuffer, rollouts.tracker, proposer);
     }

@@ -9,6 +9,7 @@ import io.triadmq.broker.service.messaging.offset.OffsetBuffer;
 import io.triadmq.broker.service.messaging.produce.SendDeadlines;
 import io.triadmq.broker.service.messaging.pull.PullWaiters;
 import io.triadmq.broker.service.messaging.rollout.RolloutTracker;
+import io.triadmq.broker.service.messaging.rollout.StartSaver;
 import io.triadmq.broker.service.upkeep.condition.NodeConditions;
 import io.triadmq.broker.service.upkeep.time.ClockService;
 import io.triadmq.broker.service.upkeep.upgrade.FoundingLevel;
@@ -120,6 +121,7 @@ final class PeriodicTasks {
             createFirstUser(node.leadership().current());
         });
         every(RolloutTracker.TICK_MILLIS, services.consuming.rollouts::tick);
+        every(StartSaver.TICK_MILLIS, services.consuming.offsetServices.startSaver::tick);
         every(SUBSCRIPTIONS_MILLIS, this::checkSubscriptions);
     }
 

@@ -227,6 +227,8 @@ final class HealthyConsumerJudge implements StepMenu.Source {
             sim.sleep(pause.length);
             return;
         }
+        // A POP response that is lost in the stop would keep its messages leased.
+        sim.sleep(SETTLING);
         cluster.groups.forEach(Group::stop);
         sim.pauseOthers(pause.length);
         sim.sleep(pause.length);
@@ -235,8 +237,11 @@ final class HealthyConsumerJudge implements StepMenu.Source {
         sim.sleep(Duration.ofSeconds(40));
     }
 
-    /** Starts the new version beside the old members, and then stops those. */
+    /** Every other deployment starts the new version beside the old members. The others stop the old members first. */
     private void deploy(TwinTrial trial, Map<String, String> tags) {
+        if (trials % 2 == 1) {
+            trial.subject.closeAll();
+        }
         List<Member> old = trial.subject.members();
         trial.subject.start(tags);
         trial.control.start(tags);

@@ -19,6 +19,7 @@ import io.triadmq.broker.store.state.TermHistory;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.env.Environment;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -163,6 +164,23 @@ public final class RolloutTracker {
                 : OptionalLong.of(rollout.start().position());
     }
 
+    /** By consumer group: the topics whose start is to be saved as offsets. Empty on a follower. */
+    Map<String, List<String>> startsToSave() {
+        long now = log.millis().getAsLong();
+        Map<String, List<String>> found = new TreeMap<>();
+        for (String group : groups()) {
+            of(group).forEach((topic, rollout) -> {
+                if (rollout.start() != null
+                        && rollout.start().isToBeSaved(now)
+                        && tables.groups().get(group) != null
+                        && !membership.coverage(group).topics().contains(topic)) {
+                    found.computeIfAbsent(group, name -> new ArrayList<>()).add(topic);
+                }
+            });
+        }
+        return found;
+    }
+
     /** Whether this leader has seen the members with a filter come and go as in a crash loop. */
     boolean looksLikeCrashLoop(String group, String topic, TopicFilter filter) {
         Tracked tracked = groups.get(group);
@@ -253,10 +271,9 @@ public final class RolloutTracker {
             write(group, tracked, outcome -> {});
         }
         boolean outdated = now - tracked.beforeMillis > EMPTY_KEPT.toMillis() || groups.size() > maxGroups;
-        if (!hasMembers
-                && outdated
-                && tracked.topics.isEmpty()
-                && rows.get(group).isEmpty()) {
+        // A start never expires, so a heartbeat for a consumer group that does not exist would be remembered for ever.
+        boolean worthKeeping = !tracked.topics.isEmpty() && tables.groups().get(group) != null;
+        if (!hasMembers && outdated && !worthKeeping && rows.get(group).isEmpty()) {
             groups.remove(group);
         }
     }

@@ -39,7 +39,10 @@ record TopicRollout(
     /** The value of {@code leftAt} while a member is there. */
     static final long PRESENT = 0;
 
-    /** A member that keeps crashing keeps its start. A release that comes days after a rollback does not get the messages between. */
+    /**
+     * How long a start stays as it is after the members that it applies to have left. They may only be restarting. The start then
+     * {@linkplain Start#isToBeSaved becomes offsets}, or ends if members that chose their own start read the topic by then.
+     */
     static final Duration START_KEPT = Duration.ofMinutes(5);
 
     /** A rollback is usually repaired within a day. After that, the tag counts as removed on purpose. */
@@ -62,7 +65,12 @@ record TopicRollout(
     record Start(
             long position,
             long leftAt,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean onRequest) {}
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean onRequest) {
+        /** A start on request is never saved, because its consumer may start at the first message. */
+        boolean isToBeSaved(long nowMillis) {
+            return !onRequest && leftAt != PRESENT && nowMillis - leftAt >= START_KEPT.toMillis();
+        }
+    }
 
     /**
      * @param leftAt when the grace began. It stays set during a return that looks like part of a crash loop
@@ -170,8 +178,11 @@ record TopicRollout(
             return null;
         }
         boolean atEnd = view.members().startsAtEnd(topic);
-        long leftAt = view.leftAt(atEnd || view.members().isAddedWithUnknownStart(topic), start.leftAt());
-        return view.isOver(leftAt, START_KEPT)
+        boolean subscribed = view.members().topics().contains(topic);
+        // A start on request waits for the next member with the topic, which then has START_KEPT to ask for it.
+        boolean awaitsRequest = subscribed ? view.members().isAddedWithUnknownStart(topic) : start.onRequest();
+        long leftAt = view.leftAt(atEnd || awaitsRequest, start.leftAt());
+        return subscribed && view.isOver(leftAt, START_KEPT)
                 ? null
                 : new Start(start.position(), leftAt, start.onRequest() && !atEnd);
     }

@@ -1,11 +1,13 @@
 package io.triadmq.broker.service.messaging.rollout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.service.messaging.group.ClientRegistry;
+import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.Coverage;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
@@ -13,11 +15,17 @@ import io.triadmq.broker.service.messaging.group.TopicFilter;
 import io.triadmq.broker.store.catalog.CatalogCodec;
 import io.triadmq.broker.testing.FakeLeadership;
 import io.triadmq.broker.testing.Members;
+import io.triadmq.protocol.body.ConsumeFromWhere;
+import io.triadmq.protocol.body.ConsumeType;
+import io.triadmq.protocol.body.ConsumerData;
+import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.body.SubscriptionData;
+import io.triadmq.protocol.message.TagExpression;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class TopicRolloutTest {
@@ -190,8 +198,32 @@ final class TopicRolloutTest {
     }
 
     @Test
-    void start_outlivesARestartOfItsMember_butNotItsDeparture() {
+    void start_outlivesARestartOfItsMember_andIsThenToBeSaved() {
         rollout = rollout.with(new TopicRollout.Start(7, TopicRollout.PRESENT, false));
+        lookAfter(Duration.ZERO, true);
+        lookAfter(TopicRollout.START_KEPT.minusMillis(1), true);
+        assertFalse(rollout.start().isToBeSaved(now));
+
+        lookAfter(Duration.ofDays(30), true);
+        assertTrue(rollout.start().isToBeSaved(now));
+    }
+
+    /** Otherwise a pull consumer that never commits would return to that start at each restart. */
+    @Test
+    void startOnRequest_waitsForTheNextMemberWithTheTopic_andEndsSoonAfterIt() {
+        rollout = rollout.with(new TopicRollout.Start(7, TopicRollout.PRESENT, true));
+        lookAfter(Duration.ZERO, true);
+        lookAfter(Duration.ofDays(30), true);
+        assertFalse(rollout.start().isToBeSaved(now));
+
+        ConsumerData litePull = new ConsumerData(
+                "G",
+                ConsumeType.CONSUME_ACTIVELY,
+                MessageModel.CLUSTERING,
+                ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET,
+                Set.of(SubscriptionData.ofTags("T", TagExpression.parse("*"), 1)),
+                false);
+        directory.update("n0", "lite", List.of(ConsumerMember.of(litePull, "lite", "10.0.0.1:1", "JAVA", 1)));
         lookAfter(Duration.ZERO, true);
         lookAfter(TopicRollout.START_KEPT.minusMillis(1), true);
         assertNotNull(rollout.start());
