@@ -40,7 +40,7 @@ final class QueryOffsetHandler implements RequestHandler {
         queries.query(
                 query,
                 outcome -> responder.respond(Responses.of(request, outcome, saved -> {
-                    if (saved.isEmpty() && query.zeroIfYoung()) {
+                    if (saved.isEmpty() && queries.startsOnRequest(query)) {
                         queues.noOffsetFound(
                                 new RemotingSession(connection), query.group(), query.topic(), query.queueId());
                     }

@@ -116,6 +116,11 @@ public final class OffsetQueries {
         });
     }
 
+    /** Whether a consumer that finds no offset learns its start by asking for the queue's end; see {@link QueueOffsets#endFor}. */
+    public boolean startsOnRequest(Query query) {
+        return query.zeroIfYoung() && stockStarts.startsOnRequest(query);
+    }
+
     private void readAfterBarrier(Query query, Consumer<Outcome<Optional<SavedOffset>>> done) {
         var unused = buffer.settle().thenCompose(settled -> barrier.await()).whenComplete((passed, failure) -> {
             if (failure != null) {

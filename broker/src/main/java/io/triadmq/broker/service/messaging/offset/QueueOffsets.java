@@ -47,17 +47,15 @@ public final class QueueOffsets implements LateStarts {
         return Queues.lookUp(topics, topic, queueId, queue -> index.range(queue).next());
     }
 
-    /** Notes that a client is told that its consumer group has no offset in a queue. */
+    /** Notes that a pull consumer is told that its consumer group has no offset in a queue. */
     public void noOffsetFound(ClientSession session, String group, String topic, int queueId) {
-        if (remote.hasStartOnRequest(group, topic)) {
-            starting.noOffsetFound(
-                    StartingConsumers.Key.of(session, topic, queueId),
-                    group,
-                    Environment.current().nanoTime());
-        }
+        starting.noOffsetFound(
+                StartingConsumers.Key.of(session, topic, queueId),
+                group,
+                Environment.current().nanoTime());
     }
 
-    /** As {@link #maxOffset}, but a pull consumer that is starting in a topic which it has added gets {@link #startAtEnd}. */
+    /** As {@link #maxOffset}, but a pull consumer that has just found no offset gets {@link #startAtEnd}. */
     public Outcome<Long> endFor(ClientSession session, String topic, int queueId) {
         StartingConsumers.Key key = StartingConsumers.Key.of(session, topic, queueId);
         long now = Environment.current().nanoTime();

@@ -3,6 +3,7 @@ package io.triadmq.broker.service.messaging.offset;
 import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
+import io.triadmq.broker.service.messaging.group.Interest;
 import io.triadmq.broker.service.messaging.pull.ConsumerStarts;
 import io.triadmq.broker.service.messaging.stale.StaleOffsetGuard;
 import io.triadmq.broker.state.Leadership;
@@ -10,6 +11,7 @@ import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.Losses;
 import io.triadmq.protocol.body.ConsumeFromWhere;
+import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.Optional;
@@ -65,7 +67,7 @@ public final class StockStarts {
             }
             return Optional.of(0L);
         }
-        if (remote.hasStartOnRequest(query.group(), query.topic())) {
+        if (startsOnRequest(query)) {
             // The consumer may want the whole queue. If it asks for the end, QueueOffsets gives it the start.
             return Optional.empty();
         }
@@ -77,6 +79,18 @@ public final class StockStarts {
                 && !SystemTopic.isRetry(query.topic())
                 && startsAtEnd(query);
         return mayOweMessages ? Optional.of(queues.startAtEnd(query.group(), query.topic(), queue)) : Optional.empty();
+    }
+
+    /**
+     * Whether only a request for the queue's end shows that the consumer starts there. The heartbeat of RocketMQ's lite pull consumer
+     * says "last offset" wherever it starts.
+     */
+    boolean startsOnRequest(OffsetQueries.Query query) {
+        ConsumerMember member = directory.member(query.group(), query.clientId());
+        boolean litePull = member != null
+                && member.consumeType() == ConsumeType.CONSUME_ACTIVELY
+                && Interest.kindOf(member) == Interest.Kind.DIVIDES_QUEUES;
+        return litePull || remote.hasStartOnRequest(query.group(), query.topic());
     }
 
     /**
