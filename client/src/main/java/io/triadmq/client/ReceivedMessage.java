@@ -3,6 +3,7 @@ package io.triadmq.client;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.message.SysFlag;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,14 @@ public final class ReceivedMessage {
     /** The topic without its namespace; null to use the brokers' name. */
     private final @Nullable String topic;
 
+    /** Set only if the stored body is not compressed. */
     private byte @Nullable [] body;
+
+    /**
+     * Weak, because the consumers' memory limits count stored sizes. One response or one poll of small records could otherwise fill
+     * the heap with bodies that the application has finished with.
+     */
+    private @Nullable WeakReference<byte[]> decompressedBody;
 
     /**
      * Wraps a stored record.
@@ -76,19 +84,24 @@ public final class ReceivedMessage {
     }
 
     /**
-     * The body as it was sent. It is always the same array; do not change it.
+     * The body as it was sent. It is the same array for as long as the application holds it; do not change it.
      *
      * @throws TriadClientException if the body is marked as compressed and cannot be decompressed
      */
     public byte[] body() {
-        byte[] value = body;
+        WeakReference<byte[]> decompressed = decompressedBody;
+        byte[] value = decompressed == null ? body : decompressed.get();
         if (value == null) {
             try {
                 value = stored.body(MAX_BODY_BYTES);
             } catch (RuntimeException e) {
                 throw new TriadClientException("cannot read the body of " + this + ": " + e.getMessage(), e);
             }
-            body = value;
+            if (isCompressed()) {
+                decompressedBody = new WeakReference<>(value);
+            } else {
+                body = value;
+            }
         }
         return value;
     }

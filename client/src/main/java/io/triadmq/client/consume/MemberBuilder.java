@@ -6,12 +6,15 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.Tls;
 import io.triadmq.client.Tracing;
 import io.triadmq.client.consume.internal.assignment.Subscriptions;
+import io.triadmq.client.consume.internal.fetch.FlowLimits;
+import io.triadmq.client.consume.internal.fetch.ReadAheadBudget;
 import io.triadmq.client.route.NameServers;
 import io.triadmq.client.route.Namespace;
 import io.triadmq.client.route.Settings;
 import io.triadmq.protocol.message.NameRules;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param <B> the concrete builder
  */
 abstract class MemberBuilder<B extends MemberBuilder<B>> {
+    private static final long DEFAULT_QUEUE_BYTES = 16L << 20;
+
     final String group;
     final Map<String, Filter> subscriptions = new LinkedHashMap<>();
     String nameServers = NameServers.fromEnvironment();
@@ -33,6 +38,9 @@ abstract class MemberBuilder<B extends MemberBuilder<B>> {
     Tls tls = Tls.fromEnvironment();
     Namespace namespace = Namespace.NONE;
     StartPosition startPosition = StartPosition.last();
+
+    /** 0: not set. */
+    private long maxTotalBufferedBytes;
 
     MemberBuilder(String group) {
         String problem = NameRules.groupProblem(group);
@@ -120,5 +128,34 @@ abstract class MemberBuilder<B extends MemberBuilder<B>> {
     public B tracing(Tracing listener) {
         tracing = Settings.given("tracing", listener);
         return self();
+    }
+
+    /**
+     * Bytes that all consumers of this JVM prefetch together; default: an eighth of the maximum heap. This consumer prefetches less as
+     * the total nears this value, so give every consumer the same one. A queue with an empty buffer always fetches at least one message.
+     *
+     * @throws IllegalArgumentException if the value is not positive
+     */
+    public B maxTotalBufferedBytes(long bytes) {
+        maxTotalBufferedBytes = Settings.positive("maxTotalBufferedBytes", bytes);
+        return self();
+    }
+
+    final ReadAheadBudget.Share newBudgetShare() {
+        return ReadAheadBudget.ofThisProcess()
+                .newShare(maxTotalBufferedBytes > 0 ? maxTotalBufferedBytes : ReadAheadBudget.defaultBytes());
+    }
+
+    /**
+     * Returns the limits for one queue.
+     *
+     * @param queueBytes 0 if the application has not set it
+     */
+    final FlowLimits newFlowLimits(int queueMessages, long queueBytes, BooleanSupplier hasFreeThread) {
+        if (queueBytes > 0 && maxTotalBufferedBytes == 0) {
+            return new FlowLimits(queueMessages, queueBytes);
+        }
+        return new FlowLimits(
+                queueMessages, queueBytes > 0 ? queueBytes : DEFAULT_QUEUE_BYTES, newBudgetShare(), hasFreeThread);
     }
 }

@@ -10,7 +10,6 @@ import io.triadmq.client.consume.internal.assignment.Admission;
 import io.triadmq.client.consume.internal.assignment.QueueLocks;
 import io.triadmq.client.consume.internal.assignment.Rebalancer;
 import io.triadmq.client.consume.internal.assignment.Subscriptions;
-import io.triadmq.client.consume.internal.fetch.FlowLimits;
 import io.triadmq.client.consume.internal.fetch.PullPacer;
 import io.triadmq.client.consume.internal.fetch.QueueFetcher;
 import io.triadmq.client.consume.internal.listener.TracedListeners;
@@ -151,13 +150,14 @@ public final class PullConsumer implements AutoCloseable {
                 runtime.timer(), runtime.rpc()::coalesce, Environment.current()::nanoTime, config.maxPullPause);
         return new PolledQueues(
                 runtime,
-                new FlowLimits(config.maxBufferedMessages, config.maxBufferedBytes),
-                (queue, sink) -> new QueueFetcher(
+                () -> config.newFlowLimits(config.maxBufferedMessages, config.maxBufferedBytes, () -> false),
+                (queue, limits, sink) -> new QueueFetcher(
                         runtime,
                         config.group,
                         queue,
                         topics.getOrDefault(queue.topic(), Filter.all()),
                         config.pull,
+                        limits,
                         pacer,
                         offsets,
                         sink),

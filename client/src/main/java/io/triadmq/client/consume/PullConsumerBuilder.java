@@ -24,7 +24,10 @@ public final class PullConsumerBuilder extends MemberBuilder<PullConsumerBuilder
     Duration requestTimeout = Duration.ofSeconds(10);
     int maxPollMessages = 512;
     int maxBufferedMessages = 4_096;
-    long maxBufferedBytes = 16L << 20;
+
+    /** 0: not set. */
+    long maxBufferedBytes;
+
     PullSettings pull = PullSettings.DEFAULT;
     Duration maxPullPause = PullPacer.DEFAULT_MAX_PAUSE;
     MemberTimeout memberTimeout = MemberTimeout.DEFAULT;
@@ -118,7 +121,8 @@ public final class PullConsumerBuilder extends MemberBuilder<PullConsumerBuilder
     }
 
     /**
-     * Bytes of one queue that are prefetched; default 16 MiB. Reading stops above it, a last batch may exceed it.
+     * Bytes of one queue that are prefetched; a last batch may exceed it. The default is 16 MiB, or less under {@link
+     * #maxTotalBufferedBytes}. A consumer with this setting is outside that total, unless it sets the total too.
      *
      * @throws IllegalArgumentException if the value is not positive
      */

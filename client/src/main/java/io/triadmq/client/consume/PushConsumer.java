@@ -268,8 +268,11 @@ public final class PushConsumer implements AutoCloseable {
     }
 
     private Function<MessageQueue, AssignedQueue> parallel(ConcurrentConsumption consumption) {
-        return queue -> new ConcurrentAssignedQueue(
-                queue, batchMessages, limits(), consumption, assigned -> fetcher(queue, assigned));
+        return queue -> {
+            FlowLimits limits = newLimits();
+            return new ConcurrentAssignedQueue(
+                    queue, batchMessages, limits, consumption, assigned -> fetcher(queue, limits, assigned));
+        };
     }
 
     private Function<MessageQueue, AssignedQueue> serial(@Nullable OrderlyListener listener) {
@@ -302,21 +305,23 @@ public final class PushConsumer implements AutoCloseable {
     }
 
     private LockedQueue asWhole(MessageQueue queue, OrderlyConsumption consumption) {
+        FlowLimits limits = newLimits();
         return new OrderlyAssignedQueue(
                 queue,
                 batchMessages,
-                limits(),
-                assigned -> fetcher(queue, assigned),
+                limits,
+                assigned -> fetcher(queue, limits, assigned),
                 consumption::schedule,
                 ClientRuntime::monotonicMillis);
     }
 
     private LockedQueue byKey(MessageQueue queue, OrderlyConsumption consumption, boolean keysShareCalls) {
+        FlowLimits limits = newLimits();
         return new KeyedAssignedQueue(
                 queue,
                 batchMessages,
-                limits(),
-                assigned -> fetcher(queue, assigned),
+                limits,
+                assigned -> fetcher(queue, limits, assigned),
                 keysShareCalls ? consumption.newSharingScheduler() : consumption::schedule,
                 () -> offsetCalls.storesFinished(queue),
                 ClientRuntime::monotonicMillis);
@@ -333,13 +338,13 @@ public final class PushConsumer implements AutoCloseable {
         return config.batchMessagesFor(listener);
     }
 
-    private FlowLimits limits() {
-        return new FlowLimits(config.maxBufferedMessages, config.maxBufferedBytes);
+    private FlowLimits newLimits() {
+        return config.newFlowLimits(config.maxBufferedMessages, config.maxBufferedBytes, pool::hasFreeThread);
     }
 
-    private QueueFetcher fetcher(MessageQueue queue, FetchSink sink) {
+    private QueueFetcher fetcher(MessageQueue queue, FlowLimits limits, FetchSink sink) {
         Filter filter = topics.getOrDefault(queue.topic(), Filter.all());
-        return new QueueFetcher(runtime, config.group, queue, filter, config.pull, pacer, offsetCalls, sink);
+        return new QueueFetcher(runtime, config.group, queue, filter, config.pull, limits, pacer, offsetCalls, sink);
     }
 
     private OffsetStore offsetStore() {

@@ -27,7 +27,10 @@ public final class PushConsumerBuilder extends ListenerBuilder<PushConsumerBuild
     int maxReconsumeTimes = -1;
 
     int maxBufferedMessages = 1_000;
-    long maxBufferedBytes = 16L << 20;
+
+    /** 0: not set. */
+    long maxBufferedBytes;
+
     Duration suspendTime = Duration.ofSeconds(1);
     Duration saveInterval = Duration.ofSeconds(5);
     Duration consumeTimeout = Duration.ofMinutes(15);
@@ -117,7 +120,8 @@ public final class PushConsumerBuilder extends ListenerBuilder<PushConsumerBuild
     }
 
     /**
-     * Bytes of one queue that are prefetched; default 16 MiB.
+     * Bytes of one queue that are prefetched; a last batch may exceed it. The default is 16 MiB, or less under {@link
+     * #maxTotalBufferedBytes}. A consumer with this setting is outside that total, unless it sets the total too.
      *
      * @throws IllegalArgumentException if the value is not positive
      */

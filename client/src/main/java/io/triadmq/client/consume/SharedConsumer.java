@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * occasionally if it was in flight from a broker that died. After {@link #close()}, no consumed message is delivered again.
  *
  * <p>The consumer holds one message for each thread and one {@code takeBatch} more, and at most another batch for each
- * further topic and broker group. It runs from its construction. Thread-safe.
+ * further topic and broker group. Of large messages it holds fewer, down to one for each thread. It runs from its construction. Thread-safe.
  */
 public final class SharedConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedConsumer.class);
@@ -117,6 +117,7 @@ public final class SharedConsumer implements AutoCloseable {
                 new SendBack(runtime, config.group, -1, errors),
                 errors,
                 config.threads + config.takeBatch,
+                config.newBudgetShare(),
                 config.consumeTimeout,
                 this::madeRoom);
         this.takers = new MessageTakers(runtime, topics.keySet(), groupStart, offsets, this::taker);

@@ -216,6 +216,13 @@ public final class FakeCluster implements AutoCloseable {
         }
     }
 
+    /** The size of all messages that a consumer group has pulled. */
+    public long pulledBytes(String group) {
+        synchronized (lock) {
+            return state.pulledBytes.getOrDefault(group, 0L);
+        }
+    }
+
     public boolean hasTopic(String topic) {
         synchronized (lock) {
             return state.topics.containsKey(topic);

@@ -88,9 +88,14 @@ final class FakePulls {
                 code = ResponseCode.PULL_NOT_FOUND;
             }
             for (int i = 0; i < fields.requiredInt("maxMsgNums") && next < records.size(); i++) {
-                body.writeBytes(records.get((int) next));
+                byte[] record = records.get((int) next);
+                if (i > 0 && body.size() + record.length > fields.intOr("maxMsgBytes", Integer.MAX_VALUE)) {
+                    break;
+                }
+                body.writeBytes(record);
                 next++;
             }
+            cluster.state.pulledBytes.merge(fields.required("consumerGroup"), (long) body.size(), Long::sum);
             return Command.response(request, code)
                     .with("suggestWhichBrokerId", cluster.suggested)
                     .with("nextBeginOffset", next)

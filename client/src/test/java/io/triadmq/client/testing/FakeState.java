@@ -24,6 +24,9 @@ final class FakeState {
     /** The number of resets so far, by {@link #key}. */
     final Map<String, Long> lastResets = new HashMap<>();
 
+    /** By consumer group. */
+    final Map<String, Long> pulledBytes = new HashMap<>();
+
     final Map<String, Lock> locks = new HashMap<>();
 
     /** The POP state, by {@link #key}. */

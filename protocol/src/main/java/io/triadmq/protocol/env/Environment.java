@@ -22,6 +22,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,11 @@ public interface Environment {
     /** The entries of a table whose keys clients choose: at most {@code most}, and about 1/64 of the heap or 1 MiB. */
     default int tableSize(int most, int entryBytes) {
         return (int) Math.min(most, Math.max(1 << 20, maxHeapBytes() / 64) / entryBytes);
+    }
+
+    /** The process's only instance of a class. The first call creates it. A static field would be shared by all simulated processes. */
+    default <T> T singleton(Class<T> type, Supplier<T> factory) {
+        return SystemEnvironment.INSTANCE.singleton(type, factory);
     }
 
     default long maxOpenFiles() {

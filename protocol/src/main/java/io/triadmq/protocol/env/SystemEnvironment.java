@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The JDK and Netty. */
@@ -45,6 +48,8 @@ final class SystemEnvironment implements Environment {
             .asLongStream()
             .reduce(0, (hash, character) -> 131 * hash + character);
 
+    private final Map<Class<?>, Object> singletons = new ConcurrentHashMap<>();
+
     private SystemEnvironment() {}
 
     private static String firstWord(String file) {
@@ -53,6 +58,11 @@ final class SystemEnvironment implements Environment {
         } catch (IOException | SecurityException notLinux) {
             return "";
         }
+    }
+
+    @Override
+    public <T> T singleton(Class<T> type, Supplier<T> factory) {
+        return type.cast(singletons.computeIfAbsent(type, absent -> factory.get()));
     }
 
     @Override

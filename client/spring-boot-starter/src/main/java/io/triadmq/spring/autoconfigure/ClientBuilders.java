@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
 
 /** Applies the properties to the builders of the client. Immutable. */
 final class ClientBuilders {
@@ -109,6 +110,7 @@ final class ClientBuilders {
                 .memberTimeout(options.memberTimeout())
                 .suspendTime(options.suspendTime());
         Optional.ofNullable(options.extensions().maxPullPause()).ifPresent(builder::maxPullPause);
+        totalBufferedBytes().ifPresent(bytes -> builder.maxTotalBufferedBytes(bytes));
         namespace.ifPresent(name -> builder.namespace(name));
         credentials.ifPresent(user -> builder.credentials(user));
         tracing.ifPresent(all -> builder.tracing(all));
@@ -125,10 +127,16 @@ final class ClientBuilders {
                 .reportErrors(options.extensions().reportErrors())
                 .consumeTimeout(options.consumeTimeout())
                 .invisibleTime(options.invisibleTime());
+        totalBufferedBytes().ifPresent(bytes -> builder.maxTotalBufferedBytes(bytes));
         namespace.ifPresent(name -> builder.namespace(name));
         credentials.ifPresent(user -> builder.credentials(user));
         tracing.ifPresent(all -> builder.tracing(all));
         return builder;
+    }
+
+    private Optional<Long> totalBufferedBytes() {
+        return Optional.ofNullable(properties.listener().extensions().maxTotalBufferedSize())
+                .map(DataSize::toBytes);
     }
 
     Namespace namespace() {

@@ -151,6 +151,7 @@ public record TriadProperties(
                 @Nullable File offsetDirectory,
                 @Nullable Duration maxPullPause,
                 @DefaultValue("true") boolean reportErrors,
+                @Nullable DataSize maxTotalBufferedSize,
                 // Declares the properties for Spring and IDEs. The listener scan reads them, also from variables.
                 @SuppressWarnings("unused") @Nullable Map<String, GroupProperties> groups) {
             this(
@@ -161,7 +162,7 @@ public record TriadProperties(
                     suspendTime,
                     memberTimeout,
                     invisibleTime,
-                    new ListenerExtensions(offsetDirectory, maxPullPause, reportErrors));
+                    new ListenerExtensions(offsetDirectory, maxPullPause, reportErrors, maxTotalBufferedSize));
         }
 
         public ListenerOptions(
@@ -182,7 +183,7 @@ public record TriadProperties(
                     suspendTime,
                     memberTimeout,
                     invisibleTime,
-                    new ListenerExtensions(offsetDirectory, maxPullPause, /* reportErrors= */ true));
+                    new ListenerExtensions(offsetDirectory, maxPullPause, /* reportErrors= */ true, null));
         }
 
         public ListenerOptions(
@@ -202,7 +203,7 @@ public record TriadProperties(
                     suspendTime,
                     memberTimeout,
                     invisibleTime,
-                    new ListenerExtensions(offsetDirectory, null, /* reportErrors= */ true));
+                    new ListenerExtensions(offsetDirectory, null, /* reportErrors= */ true, null));
         }
 
         public ListenerOptions(
@@ -221,7 +222,7 @@ public record TriadProperties(
                     suspendTime,
                     memberTimeout,
                     invisibleTime,
-                    new ListenerExtensions(null, null, /* reportErrors= */ true));
+                    new ListenerExtensions(null, null, /* reportErrors= */ true, null));
         }
 
         public ListenerOptions {
@@ -297,7 +298,16 @@ public record TriadProperties(
 
     // A released record must not gain components. These two are not public, so they may.
     record ListenerExtensions(
-            @Nullable File offsetDirectory, @Nullable Duration maxPullPause, boolean reportErrors) {}
+            @Nullable File offsetDirectory,
+            @Nullable Duration maxPullPause,
+            boolean reportErrors,
+            @Nullable DataSize maxTotalBufferedSize) {
+        ListenerExtensions {
+            if (maxTotalBufferedSize != null) {
+                Settings.positive("triadmq.listener.max-total-buffered-size", maxTotalBufferedSize.toBytes());
+            }
+        }
+    }
 
     record TransactionExtensions(
             @Nullable String checkDataSource, Map<String, String> checkDataSources, boolean outbox) {}

@@ -25,6 +25,7 @@ final class TriadPropertiesTest {
         "triadmq.producer.group, a b",
         "triadmq.producer.send-timeout, 0",
         "triadmq.producer.max-message-size, 4GB",
+        "triadmq.listener.max-total-buffered-size, 0MB",
         "triadmq.listener.threads, 0"
     })
     void wrongValue_isRefusedByItsName(String name, String value) {

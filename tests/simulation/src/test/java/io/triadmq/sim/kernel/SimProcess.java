@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One process on a simulated host, and the environment of all code that runs in it. A restart is a new process. */
@@ -46,6 +48,7 @@ public final class SimProcess implements Environment, Executor, ObjectStore.Buck
     long pausedUntil;
 
     private final Map<Integer, Integer> attemptsByCode = new TreeMap<>();
+    private final Map<Class<?>, Object> singletons = new HashMap<>();
     private final Scheduler scheduler;
     private final String name;
     private final String host;
@@ -272,6 +275,11 @@ public final class SimProcess implements Environment, Executor, ObjectStore.Buck
     @Override
     public int availableProcessors() {
         return 2;
+    }
+
+    @Override
+    public <T> T singleton(Class<T> type, Supplier<T> factory) {
+        return type.cast(singletons.computeIfAbsent(type, absent -> factory.get()));
     }
 
     @Override

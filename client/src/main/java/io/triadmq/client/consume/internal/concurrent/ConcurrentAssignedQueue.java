@@ -208,6 +208,17 @@ public final class ConcurrentAssignedQueue extends AssignedQueue {
         return limits.leaveRoom(messages, bytes, span);
     }
 
+    @Override
+    public synchronized long bufferedBytes() {
+        return bytes;
+    }
+
+    /** A failed slice holds no thread while it waits for its send-back, so such slices could pile up. */
+    @Override
+    public synchronized boolean canUseFreeThread() {
+        return unfinished.stream().noneMatch(slice -> slice.begun && slice.inCall == null && !slice.done);
+    }
+
     private synchronized boolean begin(Slice slice, List<ReceivedMessage> part, long now) {
         if (slice.done || (isReleased() && !isOvertaken(slice))) {
             return false;

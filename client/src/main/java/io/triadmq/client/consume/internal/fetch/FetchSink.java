@@ -34,6 +34,17 @@ public interface FetchSink {
      */
     boolean hasRoom();
 
+    /** The stored size of the unfinished messages. Called under the fetcher's lock. */
+    long bufferedBytes();
+
+    /**
+     * Whether another message would go straight to a free listener thread, and would not pile up behind waiting or failed ones. Called
+     * under the fetcher's lock.
+     */
+    default boolean canUseFreeThread() {
+        return false;
+    }
+
     /**
      * Discards all unfinished messages, before a rewind or after {@link #accept} has thrown.
      *

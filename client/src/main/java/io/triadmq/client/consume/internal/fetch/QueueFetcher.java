@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * flagged AFTER_LOSS means that the broker group may have lost its newest messages, as in a restore, so the fetcher
  * rewinds.
  *
+ * <p>The fetcher keeps the queue's {@link FlowLimits} in step with the {@link ReadAheadBudget}. A long poll reserves no memory, so it
+ * asks only for the queue's guaranteed bytes. A larger pull needs a known backlog, reserves its size, and is not held by the broker.
+ *
  * <p>Thread-safe. The lock guards the state below; the sink gets messages without it, one call at a time, in order.
  */
 public final class QueueFetcher {
@@ -56,6 +59,9 @@ public final class QueueFetcher {
     /** A quota's bucket holds one second, so a pause far below that loses none of the allowed rate. */
     private static final long THROTTLED_PAUSE_MILLIS = 100;
 
+    /** How soon the budget learns that a buffer has shrunk, and a paused queue learns that the budget has room. */
+    private static final long BUDGET_UPDATE_MILLIS = 250;
+
     private static final int SYS_FLAG_HOLD = 2;
     private static final int SYS_FLAG_SUBSCRIPTION = 4;
 
@@ -65,6 +71,7 @@ public final class QueueFetcher {
     private final BrokerGroup group;
     private final Filter filter;
     private final PullSettings settings;
+    private final FlowLimits limits;
     private final PullPacer pacer;
     private final FetchSink sink;
     private final OffsetCalls offsets;
@@ -82,6 +89,14 @@ public final class QueueFetcher {
     /** Whether the buffer is full, so that no request is sent until {@link #resume}. */
     private boolean full;
 
+    /** Whether the last response has left messages at the broker. */
+    private boolean hasBacklog;
+
+    /** The budget that the pull in flight has reserved for its response. */
+    private int reservedBytes;
+
+    private boolean budgetUpdateScheduled;
+
     private long suggestedNode;
     private @Nullable String target;
     private long sentAt;
@@ -92,6 +107,7 @@ public final class QueueFetcher {
             MessageQueue queue,
             Filter filter,
             PullSettings settings,
+            FlowLimits limits,
             PullPacer pacer,
             OffsetCalls offsets,
             FetchSink sink) {
@@ -101,6 +117,7 @@ public final class QueueFetcher {
         this.group = runtime.routes().group(queue.brokerName());
         this.filter = filter;
         this.settings = settings;
+        this.limits = limits;
         this.pacer = pacer;
         this.sink = sink;
         this.offsets = offsets;
@@ -122,6 +139,9 @@ public final class QueueFetcher {
      */
     public synchronized void start(long offset) {
         running = !stopped;
+        if (running) {
+            limits.joinBudget();
+        }
         nextOffset = offset;
         offsets.setEpoch(queue, null);
         later(0);
@@ -132,6 +152,7 @@ public final class QueueFetcher {
         running = false;
         stopped = true;
         round++;
+        limits.leaveBudget();
     }
 
     /** Resumes fetching after buffer space was freed. */
@@ -168,8 +189,9 @@ public final class QueueFetcher {
      * cannot tell, because the broker holds it until a message matches.
      */
     public boolean rejectsAll(long from, long end) {
+        int bytes = limits.longPollBytes(settings.batchBytes());
         Command answer = runtime.calls()
-                .callAndWait(group, () -> request(from, SYS_FLAG_SUBSCRIPTION), Duration.ofMillis(SLACK_MILLIS));
+                .callAndWait(group, () -> request(from, bytes, /* held= */ false), Duration.ofMillis(SLACK_MILLIS));
         boolean foundNothing =
                 answer.code() == ResponseCode.PULL_NOT_FOUND || answer.code() == ResponseCode.PULL_RETRY_IMMEDIATELY;
         return foundNothing && answer.fields().longOr("nextBeginOffset", -1) >= end;
@@ -177,10 +199,32 @@ public final class QueueFetcher {
 
     private void later(long millis) {
         long requestRound = round;
+        schedule(() -> pull(requestRound), millis);
+    }
+
+    private void schedule(Runnable task, long millis) {
         try {
-            var unused = runtime.timer().schedule(() -> pull(requestRound), millis, TimeUnit.MILLISECONDS);
+            var unused = runtime.timer().schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.trace("{} is not read any more, the consumer is closed", queue);
+        }
+    }
+
+    /** The update repeats while the buffer is large, so that a listener's thread never has to call the budget. */
+    private synchronized void updateBudget() {
+        if (running && limits.update(sink, reservedBytes) && !budgetUpdateScheduled) {
+            schedule(this::repeatBudgetUpdate, BUDGET_UPDATE_MILLIS);
+            budgetUpdateScheduled = true;
+        }
+    }
+
+    private void repeatBudgetUpdate() {
+        synchronized (this) {
+            budgetUpdateScheduled = false;
+            updateBudget();
+        }
+        if (sink.hasRoom()) {
+            resume();
         }
     }
 
@@ -206,7 +250,8 @@ public final class QueueFetcher {
             requestRound = ++round;
             nextOffset = sink.readFrom(nextOffset);
             boolean probes = failures.isFailing() && runtime.requests().isPaced(group, RequestCode.PULL_MESSAGE);
-            request = offsets.stamp(request(nextOffset, (probes ? 0 : SYS_FLAG_HOLD) | SYS_FLAG_SUBSCRIPTION), queue);
+            int bytes = reservePull();
+            request = offsets.stamp(request(nextOffset, bytes, /* held= */ !probes && reservedBytes == 0), queue);
             to = group.reader(suggestedNode == 0 ? null : group.member(suggestedNode));
             target = to;
             sentAt = ClientRuntime.monotonicMillis();
@@ -221,7 +266,20 @@ public final class QueueFetcher {
         }
     }
 
-    private Command request(long offset, int sysFlag) {
+    /** Returns the size of the next pull, and reserves that size if it exceeds a long poll's. The caller holds the lock. */
+    private int reservePull() {
+        int longPollBytes = limits.longPollBytes(settings.batchBytes());
+        int backlogBytes = hasBacklog ? limits.backlogPullBytes(settings.batchBytes()) : 0;
+        hasBacklog = false;
+        reservedBytes = backlogBytes > longPollBytes ? backlogBytes : 0;
+        if (reservedBytes == 0) {
+            return longPollBytes;
+        }
+        updateBudget();
+        return reservedBytes;
+    }
+
+    private Command request(long offset, int bytes, boolean held) {
         return Command.request(RequestCode.PULL_MESSAGE)
                 .withSerializeType(SerializeType.BINARY)
                 .with("consumerGroup", consumerGroup)
@@ -229,13 +287,13 @@ public final class QueueFetcher {
                 .with("queueId", queue.queueId())
                 .with("queueOffset", offset)
                 .with("maxMsgNums", settings.batchMessages())
-                .with("sysFlag", sysFlag)
+                .with("sysFlag", (held ? SYS_FLAG_HOLD : 0) | SYS_FLAG_SUBSCRIPTION)
                 .with("commitOffset", 0)
                 .with("suspendTimeoutMillis", HOLD_MILLIS)
                 .with("subscription", filter.expression())
                 .with("subVersion", 0)
                 .with("expressionType", filter.isSql() ? SubscriptionData.SQL92 : SubscriptionData.TAG)
-                .with("maxMsgBytes", settings.batchBytes());
+                .with("maxMsgBytes", bytes);
     }
 
     private void answered(long requestRound, @Nullable Command answer, @Nullable Throwable failure) {
@@ -307,6 +365,7 @@ public final class QueueFetcher {
     }
 
     private void deliver(long requestRound, Command answer, List<ReceivedMessage> messages, long next) {
+        boolean caughtUp = next >= answer.fields().longOr("maxOffset", Long.MAX_VALUE);
         long from;
         synchronized (this) {
             if (requestRound != round) {
@@ -318,9 +377,9 @@ public final class QueueFetcher {
             }
             from = nextOffset;
             nextOffset = next;
+            hasBacklog = !caughtUp;
             progress(answer);
         }
-        boolean caughtUp = next >= answer.fields().longOr("maxOffset", Long.MAX_VALUE);
         passOn(requestRound, from, messages, next, caughtUp && messages.size() < PullPacer.LARGE_RESPONSE_MESSAGES);
     }
 
@@ -342,6 +401,7 @@ public final class QueueFetcher {
             }
             return;
         }
+        updateBudget();
         if (paced && sink.hasRoom()) {
             pacer.pace(() -> pull(requestRound));
         } else {
@@ -395,6 +455,7 @@ public final class QueueFetcher {
 
     private void progress(Command answer) {
         failures.succeeded();
+        reservedBytes = 0;
         suggestedNode = answer.fields().longOr("suggestWhichBrokerId", 0);
     }
 

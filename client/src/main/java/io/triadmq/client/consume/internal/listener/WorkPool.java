@@ -236,6 +236,11 @@ public final class WorkPool {
         return meter.read(Environment.current().nanoTime());
     }
 
+    /** Whether another task would begin at once. */
+    public boolean hasFreeThread() {
+        return workers.get() + waiting.get() < maxThreads;
+    }
+
     public int maxThreads() {
         return maxThreads;
     }

@@ -424,6 +424,22 @@ public final class KeyedAssignedQueue extends LockedQueue {
     }
 
     @Override
+    public synchronized long bufferedBytes() {
+        return usage.bytes();
+    }
+
+    /** One failing key is allowed, so that a single large message cannot block the other keys. Many would fill the heap in an outage. */
+    @Override
+    public synchronized boolean canUseFreeThread() {
+        boolean noKeyHasABacklog = usage.messages() <= lines.size();
+        return noKeyHasABacklog
+                && lines.values().stream()
+                                .filter(line -> line.attemptsOfFirst > 0)
+                                .count()
+                        <= 1;
+    }
+
+    @Override
     public synchronized boolean hasRoom() {
         return limits.leaveRoom(usage.messages(), usage.bytes(), unfinished.anyMissing() ? 0 : span());
     }

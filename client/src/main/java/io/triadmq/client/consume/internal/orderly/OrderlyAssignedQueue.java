@@ -82,6 +82,11 @@ public final class OrderlyAssignedQueue extends LockedQueue implements OrderlyLi
     }
 
     @Override
+    public synchronized long bufferedBytes() {
+        return bytes;
+    }
+
+    @Override
     public synchronized boolean hasRoom() {
         return buffer.size() < limits.maxMessages() && bytes < limits.maxBytes();
     }

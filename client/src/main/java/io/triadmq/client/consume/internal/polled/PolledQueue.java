@@ -76,6 +76,11 @@ public final class PolledQueue extends LockedQueue {
     }
 
     @Override
+    public synchronized long bufferedBytes() {
+        return bytes;
+    }
+
+    @Override
     public synchronized boolean hasRoom() {
         return limits.leaveRoom(buffer.size(), bytes, 0);
     }

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +39,13 @@ import org.slf4j.LoggerFactory;
 public final class PolledQueues {
     private static final Logger LOG = LoggerFactory.getLogger(PolledQueues.class);
 
-    private final FlowLimits limits;
-    private final BiFunction<MessageQueue, FetchSink, QueueFetcher> fetchers;
+    /** Creates the fetcher of a queue. */
+    public interface Fetchers {
+        QueueFetcher create(MessageQueue queue, FlowLimits limits, FetchSink sink);
+    }
+
+    private final Supplier<FlowLimits> newLimits;
+    private final Fetchers fetchers;
     private final boolean shared;
     private final @Nullable RebalanceListener listener;
     private final AssignedQueues taken;
@@ -63,12 +68,12 @@ public final class PolledQueues {
      */
     public PolledQueues(
             ClientRuntime runtime,
-            FlowLimits limits,
-            BiFunction<MessageQueue, FetchSink, QueueFetcher> fetchers,
+            Supplier<FlowLimits> newLimits,
+            Fetchers fetchers,
             OffsetStore starts,
             @Nullable QueueLocks locks,
             @Nullable RebalanceListener listener) {
-        this.limits = limits;
+        this.newLimits = newLimits;
         this.fetchers = fetchers;
         this.shared = locks != null;
         this.listener = listener;
@@ -76,7 +81,8 @@ public final class PolledQueues {
     }
 
     private AssignedQueue make(MessageQueue queue) {
-        PolledQueue fresh = new PolledQueue(queue, limits, sink -> fetchers.apply(queue, sink), this::wake);
+        FlowLimits limits = newLimits.get();
+        PolledQueue fresh = new PolledQueue(queue, limits, sink -> fetchers.create(queue, limits, sink), this::wake);
         if (!shared) {
             fresh.needsNoLock();
         }

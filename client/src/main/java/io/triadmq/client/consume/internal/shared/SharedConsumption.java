@@ -4,6 +4,7 @@ import io.triadmq.client.Fate;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.SharedListener;
+import io.triadmq.client.consume.internal.fetch.ReadAheadBudget;
 import io.triadmq.client.consume.internal.listener.ListenerErrors;
 import io.triadmq.client.consume.internal.listener.SendBack;
 import io.triadmq.client.consume.internal.listener.WorkPool;
@@ -36,11 +37,18 @@ public final class SharedConsumption {
     private final SendBack sendBack;
     private final ListenerErrors errors;
     private final int limit;
+    private final ReadAheadBudget.Share share;
     private final long consumeTimeoutMillis;
     private final Runnable madeRoom;
     private final Set<LeasedMessage> held = new LinkedHashSet<>();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private final CompletableFuture<Void> silent = new CompletableFuture<>();
+
+    /** The stored size of the held messages. */
+    private long heldBytes;
+
+    /** Whether the held messages had reached the budget's limit at their last change. */
+    private boolean overBudget;
 
     /** The number of POP requests in flight. */
     private int requestsInFlight;
@@ -53,6 +61,7 @@ public final class SharedConsumption {
 
     /**
      * @param limit the number of held messages at which fetching pauses
+     * @param share pauses fetching earlier if the messages are large; this object opens and closes it
      * @param consumeTimeout how long a message may wait for a thread, and how long its listener call may take
      * @param madeRoom called when buffer space was freed
      */
@@ -62,6 +71,7 @@ public final class SharedConsumption {
             SendBack sendBack,
             ListenerErrors errors,
             int limit,
+            ReadAheadBudget.Share share,
             Duration consumeTimeout,
             Runnable madeRoom) {
         this.listener = listener;
@@ -71,11 +81,20 @@ public final class SharedConsumption {
         this.limit = limit;
         this.consumeTimeoutMillis = consumeTimeout.toMillis();
         this.madeRoom = madeRoom;
+        this.share = share;
+        share.open();
     }
 
     /** Returns how many more messages this member may lease. */
     synchronized int room() {
-        return closed || suspended ? 0 : Math.max(0, limit - held.size());
+        int allowed = overBudget ? pool.maxThreads() : limit;
+        return closed || suspended ? 0 : Math.max(0, allowed - held.size());
+    }
+
+    /** The caller holds the lock. The budget calls no other object, so it cannot deadlock. */
+    private void addHeldBytes(long bytes) {
+        heldBytes += bytes;
+        overBudget = heldBytes >= share.update(heldBytes);
     }
 
     /** Registers a POP request, which must end with {@link #endRequest}. Returns false if the consumer is closed. */
@@ -100,6 +119,9 @@ public final class SharedConsumption {
             late = closed || suspended;
             if (!late) {
                 held.addAll(messages);
+                addHeldBytes(messages.stream()
+                        .mapToLong(leased -> leased.message().storeSize())
+                        .sum());
             }
         }
         if (late) {
@@ -225,7 +247,9 @@ public final class SharedConsumption {
 
     private void ended(LeasedMessage message) {
         synchronized (this) {
-            held.remove(message);
+            if (held.remove(message)) {
+                addHeldBytes(-message.message().storeSize());
+            }
         }
         completeCloseFutures();
         madeRoom.run();
@@ -302,6 +326,7 @@ public final class SharedConsumption {
             closed = true;
             returning++; // delays the completion until all releases have started
         }
+        share.close();
         all().forEach(this::giveBack);
         returned();
         return drained;

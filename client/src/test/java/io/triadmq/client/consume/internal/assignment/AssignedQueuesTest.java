@@ -63,6 +63,11 @@ class AssignedQueuesTest {
         }
 
         @Override
+        public long bufferedBytes() {
+            return 0;
+        }
+
+        @Override
         public void forgetFetched() {}
 
         @Override

@@ -46,6 +46,11 @@ class QueueFetcherTest {
         }
 
         @Override
+        public long bufferedBytes() {
+            return 0;
+        }
+
+        @Override
         public synchronized long discardUnfinished() {
             return taken.size();
         }
@@ -91,6 +96,7 @@ class QueueFetcherTest {
                 QUEUE,
                 Filter.all(),
                 new PullSettings(2, 1 << 20),
+                new FlowLimits(10, 1 << 20),
                 new PullPacer(runtime.timer(), Runnable::run, System::nanoTime, Duration.ZERO),
                 new OffsetCalls(runtime, "g", Duration.ofSeconds(20)),
                 sink);

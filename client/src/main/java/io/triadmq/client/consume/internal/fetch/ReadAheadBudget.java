@@ -1,0 +1,93 @@
+package io.triadmq.client.consume.internal.fetch;
+
+import io.triadmq.protocol.env.Environment;
+
+/**
+ * Divides the memory for prefetched messages among the buffers of all consumers in a JVM. It refuses nothing: it tells each buffer a
+ * limit, and that limit is never 0, so an empty buffer can always fetch.
+ *
+ * <p>A quarter of the budget is guaranteed, in equal parts to all open buffers. A buffer that stays below its part is not counted, so
+ * idle queues cost only their part. The others borrow from the rest. Each borrower's limit is the free rest divided by the number of
+ * borrowers. Equal borrowers thus settle at half of the rest, and a paused consumer leaves memory for a later one.
+ *
+ * <p>Each share brings its own figure for the budget, so one consumer's setting does not change another consumer's. Thread-safe; the
+ * lock is not held during calls to other objects.
+ */
+public final class ReadAheadBudget {
+    /** The part of the heap. Buffers need up to twice their stored size, because G1 rounds large arrays up to whole regions. */
+    private static final int HEAP_PART = 8;
+
+    private static final int GUARANTEED_PART = 4;
+
+    /** Written under the lock. */
+    private volatile int openShares;
+
+    private int borrowers;
+    private long borrowedBytes;
+
+    public static ReadAheadBudget ofThisProcess() {
+        return Environment.current().singleton(ReadAheadBudget.class, ReadAheadBudget::new);
+    }
+
+    public static long defaultBytes() {
+        return Environment.current().maxHeapBytes() / HEAP_PART;
+    }
+
+    /** Returns a share that counts from {@link Share#open} until {@link Share#close}. */
+    public Share newShare(long budgetBytes) {
+        return new Share(budgetBytes);
+    }
+
+    /** One buffer's part of the budget. */
+    public final class Share {
+        private final long budgetBytes;
+
+        // Guarded by the budget's lock.
+        private boolean open;
+        private long borrowed;
+
+        private Share(long budgetBytes) {
+            this.budgetBytes = budgetBytes;
+        }
+
+        /** Called at most once. */
+        public void open() {
+            synchronized (ReadAheadBudget.this) {
+                open = true;
+                openShares++;
+            }
+        }
+
+        /** Returns all bytes to the budget. Later updates have no effect. */
+        public void close() {
+            synchronized (ReadAheadBudget.this) {
+                if (open) {
+                    open = false;
+                    openShares--;
+                    borrow(0);
+                }
+            }
+        }
+
+        /** The bytes that the buffer may hold whatever the others do; at least 1. */
+        long guaranteedBytes() {
+            return Math.max(1, budgetBytes / GUARANTEED_PART / Math.max(1, openShares));
+        }
+
+        /** Records the bytes that the buffer holds now, and returns its limit. A buffer at its limit must not fetch. */
+        public long update(long heldBytes) {
+            synchronized (ReadAheadBudget.this) {
+                long guaranteed = guaranteedBytes();
+                borrow(open ? Math.max(0, heldBytes - guaranteed) : 0);
+                long free = Math.max(0, budgetBytes - budgetBytes / GUARANTEED_PART - borrowedBytes);
+                return guaranteed + free / (borrowed > 0 ? borrowers : borrowers + 1);
+            }
+        }
+
+        private void borrow(long bytes) {
+            borrowers += Long.signum(bytes) - Long.signum(borrowed);
+            borrowedBytes += bytes - borrowed;
+            borrowed = bytes;
+        }
+    }
+}
