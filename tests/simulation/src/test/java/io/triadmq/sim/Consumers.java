@@ -212,6 +212,7 @@ final class Consumers implements StepMenu.Source {
         }
         if (reader.offsetsMovedUntil != Oracle.NEVER && !reader.wasDeleted) {
             reader.reset = new Oracle.Reset(toBegin, began, sim.nanos(), hadMembers, result.output());
+            oracle.afterReset(reader);
         }
         if (!toBegin) {
             oracle.skipAll(reader);

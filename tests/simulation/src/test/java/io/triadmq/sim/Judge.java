@@ -19,6 +19,9 @@ interface Judge {
     /** The operator is about to give messages up, which must not forgive what has gone wrong before. May block. */
     default void beforeGivingUp() {}
 
+    /** The operator has reset the consumer group, as {@link Oracle.Reader#reset} says. May block. */
+    default void afterReset(Oracle.Reader reader) {}
+
     /** Asks the cluster for its state. The run calls this repeatedly after the faults have ended. May block. */
     default void poll() {}
 

@@ -17,17 +17,22 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** A saved offset never falls unless an operator moves it, and never passes a message that the consumer group has not finished. */
+/**
+ * A saved offset never falls unless an operator moves it, and never passes a message that the consumer group has not finished. After
+ * a reset to the beginning, all messages are unfinished again.
+ */
 final class OffsetJudge implements Judge {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private record Key(Reader reader, MessageQueue queue) {}
 
-    private record Sample(long offset, long asked, long answered) {}
+    /** @param lastReset the number of the consumer group's last reset in the queue */
+    private record Sample(long offset, long lastReset, long asked, long answered) {}
 
     private final Simulation sim;
     private final Oracle oracle;
@@ -97,22 +102,27 @@ final class OffsetJudge implements Judge {
                 && oracle.isIntact(key.queue());
     }
 
-    private CompletableFuture<?> sample(Key key) {
-        long asked = sim.nanos();
+    private CompletableFuture<Optional<Command>> query(Key key) {
         Command query = Command.request(RequestCode.QUERY_CONSUMER_OFFSET)
                 .with("consumerGroup", key.reader().name)
                 .with("setZeroIfNotFound", "false");
-        return probe.askLeader(key.queue(), query).thenAccept(answer -> {
+        return probe.askLeader(key.queue(), query);
+    }
+
+    private CompletableFuture<?> sample(Key key) {
+        long asked = sim.nanos();
+        return query(key).thenAccept(answer -> {
             if (answer.isEmpty() || !appliesTo(key, asked)) {
                 return;
             }
             if (answer.get().code() == ResponseCode.SUCCESS) {
                 long offset = answer.get().fields().longOr("offset", -1);
+                long lastReset = answer.get().fields().longOr(OffsetField.LAST_RESET, 0);
                 key.reader().savedIn.add(key.queue().brokerName());
-                judgeFall(key, new Sample(offset, asked, sim.nanos()));
+                judgeFall(key, new Sample(offset, lastReset, asked, sim.nanos()));
                 judgeUnfinished(key, offset);
             } else if (answer.get().code() == ResponseCode.QUERY_NOT_FOUND) {
-                judgeFall(key, new Sample(-1, asked, sim.nanos()));
+                judgeFall(key, new Sample(-1, 0, asked, sim.nanos()));
             }
         });
     }
@@ -163,12 +173,58 @@ final class OffsetJudge implements Judge {
     /** Repeats an early commit, as a member could whose request the network has held back. The offset must stay. */
     private void commitLate(Key key) {
         sim.join(sample(key));
+        var unused = sim.join(commit(key, /* offset= */ 0, /* lastReset= */ 0));
+        sim.join(sample(key));
+    }
+
+    private CompletableFuture<Optional<Command>> commit(Key key, long offset, long lastReset) {
         Command commit = Command.request(RequestCode.UPDATE_CONSUMER_OFFSET)
                 .with("consumerGroup", key.reader().name)
-                .with("commitOffset", 0)
-                .with(OffsetField.LAST_RESET, 0);
-        var unused = sim.join(probe.askLeader(key.queue(), commit));
-        sim.join(sample(key));
+                .with("commitOffset", offset)
+                .with(OffsetField.LAST_RESET, lastReset);
+        return probe.askLeader(key.queue(), commit);
+    }
+
+    /**
+     * Repeats the last commits from before a reset to the beginning, as a member could whose requests the network has held back. A
+     * member's own commit is too rarely in flight at that moment.
+     */
+    @Override
+    public void afterReset(Reader reader) {
+        Oracle.Reset reset = reader.reset;
+        if (!reset.toBegin() || reader.style == Style.SHARED) {
+            return;
+        }
+        List<CompletableFuture<Void>> verdicts = new ArrayList<>();
+        for (MessageQueue queue : queues()) {
+            Key key = new Key(reader, queue);
+            Sample before = highest.get(key);
+            boolean sampledJustBefore = before != null && before.asked() >= reset.began();
+            if (sampledJustBefore && before.offset() > 0 && reset.covers(queue) && oracle.isIntact(queue)) {
+                verdicts.add(commit(key, before.offset(), before.lastReset())
+                        .thenCompose(answer -> query(key))
+                        .thenAccept(answer -> answer.ifPresent(saved ->
+                                judgeAfterReset(key, reset, saved.fields().longOr("offset", -1)))));
+            }
+        }
+        verdicts.forEach(sim::join);
+    }
+
+    private void judgeAfterReset(Key key, Oracle.Reset reset, long offset) {
+        Reader reader = key.reader();
+        for (Sent message : oracle.messages) {
+            Position position = message.position;
+            if (position == null || !position.queue().equals(key.queue()) || position.offset() >= offset) {
+                continue;
+            }
+            List<Call> calls = message.callsOf(reader);
+            if (!message.expired && !calls.isEmpty() && calls.stream().allMatch(call -> call.began < reset.began())) {
+                oracle.report(
+                        Kind.RESET_IGNORED,
+                        describe(key, offset) + ", although " + message + " has not come again since the reset");
+                return;
+            }
+        }
     }
 
     private static String describe(Key key, long offset) {

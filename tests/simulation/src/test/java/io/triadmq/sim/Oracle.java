@@ -419,6 +419,10 @@ final class Oracle {
         judges.forEach(Judge::beforeGivingUp);
     }
 
+    void afterReset(Reader reader) {
+        judges.forEach(judge -> judge.afterReset(reader));
+    }
+
     /** Whether each offset of the queue has meant the same message during the whole run. */
     boolean isIntact(MessageQueue queue) {
         // A topic under another name has come out of the trash.
