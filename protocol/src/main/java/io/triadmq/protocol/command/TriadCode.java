@@ -550,7 +550,10 @@ public final class TriadCode {
         /** Of a pull's response: {@code true} if a loss moves the consumer, which must not pass over unfinished messages. */
         public static final String AFTER_LOSS = "afterLoss";
 
-        /** Of a pull, its response and a commit: {@code TOPIC_ID@FOUNDED}. It changes when the queue's offsets begin again. */
+        /**
+         * Of a pull, its response, a commit, and a response with finished offsets: {@code TOPIC_ID@FOUNDED}. It changes when the
+         * queue's offsets begin again.
+         */
         public static final String QUEUE_EPOCH = "queueEpoch";
 
         /** Of GET_MAX_OFFSET: {@code true} asks where a consumer without an offset starts, which is earlier after a recent loss. */

@@ -16,6 +16,7 @@ import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles QUERY_CONSUMER_OFFSET: returns a consumer group's committed offset in one queue. The leader answers it. While
@@ -37,6 +38,7 @@ final class QueryOffsetHandler implements RequestHandler {
     @Override
     public void handle(Connection connection, Command request, Responder responder) {
         OffsetQueries.Query query = decode(request.fields());
+        String epoch = offsets.epochOf(query.topic());
         queries.query(
                 query,
                 outcome -> responder.respond(Responses.of(request, outcome, saved -> {
@@ -44,7 +46,7 @@ final class QueryOffsetHandler implements RequestHandler {
                         queues.noOffsetFound(
                                 new RemotingSession(connection), query.group(), query.topic(), query.queueId());
                     }
-                    return encode(request, saved);
+                    return encode(request, saved, epoch);
                 })));
     }
 
@@ -55,9 +57,10 @@ final class QueryOffsetHandler implements RequestHandler {
      */
     void handleOnSurvivor(Connection connection, Command request, Responder responder) {
         OffsetQueries.Query query = decode(request.fields());
+        String epoch = offsets.epochOf(query.topic());
         responder.respond(
                 request.fields().booleanOr(OffsetField.ALLOW_STALE, query.zeroIfYoung())
-                        ? Responses.of(request, survivor.saved(query), saved -> encode(request, saved))
+                        ? Responses.of(request, survivor.saved(query), saved -> encode(request, saved, epoch))
                         : Responses.of(request, new Outcome.NotLeader<>(null)));
     }
 
@@ -70,10 +73,12 @@ final class QueryOffsetHandler implements RequestHandler {
                 fields.get(OffsetField.SAVED_BY));
     }
 
-    private Command encode(Command request, Optional<OffsetQueries.SavedOffset> saved) {
+    /** @param epoch read before the offset, so that it is never newer than the finished offsets */
+    private Command encode(Command request, Optional<OffsetQueries.SavedOffset> saved, @Nullable String epoch) {
         Command response = encodeOffset(request, saved);
         return request.fields().booleanOr(TakeoverField.WITH_FINISHED, false) && offsets.storesFinished()
                 ? response.with(TakeoverField.WITH_FINISHED, "true")
+                        .with(OffsetField.QUEUE_EPOCH, epoch)
                         .withBody(saved.map(found -> found.finished().encode()).orElse(null))
                 : response;
     }

@@ -44,7 +44,7 @@ final class UpdateOffsetHandler implements RequestHandler {
             // The offset belongs to a deleted topic of this name, so ignore it. The next pull corrects the consumer.
             responder.respond(Command.response(request, ResponseCode.SUCCESS));
         } else if (request.fields().booleanOr(TakeoverField.WITH_FINISHED, false)
-                && update.lockEpoch() > 0
+                && update.kind() == OffsetUpdate.Kind.PROGRESS
                 && offsets.storesFinished()) {
             offsets.saveProgress(
                     update,

@@ -18,8 +18,8 @@ import java.util.function.BiPredicate;
 /**
  * Stores which messages beyond a consumer offset are finished. Any thread reads; the apply thread changes.
  *
- * <p>An orderly consumer that processes keys in parallel finishes messages out of offset order. The queue's next owner
- * skips those messages, which are stored as runs of adjacent offsets.
+ * <p>A concurrent consumer, or an orderly one with keys in parallel, finishes messages out of offset order. The queue's next
+ * owner skips those messages, which are stored as runs of adjacent offsets.
  *
  * <pre>
  * META  "FINISHED/", queue 8, group name -> consumer offset 8, number of the last reset or loss 8, runs as ASCII

@@ -99,7 +99,7 @@ public sealed interface ConsumerCommand extends GroupCommand {
     }
 
     /**
-     * Commits the offset of a locked queue, and replaces the later messages that its owner has finished.
+     * Commits the offset of a queue, and replaces the later messages that its owner has finished.
      *
      * @param finished the runs of a {@code FinishedOffsets}
      */

@@ -91,6 +91,11 @@ public final class OffsetService implements OffsetCommitter {
         return losses.last();
     }
 
+    /** See {@link StaleOffsetGuard#epochOf}. */
+    public @Nullable String epochOf(String topic) {
+        return guard.epochOf(topic);
+    }
+
     /** Whether the update was meant for a deleted topic of the same name. */
     public boolean isOfEarlierTopic(OffsetUpdate update, @Nullable String epoch) {
         return guard.isOfEarlierTopic(update.topic(), epoch, update.lastReset());
@@ -167,7 +172,7 @@ public final class OffsetService implements OffsetCommitter {
         return featureLevel.allows(Feature.FINISHED_OFFSETS);
     }
 
-    /** Saves a lock owner's offset together with the later messages that it has finished. Needs {@link #storesFinished}. */
+    /** Saves a consumer's offset together with the later messages that it has finished. Needs {@link #storesFinished}. */
     public void saveProgress(
             OffsetUpdate update, FinishedOffsets finished, Consumer<? super Outcome<SaveResult>> done) {
         SaveOffsets.Offset offset;

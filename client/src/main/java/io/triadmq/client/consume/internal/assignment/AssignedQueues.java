@@ -45,8 +45,15 @@ public final class AssignedQueues implements RouteListener {
      */
     private static final long HANDOVER_MILLIS = 500;
 
+    /**
+     * When a revoked queue without a lock is committed once more, if a listener call still runs. Most calls have ended by then,
+     * and the next owner has not started yet.
+     */
+    private static final long HANDOVER_COMMIT_MILLIS = 300;
+
     private static final long START_RETRY_MILLIS = 500;
     private static final long QUIET_POLL_MILLIS = 10;
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final ClientRuntime runtime;
     private final Function<MessageQueue, AssignedQueue> factory;
@@ -212,14 +219,18 @@ public final class AssignedQueues implements RouteListener {
             return revocation.gone;
         }
         LOG.info("revoking {}", old.queue().describe());
+        long commitAgainAt = locks == null ? ClientRuntime.monotonicMillis() + HANDOVER_COMMIT_MILLIS : NEVER;
         CompletableFuture<Void> saved = save(old); // commit early: the next owner may start at any moment
-        var unused = saved.whenComplete((done, failure) -> leaveWhenQuiet(old, revocation.gone));
+        var unused = saved.whenComplete((done, failure) -> leaveWhenQuiet(old, commitAgainAt, revocation.gone));
         return revocation.gone;
     }
 
-    private void leaveWhenQuiet(AssignedQueue old, CompletableFuture<Void> gone) {
+    /** @param commitAgainAt when to commit although a listener call still runs, in monotonic milliseconds */
+    private void leaveWhenQuiet(AssignedQueue old, long commitAgainAt, CompletableFuture<Void> gone) {
         if (!old.isQuiet()) {
-            if (!later(QUIET_POLL_MILLIS, () -> leaveWhenQuiet(old, gone))) {
+            if (ClientRuntime.monotonicMillis() >= commitAgainAt) {
+                var unused = save(old).whenComplete((done, failure) -> leaveWhenQuiet(old, NEVER, gone));
+            } else if (!later(QUIET_POLL_MILLIS, () -> leaveWhenQuiet(old, commitAgainAt, gone))) {
                 gone.complete(null);
             }
             return;

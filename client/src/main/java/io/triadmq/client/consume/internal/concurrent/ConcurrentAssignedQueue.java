@@ -8,6 +8,7 @@ import io.triadmq.client.consume.internal.fetch.FlowLimits;
 import io.triadmq.client.consume.internal.fetch.QueueFetcher;
 import io.triadmq.client.internal.batch.CallProgress;
 import io.triadmq.client.route.ClientRuntime;
+import io.triadmq.protocol.body.FinishedOffsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * stays at the first unfinished slice. Fetching pauses when it is {@link FlowLimits#SPAN_FACTOR} times the buffer limit
  * ahead of that slice.
  *
+ * <p>A commit can also list the later messages that are finished, and the queue's next owner leaves those out. A message is
+ * finished when its whole slice is consumed or sent back. An offset that the filter has left out is never listed, because the
+ * next owner may have a wider filter.
+ *
  * <p>Thread-safe; the lock guards the state and is not held during calls to other objects.
  */
 public final class ConcurrentAssignedQueue extends AssignedQueue {
@@ -36,6 +41,10 @@ public final class ConcurrentAssignedQueue extends AssignedQueue {
     public static final class Slice {
         private final ConcurrentAssignedQueue owner;
         private final long offset;
+
+        /** The offsets of the messages that the slice began with. */
+        private final long[] offsets;
+
         private int count;
         private int bytes;
 
@@ -62,8 +71,10 @@ public final class ConcurrentAssignedQueue extends AssignedQueue {
             this.messages = messages;
             this.offset = messages.get(0).queueOffset();
             this.count = messages.size();
+            this.offsets = new long[count];
             int sum = 0;
             for (int i = 0; i < messages.size(); i++) {
+                offsets[i] = messages.get(i).queueOffset();
                 sum += messages.get(i).storeSize();
             }
             this.bytes = sum;
@@ -80,7 +91,7 @@ public final class ConcurrentAssignedQueue extends AssignedQueue {
         /**
          * Registers a listener call for these messages. If the result is true, {@link #end} must follow. The result is
          * false after a reset or a revocation. A revoked queue still starts a slice that a later slice has overtaken,
-         * because the next owner would otherwise redeliver the later one.
+         * because a next owner that ignores finished offsets would otherwise redeliver the later one.
          *
          * @param now monotonic milliseconds
          */
@@ -164,6 +175,9 @@ public final class ConcurrentAssignedQueue extends AssignedQueue {
     /** The discarded slices whose listener calls still run. */
     private final List<Slice> forgotten = new ArrayList<>();
 
+    /** The messages beyond the committed offset that earlier owners have finished. They get no slice. */
+    private final OffsetRanges inherited = new OffsetRanges();
+
     private int running;
 
     /** The highest offset of a started slice. */
@@ -182,16 +196,23 @@ public final class ConcurrentAssignedQueue extends AssignedQueue {
     }
 
     @Override
+    public long restore(FinishedOffsets progress) {
+        inherited.addAll(progress);
+        return progress.offset();
+    }
+
+    @Override
     public void accept(List<ReceivedMessage> fetched, long nextOffset) {
-        int first;
-        Slice[] slices = new Slice[(fetched.size() + sliceMessages - 1) / sliceMessages];
+        Slice[] slices;
         synchronized (this) {
             if (isReleased()) {
                 return;
             }
+            List<ReceivedMessage> wanted = withoutInherited(fetched);
+            slices = new Slice[(wanted.size() + sliceMessages - 1) / sliceMessages];
             for (int i = 0; i < slices.length; i++) {
-                first = i * sliceMessages;
-                Slice slice = new Slice(this, fetched.subList(first, Math.min(fetched.size(), first + sliceMessages)));
+                int first = i * sliceMessages;
+                Slice slice = new Slice(this, wanted.subList(first, Math.min(wanted.size(), first + sliceMessages)));
                 slices[i] = slice;
                 unfinished.add(slice);
                 messages += slice.count;
@@ -201,6 +222,15 @@ public final class ConcurrentAssignedQueue extends AssignedQueue {
             fetched(nextOffset);
         }
         consumer.consume(Arrays.asList(slices));
+    }
+
+    private List<ReceivedMessage> withoutInherited(List<ReceivedMessage> fetched) {
+        inherited.removeBefore(doneBefore());
+        return inherited.isEmpty()
+                ? fetched
+                : fetched.stream()
+                        .filter(message -> !inherited.contains(message.queueOffset()))
+                        .toList();
     }
 
     @Override
@@ -362,6 +392,7 @@ public final class ConcurrentAssignedQueue extends AssignedQueue {
             }
         }
         unfinished.clear();
+        inherited.clear();
         messages = 0;
         bytes = 0;
         span = 0;
@@ -377,5 +408,28 @@ public final class ConcurrentAssignedQueue extends AssignedQueue {
     public synchronized long doneBefore() {
         Slice first = unfinished.peekFirst();
         return first == null ? fetchedBefore() : first.offset;
+    }
+
+    /**
+     * Lists the finished messages only if a next owner is likely to need them. A busy queue always has some, and the broker cannot
+     * merge a commit that lists any with other commits. Each commit replaces the stored list, so inherited messages are always listed.
+     */
+    @Override
+    public synchronized FinishedOffsets progress() {
+        long consumerOffset = doneBefore();
+        inherited.removeBefore(consumerOffset);
+        boolean stuckSinceLastCommit = consumerOffset <= saved();
+        if (!isReleased() && !stuckSinceLastCommit && inherited.isEmpty()) {
+            return FinishedOffsets.none(consumerOffset);
+        }
+        OffsetRanges finished = inherited.copy();
+        for (Slice slice : unfinished) {
+            if (slice.done) {
+                Arrays.stream(slice.offsets)
+                        .filter(offset -> !slice.movedOffsets.contains(offset))
+                        .forEach(finished::add);
+            }
+        }
+        return finished.progressFrom(consumerOffset);
     }
 }

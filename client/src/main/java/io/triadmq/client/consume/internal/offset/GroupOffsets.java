@@ -7,6 +7,7 @@ import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.Heartbeats;
 import io.triadmq.protocol.body.FinishedOffsets;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.internal.OffsetCommits.Commit;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -72,10 +73,12 @@ public final class GroupOffsets implements OffsetStore {
     @Override
     public CompletableFuture<Void> saveProgress(
             MessageQueue queue, FinishedOffsets progress, long lockEpoch, long lastReset) {
+        // Before the wait, during which the queue may move on to a new topic of the same name.
+        Commit commit = calls.progressCommit(queue, progress, lockEpoch, lastReset);
         // Wait until the broker has had a heartbeat on this connection, and so knows this consumer as a member.
         return heartbeats
                 .whenTold(runtime.routes().group(queue.brokerName()).target())
-                .thenCompose(told -> calls.saveProgress(queue, progress, lockEpoch, lastReset));
+                .thenCompose(told -> calls.saveProgress(queue, commit));
     }
 
     @Override

@@ -50,13 +50,30 @@ public final class OffsetCalls {
     private final Map<MessageQueue, String> epochs = new ConcurrentHashMap<>();
 
     /** By queue, the result of the last lookup of its start. */
-    private final Map<MessageQueue, FinishedOffsets> starts = new ConcurrentHashMap<>();
+    private final Map<MessageQueue, Start> starts = new ConcurrentHashMap<>();
+
+    /**
+     * By queue, the epoch of the finished offsets that its owner has inherited. It counts until a pull is answered, so that the
+     * owner applies those offsets to no later topic of the same name.
+     */
+    private final Map<MessageQueue, String> inheritedEpochs = new ConcurrentHashMap<>();
 
     /** The broker groups that have said that they store finished offsets. */
     private final Set<String> storingFinished = ConcurrentHashMap.newKeySet();
 
     /** Null unless positions are kept in a file, so that resets of the consumer group do not apply to them. */
     private volatile @Nullable LocalOffsets local;
+
+    /** @param epoch null if the broker has not named it */
+    private record Start(
+            FinishedOffsets progress,
+            long lastReset,
+            @Nullable String epoch) {
+        /** Two lookups of one queue can overlap, so this result may not be the one that the queue starts with. */
+        boolean hasFinishedAfter(long offset, long followedReset) {
+            return !progress.isEmpty() && progress.offset() == offset && lastReset == followedReset;
+        }
+    }
 
     /** @param timeout of each call, all attempts together */
     public OffsetCalls(ClientRuntime runtime, String consumerGroup, Duration timeout) {
@@ -93,16 +110,17 @@ public final class OffsetCalls {
      * In an outage, other requests have made those attempts.
      */
     private CompletableFuture<Command> queryStart(MessageQueue queue) {
+        Supplier<Command> query = () -> querying(queue).with(TakeoverField.WITH_FINISHED, "true");
         if (!mayStartStale) {
-            return call(queue, () -> querying(queue).with(TakeoverField.WITH_FINISHED, "true"));
+            return call(queue, query);
         }
         BrokerGroup group = runtime.routes().group(queue.brokerName());
         AtomicInteger attempts = new AtomicInteger();
         return call(queue, () -> {
             boolean inOutage = runtime.requests().isPaced(group, RequestCode.QUERY_CONSUMER_OFFSET);
             return attempts.getAndIncrement() < (inOutage ? 1 : group.members().size())
-                    ? querying(queue)
-                    : querying(queue).with(OffsetField.ALLOW_STALE, "true");
+                    ? query.get()
+                    : query.get().with(OffsetField.ALLOW_STALE, "true");
         });
     }
 
@@ -146,13 +164,17 @@ public final class OffsetCalls {
                 .with(OffsetField.QUEUE_EPOCH, epoch(queue));
     }
 
-    /** Null until a pull from the present position is answered. */
+    /** Null until a pull from the present position is answered, unless the queue has started with finished offsets. */
     public @Nullable String epoch(MessageQueue queue) {
-        return epochs.get(queue);
+        String pulled = epochs.get(queue);
+        return pulled != null ? pulled : inheritedEpochs.get(queue);
     }
 
     public void setEpoch(MessageQueue queue, @Nullable String epoch) {
         epochs.compute(queue, (key, before) -> epoch);
+        if (epoch != null) {
+            inheritedEpochs.remove(queue);
+        }
     }
 
     /** Queries whether the queue's offset was reset after {@link #lastReset}. */
@@ -177,9 +199,9 @@ public final class OffsetCalls {
         return send(queue, commitOf(queue, offset, lockEpoch, lastReset), /* sought= */ false, /* lingerMillis= */ 0);
     }
 
-    /** As {@link #save}, with the later messages that are finished. A broker group that cannot store those saves the offset. */
-    CompletableFuture<Void> saveProgress(MessageQueue queue, FinishedOffsets progress, long lockEpoch, long lastReset) {
-        Commit commit = new Commit(
+    /** Returns the argument of {@link #saveProgress}, for the queue's present epoch. */
+    Commit progressCommit(MessageQueue queue, FinishedOffsets progress, long lockEpoch, long lastReset) {
+        return new Commit(
                 runtime.namespace().onWire(queue.topic()),
                 queue.queueId(),
                 progress.offset(),
@@ -187,13 +209,27 @@ public final class OffsetCalls {
                 lastReset,
                 epoch(queue),
                 progress.isEmpty() ? null : Base64.getEncoder().encodeToString(progress.encode()));
+    }
+
+    /** As {@link #save}, with the later messages that are finished. A broker group that cannot store those saves the offset. */
+    CompletableFuture<Void> saveProgress(MessageQueue queue, Commit commit) {
         return send(queue, commit, /* sought= */ false, RequestBatcher.LINGER_MILLIS);
     }
 
-    /** See {@link OffsetStore#finished}. */
+    /**
+     * See {@link OffsetStore#finished}. An older broker names no epoch. Its finished offsets are then used only with a queue lock,
+     * because an orderly listener needs them to keep each key's order.
+     */
     FinishedOffsets finished(MessageQueue queue, long offset) {
-        FinishedOffsets found = starts.remove(queue);
-        return found != null && found.offset() == offset ? found : FinishedOffsets.none(offset);
+        Start found = starts.remove(queue);
+        if (found == null || !found.hasFinishedAfter(offset, lastReset(queue))) {
+            return FinishedOffsets.none(offset);
+        }
+        if (found.epoch() == null) {
+            return mayStartStale ? FinishedOffsets.none(offset) : found.progress();
+        }
+        inheritedEpochs.put(queue, found.epoch());
+        return found.progress();
     }
 
     public boolean storesFinished(MessageQueue queue) {
@@ -269,9 +305,12 @@ public final class OffsetCalls {
     private CompletableFuture<Long> savedOr(MessageQueue queue, Supplier<CompletableFuture<Long>> otherwise) {
         return queryStart(queue).thenCompose(answer -> {
             OptionalLong saved = savedIn(answer, queue);
-            follow(queue, answer.fields().longOr(OffsetField.LAST_RESET, 0));
+            long lastReset = answer.fields().longOr(OffsetField.LAST_RESET, 0);
+            follow(queue, lastReset);
             setEpoch(queue, null);
-            starts.put(queue, FinishedOffsets.decode(saved.orElse(-1), answer.body()));
+            inheritedEpochs.remove(queue);
+            FinishedOffsets progress = FinishedOffsets.decode(saved.orElse(-1), answer.body());
+            starts.put(queue, new Start(progress, lastReset, answer.fields().get(OffsetField.QUEUE_EPOCH)));
             return saved.isPresent() ? CompletableFuture.completedFuture(saved.getAsLong()) : otherwise.get();
         });
     }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Loads and commits consumer offsets, at the brokers or in a local file. Thread-safe, never blocks.
  *
- * <p><i>Finished messages</i> lie after the committed offset but are already consumed, as happens when keys run in
- * parallel. Saving them lets the queue's next owner skip them.
+ * <p><i>Finished messages</i> lie after the committed offset but are already consumed, as happens when listener calls
+ * run in parallel. Saving them lets the queue's next owner skip them.
  */
 public interface OffsetStore {
     /**
