@@ -36,6 +36,9 @@ final class Call {
     long ended = Oracle.NEVER;
     Outcome outcome = Outcome.RUNNING;
 
+    /** When a concurrent listener has returned the result of this message and of the others in its batch. */
+    long batchEnded = Oracle.NEVER;
+
     Call(Reader reader, Sent message, ReceivedMessage received, Grant grant, long began) {
         this.reader = reader;
         this.member = SimProcess.current();

@@ -31,6 +31,9 @@ final class Consumers implements StepMenu.Source {
     private static final Duration FREEZE = Duration.ofSeconds(20);
     private static final Duration BACKLOG = Duration.ofMillis(1_500);
 
+    /** Longer than a queue needs to move between two concurrent members. */
+    private static final Duration HANDOVER = Duration.ofMillis(1_500);
+
     enum Style {
         ORDERLY,
         CONCURRENT,
@@ -307,7 +310,8 @@ final class Consumers implements StepMenu.Source {
 
     private void startMember(Reader reader) {
         SimProcess process = sim.newProcess(reader.name, Cluster.CONSUMER_HOST);
-        members.get(reader).add(new Member(process, process.call(() -> new Listener(cluster, oracle, reader).start())));
+        changeMembers(reader, () -> members.get(reader)
+                .add(new Member(process, process.call(() -> new Listener(cluster, oracle, reader).start()))));
         reader.members = members.get(reader).size();
         reader.owedFrom = Math.min(reader.owedFrom, sim.nanos());
         reader.owedFromIn.replaceAll((brokerGroup, from) -> Math.min(from, sim.nanos()));
@@ -335,8 +339,24 @@ final class Consumers implements StepMenu.Source {
 
     private void close(Reader reader, Member member) {
         reader.membersChanged = Oracle.NEVER;
-        member.process().run(member.consumer()::close);
+        changeMembers(reader, () -> member.process().run(member.consumer()::close));
         end(reader, member);
+    }
+
+    private void changeMembers(Reader reader, Runnable change) {
+        Oracle.MemberChange noted = new Oracle.MemberChange(sim.nanos());
+        reader.memberChanges.add(noted);
+        timeHandoverExactly(reader);
+        change.run();
+        noted.ended = sim.nanos();
+        timeHandoverExactly(reader);
+    }
+
+    /** No lock makes a concurrent member wait for the former owner's commit, so late timers would excuse any redelivery. */
+    private void timeHandoverExactly(Reader reader) {
+        if (reader.style == Style.CONCURRENT && cluster.setup.isEveryday()) {
+            sim.useExactTimers(HANDOVER);
+        }
     }
 
     /** A member that has got nothing may not have told any broker where its consumer group starts. */

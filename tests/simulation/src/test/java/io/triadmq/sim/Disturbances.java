@@ -13,6 +13,9 @@ final class Disturbances {
     private static final long REBALANCE_IN_FAILOVER_NANOS =
             Duration.ofSeconds(20).toNanos();
 
+    /** A concurrent member needs so long to send the failed messages of a batch back. */
+    private static final long SEND_BACK_NANOS = Duration.ofMillis(100).toNanos();
+
     private final Leaders leaders;
 
     Disturbances(Leaders leaders) {
@@ -23,7 +26,7 @@ final class Disturbances {
     boolean mayRepeat(Call call) {
         Reader reader = call.reader;
         long since = call.began - REBALANCE_NANOS;
-        if (reader.offsetsMovedUntil >= 0 || reader.memberFaultUntil >= since || leaders.failedRequestsSince(since)) {
+        if (hasFaultOrResetSince(reader, since)) {
             return true;
         }
         boolean leaderChanged = leaders.changedSince(call.queue().brokerName(), since);
@@ -34,6 +37,28 @@ final class Disturbances {
             case SHARED -> leaderChanged;
             case CONCURRENT, BROADCASTING -> hasRebalanced(call);
         };
+    }
+
+    private boolean hasFaultOrResetSince(Reader reader, long since) {
+        return reader.offsetsMovedUntil >= 0 || reader.memberFaultUntil >= since || leaders.failedRequestsSince(since);
+    }
+
+    /**
+     * Whether a concurrent member had finished the call before any handover of its queue, and nothing has disturbed the handovers
+     * since. The next owner then leaves the message out, although {@link #mayRepeat} holds.
+     */
+    boolean wasHandedOverAsFinished(Call call) {
+        Reader reader = call.reader;
+        long since = call.began - REBALANCE_NANOS;
+        // The members ask any of the topic's broker groups for the member list.
+        boolean disturbed = hasFaultOrResetSince(reader, since)
+                || reader.queuesChanged >= since
+                || leaders.anyChangedSince(call.began - REBALANCE_IN_FAILOVER_NANOS);
+        return reader.style == Style.CONCURRENT
+                && !disturbed
+                && reader.memberChanges.stream()
+                        .noneMatch(
+                                change -> change.ended >= since && change.began - SEND_BACK_NANOS <= call.batchEnded);
     }
 
     /** An orderly member makes no dead letter while an outage keeps it from renewing its lock. It calls the listener again later. */

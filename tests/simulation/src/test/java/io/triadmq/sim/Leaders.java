@@ -46,6 +46,11 @@ final class Leaders {
         return last.process() == null || last.began() >= time;
     }
 
+    /** As {@link #changedSince}, for any broker group. */
+    boolean anyChangedSince(long time) {
+        return cluster.groups.stream().anyMatch(group -> changedSince(group.name, time));
+    }
+
     /** Whether a leader may have failed requests since that time, although it stayed the leader. */
     boolean failedRequestsSince(long time) {
         return cluster.requestFaultUntil >= time;

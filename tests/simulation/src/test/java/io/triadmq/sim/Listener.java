@@ -14,6 +14,7 @@ import io.triadmq.sim.Oracle.Reader;
 import io.triadmq.sim.kernel.SimProcess;
 import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
@@ -64,7 +65,7 @@ final class Listener {
             builder.broadcasting(sim.directory().resolve(reader.name));
         }
         if (reader.style != Style.ORDERLY) {
-            return builder.startConcurrent(all -> ConcurrentListener.Result.each(all, this::consumeConcurrently));
+            return builder.startConcurrent(this::consumeConcurrently);
         }
         if (everyday && settings.nextInt(3) == 0) {
             builder.keysInParallel();
@@ -87,15 +88,26 @@ final class Listener {
     }
 
     private SharedListener.Result consumeShared(ReceivedMessage message) {
-        return switch (work(message, Call.Grant.NONE)) {
+        return switch (work(message, Call.Grant.NONE).outcome) {
             case DONE -> SharedListener.Result.SUCCESS;
             case REJECTED -> SharedListener.Result.DEAD_LETTER;
             default -> SharedListener.Result.later(reader.retryDelay);
         };
     }
 
-    private ConcurrentListener.Result consumeConcurrently(ReceivedMessage message) {
-        return switch (work(message, Call.Grant.NONE)) {
+    private ConcurrentListener.Result consumeConcurrently(List<ReceivedMessage> batch) {
+        List<Call> calls = new ArrayList<>();
+        ConcurrentListener.Result result = ConcurrentListener.Result.each(batch, message -> {
+            Call call = work(message, Call.Grant.NONE);
+            calls.add(call);
+            return concurrentResult(call);
+        });
+        calls.forEach(call -> call.batchEnded = sim.nanos());
+        return result;
+    }
+
+    private ConcurrentListener.Result concurrentResult(Call call) {
+        return switch (call.outcome) {
             case DONE -> ConcurrentListener.Result.SUCCESS;
             case REJECTED -> ConcurrentListener.Result.DEAD_LETTER;
             default -> ConcurrentListener.Result.retryLater(reader.retryDelay);
@@ -103,7 +115,7 @@ final class Listener {
     }
 
     private OrderlyListener.Result consumeInOrder(ReceivedMessage message, Call.Grant grant) {
-        return switch (work(message, grant)) {
+        return switch (work(message, grant).outcome) {
             case DONE -> OrderlyListener.Result.SUCCESS;
             case REJECTED -> OrderlyListener.Result.DEAD_LETTER;
             default -> OrderlyListener.Result.suspend(pauseAfter(message));
@@ -116,7 +128,7 @@ final class Listener {
         return blocks && reader.maxRetries >= 0 ? Duration.ofHours(1) : reader.retryDelay;
     }
 
-    private Call.Outcome work(ReceivedMessage received, Call.Grant grant) {
+    private Call work(ReceivedMessage received, Call.Grant grant) {
         Call call = oracle.callBegan(reader, received, grant);
         // A backlog would take minutes at that pace, so only fresh messages are slow.
         boolean fresh = call.began - call.message.began < Duration.ofSeconds(2).toNanos();
@@ -129,7 +141,7 @@ final class Listener {
             sim.sleep(Duration.ofMillis(random.nextInt(800)));
         }
         oracle.callEnded(call, outcomeOf(call));
-        return call.outcome;
+        return call;
     }
 
     private Call.Outcome outcomeOf(Call call) {

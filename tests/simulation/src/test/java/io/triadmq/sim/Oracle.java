@@ -151,6 +151,16 @@ final class Oracle {
         }
     }
 
+    /** The start or the close of a member. */
+    static final class MemberChange {
+        final long began;
+        long ended = NEVER;
+
+        MemberChange(long began) {
+            this.began = began;
+        }
+    }
+
     /** A consumer group, or one broadcasting consumer, with its one topic. */
     static final class Reader {
         final String name;
@@ -193,6 +203,9 @@ final class Oracle {
 
         /** When a member last joined or left. */
         long membersChanged = -1;
+
+        /** Each start and close of a member. */
+        final List<MemberChange> memberChanges = new ArrayList<>();
 
         /** The number of running members. */
         int members;

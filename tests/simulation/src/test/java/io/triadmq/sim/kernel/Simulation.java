@@ -43,6 +43,7 @@ public final class Simulation {
     private final SimProcess script;
     private @Nullable Throwable failure;
     private long timerSlackNanos;
+    private long exactTimersUntil = Long.MIN_VALUE;
 
     long heapBytes = 256 << 20;
     long openFiles = 20_000;
@@ -180,6 +181,11 @@ public final class Simulation {
         timerSlackNanos = slack.toNanos();
     }
 
+    /** Suspends the {@linkplain #setTimerSlack slack} for the timers that are set from now on, for so long. */
+    public void useExactTimers(Duration time) {
+        exactTimersUntil = nanos() + time.toNanos();
+    }
+
     /** The limits of every process, from which the servers derive their budgets. Set them before a server starts. */
     public void setResources(long heapBytes, long openFiles) {
         this.heapBytes = heapBytes;
@@ -187,7 +193,8 @@ public final class Simulation {
     }
 
     long withSlack(long delayNanos) {
-        return delayNanos < EXACT_BELOW_NANOS ? delayNanos : Math.max(delayNanos, timerSlackNanos);
+        boolean exact = delayNanos < EXACT_BELOW_NANOS || nanos() < exactTimersUntil;
+        return exact ? delayNanos : Math.max(delayNanos, timerSlackNanos);
     }
 
     /** A new stream that depends only on the seed and the purpose, so that removing a step leaves other streams alone. */
