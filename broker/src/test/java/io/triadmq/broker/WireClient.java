@@ -56,6 +56,14 @@ final class WireClient implements AutoCloseable {
         rpc.sendOneWay(address, request).get(20, TimeUnit.SECONDS);
     }
 
+    /** Returns when all requests are written to the socket. */
+    void tellAll(String address, List<Command> requests) throws Exception {
+        CompletableFuture<?>[] written = requests.stream()
+                .map(request -> rpc.sendOneWay(address, request))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(written).get(20, TimeUnit.SECONDS);
+    }
+
     void disconnect(String address) {
         rpc.disconnect(address, "the test says so");
     }

@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  * The first handler of the remoting port. It refuses requests with a retriable error while the broker starts or stops,
  * and after the node's removal. It also refuses a forwarded request that fails its checksum.
  *
+ * <p>One-way requests still pass while the broker stops, because their senders would never learn of a refusal.
+ *
  * <p>Requests can arrive early because the port opens before the replica, which needs the port number for its address.
  */
 public final class Gate implements RequestHandler {
     private volatile @Nullable RequestHandler handlers;
-    private volatile String closedBecause = "the broker is starting";
+    private volatile boolean stopping;
     private volatile @Nullable String refusal;
     private volatile @Nullable String unprotected;
 
@@ -58,12 +60,15 @@ public final class Gate implements RequestHandler {
     /** Why this node serves no clients now; null while it does. */
     public @Nullable String unavailable() {
         String refused = refusal != null ? refusal : unprotected;
-        return refused == null && handlers == null ? closedBecause : refused;
+        return refused == null && (handlers == null || stopping) ? closedBecause() : refused;
     }
 
     public void close() {
-        closedBecause = "the broker is stopping";
-        handlers = null;
+        stopping = true;
+    }
+
+    private String closedBecause() {
+        return stopping ? "the broker is stopping" : "the broker is starting";
     }
 
     private @Nullable String refusalOf(int code) {
@@ -76,13 +81,13 @@ public final class Gate implements RequestHandler {
 
     @Override
     public void handle(Connection connection, Command request, Responder responder) {
-        RequestHandler behind = handlers;
+        RequestHandler behind = stopping && !request.isOneWay() ? null : handlers;
         String refused = refusalOf(request.code());
         if (behind == null || refused != null) {
             // NOT_LEADER makes a forwarding node look for the leader again. Clients get a code that they know.
             boolean fromNode = request.fields().get(SendField.FORWARDED_FOR) != null;
             int code = fromNode ? TriadCode.NOT_LEADER : ResponseCode.SERVICE_NOT_AVAILABLE;
-            responder.respond(Command.response(request, code, refused == null ? closedBecause : refused)
+            responder.respond(Command.response(request, code, refused == null ? closedBecause() : refused)
                     .with(SendField.NOT_EXECUTED, "true"));
         } else {
             Responder verified = ForwardingChecksum.verify(request, responder);

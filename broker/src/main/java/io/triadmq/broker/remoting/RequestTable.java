@@ -130,6 +130,12 @@ public final class RequestTable {
         return type == null ? AccessRule.UNDECLARED : type.access();
     }
 
+    /** Whether the leader executes a request with this code even if it is one-way. */
+    public static boolean executesOnLeader(int code) {
+        RequestType<?> type = BY_CODE.get(code);
+        return type != null && !type.answerOnly() && type.placement().isOnLeader();
+    }
+
     /** Null for a code that leaves no audit record. */
     public static @Nullable Audit audit(int code) {
         RequestType<?> type = BY_CODE.get(code);

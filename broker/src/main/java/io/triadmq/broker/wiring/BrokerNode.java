@@ -15,6 +15,7 @@ import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.lifecycle.Advice;
 import io.triadmq.broker.lifecycle.ClusterNameWatch;
 import io.triadmq.broker.lifecycle.Gate;
+import io.triadmq.broker.lifecycle.OneWayRequests;
 import io.triadmq.broker.lifecycle.RosterWatch;
 import io.triadmq.broker.lifecycle.StartCheck;
 import io.triadmq.broker.metrics.ArchiveReadings;
@@ -23,6 +24,7 @@ import io.triadmq.broker.metrics.NodeReadiness;
 import io.triadmq.broker.metrics.NodeReadings;
 import io.triadmq.broker.metrics.StateReadings;
 import io.triadmq.broker.metrics.TrafficReadings;
+import io.triadmq.broker.remoting.RequestTable;
 import io.triadmq.broker.service.catalog.setting.AgreedSettings;
 import io.triadmq.broker.service.upkeep.condition.Budgets;
 import io.triadmq.broker.service.upkeep.condition.CertificateConditions;
@@ -72,13 +74,11 @@ import org.slf4j.LoggerFactory;
  * a new one. Thread-safe.
  *
  * <p>Closing first transfers leadership, and keeps forwarding requests meanwhile, so a planned stop causes clients only
- * a short delay.
+ * a short delay. It then finishes the requests that the node has received; see {@link RequestDrain}.
  */
 public final class BrokerNode implements AutoCloseable {
     /** Logging configurations know the start and stop lines by the name of the public class. */
     private static final Logger LOG = LoggerFactory.getLogger("io.triadmq.broker.Broker");
-
-    private static final Duration DRAIN = Duration.ofSeconds(2);
 
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofMillis(500);
 
@@ -86,6 +86,7 @@ public final class BrokerNode implements AutoCloseable {
     private final @Nullable Boolean stoppedCleanly;
     private final NodeBase node;
     private final Gate gate;
+    private final OneWayRequests oneWays = new OneWayRequests(Environment.current()::nanoTime);
     private final RpcServer server;
     private final NodeTls tls;
     private final Replica replica;
@@ -222,7 +223,7 @@ public final class BrokerNode implements AutoCloseable {
             cluster.start(groups.reporter::claimAccepted);
             cluster.claims.awaitFirstAnswer();
         }
-        gate.open(groups.gates.before(remoting.clientRequests));
+        gate.open(oneWays.before(RequestTable::executesOnLeader, groups.gates.before(remoting.clientRequests)));
         if (!asksFirst) {
             cluster.start(groups.reporter::claimAccepted);
         }
@@ -481,11 +482,15 @@ public final class BrokerNode implements AutoCloseable {
             front.beginStop();
         }
         gate.close();
-        services.drain(DRAIN);
+        RequestDrain drain = new RequestDrain(server, oneWays, services, cluster);
+        drain.answerClients();
         if (front != null) {
             front.awaitCalls();
         }
         cluster.claims.leave();
+        // The drain closes the consumers' connections, which must not look like a change of their deployment.
+        services.consuming.rollouts.tracker.stop();
+        drain.finishOneWayRequests();
         archiver.ifPresent(Archiver::finish);
         end();
         LOG.info("stopped");

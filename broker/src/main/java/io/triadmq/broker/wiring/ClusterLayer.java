@@ -69,6 +69,7 @@ import org.jspecify.annotations.Nullable;
 /** Assembles the cluster layer: this node's calls to the leader and to the NameServers. */
 final class ClusterLayer implements ServiceLayer.OtherNodes {
     final RequestForwarder requestForwarder;
+    final OffsetHandoff offsetHandoff;
     final ClaimService claims;
     final ClusterIdentity clusterIdentity;
     final ReusedQueues reusedQueues;
@@ -128,6 +129,8 @@ final class ClusterLayer implements ServiceLayer.OtherNodes {
                 limits,
                 RequestTable::retrySafety,
                 mayKnowDeletedUsers);
+        offsetHandoff = new OffsetHandoff(
+                leadership, node.state().topics(), toLeader, node.clientAddress(), requestForwarder::isElectionOverdue);
         membership = consumers.membership();
         followers = new FollowerStates(consumers.membership());
         settings = new SettingForwarder(node.roster(), consumers.membership(), config.access(), secrets::signingSecret);
@@ -252,12 +255,7 @@ final class ClusterLayer implements ServiceLayer.OtherNodes {
 
     @Override
     public Predicate<ConsumerCommand.SaveOffsets.Offset> offsetCourier() {
-        return new OffsetHandoff(
-                node.leadership(),
-                node.state().topics(),
-                toLeader,
-                node.clientAddress(),
-                requestForwarder::isElectionOverdue);
+        return offsetHandoff;
     }
 
     @Override

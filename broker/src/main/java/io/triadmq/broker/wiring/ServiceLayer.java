@@ -315,19 +315,4 @@ final class ServiceLayer {
                         node.replica().stateBudget(), node.state().catalog(), () -> catalog.writer, requested),
                 proposer.outcomes());
     }
-
-    /** Answers the waiting pulls, saves the buffered offsets and waits for the sends in flight. */
-    void drain(Duration timeout) {
-        consuming.readServices.waiters.giveUpAll();
-        consuming.offsetServices.offsetBuffer.flush();
-        long end = Environment.current().nanoTime() + timeout.toNanos();
-        while (!producing.deadlines.isIdle() && Environment.current().nanoTime() - end < 0) {
-            try {
-                Environment.current().sleep(5);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
-    }
 }

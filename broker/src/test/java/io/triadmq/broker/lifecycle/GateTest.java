@@ -30,4 +30,14 @@ final class GateTest {
 
         assertEquals(List.of(TriadCode.NOT_LEADER, ResponseCode.SERVICE_NOT_AVAILABLE), answers);
     }
+
+    @Test
+    void closedGate_passesOneWayRequests() {
+        gate.open((connection, request, responder) -> responder.respond(Command.response(request, 0, null)));
+        gate.close();
+
+        ask(Command.oneWay(RequestCode.END_TRANSACTION));
+
+        assertEquals(List.of(ResponseCode.SUCCESS), answers);
+    }
 }

@@ -617,11 +617,17 @@ public final class TriadCode {
          * answer for an outcome that is not known, too.
          */
         public static final String NOT_EXECUTED = "notExecuted";
-        /** Set by a node that forwards: the client's address {@code ip:port}. Such a request is never forwarded again. */
+        /**
+         * Set by a node that forwards: the client's address {@code ip:port}. Such a request is forwarded again only if it is
+         * one-way.
+         */
         public static final String FORWARDED_FOR = "fwd";
 
         /** Set by a node that forwards: the access key of the client, whose signature the node replaces with its own. */
         public static final String FORWARDED_USER = "fwdUser";
+
+        /** Set by a node that forwards a one-way request as a two-way request, to learn its outcome. */
+        public static final String FORWARDED_ONE_WAY = "fwdOneWay";
 
         /**
          * The most messages whose queue offsets a fence returns. A producer keeps at most this many in flight for a queue,

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.triadmq.protocol.budget.Budget;
 import io.triadmq.protocol.command.Command;
@@ -82,6 +83,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
     /** The peer has shown that it reads. Read by any thread. */
     private volatile boolean reader;
+
+    /** The output has ended, and the connection only reads the peer's last one-way requests. */
+    private boolean halfClosed;
 
     private boolean reading;
     /** Whether we shall hear when the peer has taken what was written. */
@@ -230,12 +234,34 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     }
 
     /**
+     * Ends the output, which tells the peer to close. Reads on until the peer has closed or falls silent, because a full
+     * close discards the requests that are unread or in transit.
+     *
+     * @param onClosed runs on the event loop, after the handler has got the last request
+     */
+    void closeAfterPeer(String reason, Runnable onClosed) {
+        loop.execute(() -> {
+            if (state != State.OPEN) {
+                closeNow(reason);
+                onClosed.run();
+                return;
+            }
+            run(); // what was answered before goes out first
+            halfClosed = true;
+            var unused = channel().closeFuture().addListener(closed -> onClosed.run());
+            unused = ((DuplexChannel) channel()).shutdownOutput();
+            channel().config().setAutoRead(true); // too many unanswered requests may have stopped the reading
+            new SilenceWatch(loop, () -> lastReadNanos, () -> closeNow(reason)).start();
+        });
+    }
+
+    /**
      * Ends the connection if its peer takes nothing, while others need the memory that holds what waits for it. To be called
      * every second while memory is scarce.
      */
     void makeRoom() {
         loop.execute(() -> {
-            if (state != State.OPEN) {
+            if (state != State.OPEN || halfClosed) {
                 return;
             }
             boolean isStill = pendingWrites.stillNanos(channel(), System.nanoTime()) >= PATIENCE_NANOS;
@@ -399,7 +425,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
             } else if (!calls.answered(command)) {
                 LOG.debug("{} answered request {} too late", this, command.opaque());
             }
-        } else {
+        } else if (!halfClosed || command.isOneWay()) { // the sender of another request sees the close, and retries
             dispatcher.dispatch(command);
         }
     }
@@ -486,6 +512,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     }
 
     private void writeReady() {
+        if (halfClosed) {
+            return;
+        }
         try {
             if (writer.writeReady(channel())) {
                 lastWriteNanos = System.nanoTime();

@@ -15,10 +15,12 @@ import io.triadmq.protocol.tls.ServerEngines;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -39,6 +41,8 @@ public final class NettyRpcServer implements RpcServer {
 
     /** Per turn of an event loop. With Netty's 16, a loop that is busy with the first clients lets the queue overflow. */
     static final int ACCEPTS_PER_TURN = 256;
+
+    private static final String STOPPING = "the server stops";
 
     private final RpcServerConfig config;
     private final EventLoopGroup loops;
@@ -231,15 +235,39 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     @Override
+    public void drain(Duration timeout) {
+        stopAccepting();
+        List<NettyConnection> open = List.copyOf(connections);
+        CountDownLatch closed = new CountDownLatch(open.size());
+        open.forEach(connection -> connection.closeAfterPeer(STOPPING, closed::countDown));
+        try {
+            if (!closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                LOG.info("closing {} connections whose peers are still sending", closed.getCount());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        closeConnections();
+    }
+
+    @Override
     public void close() {
+        stopAccepting();
+        closeConnections();
+        EventLoops.close(loops);
+        tls.close();
+    }
+
+    private void stopAccepting() {
         for (Channel channel : listening) {
             channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
         }
+    }
+
+    private void closeConnections() {
         for (NettyConnection connection : connections) {
-            connection.close("the server stops");
+            connection.close(STOPPING);
         }
-        EventLoops.close(loops);
-        tls.close();
     }
 
     private final class ServerSide implements ConnectionSide {

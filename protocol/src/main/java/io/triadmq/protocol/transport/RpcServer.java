@@ -1,6 +1,7 @@
 package io.triadmq.protocol.transport;
 
 import io.triadmq.protocol.budget.Budget;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -40,6 +41,15 @@ public interface RpcServer extends AutoCloseable {
      * must not block.
      */
     void coalesce(Runnable completions);
+
+    /**
+     * Stops accepting, and closes every connection without dropping the one-way requests that its peer has written. The
+     * server ends its own output, and reads on until the peer closes the connection too, or falls silent. Call {@link
+     * #close} afterwards.
+     *
+     * @param timeout the longest wait; the server then closes the remaining connections
+     */
+    default void drain(Duration timeout) {}
 
     /** Stops accepting, closes every connection, waits at most two seconds. */
     @Override

@@ -10,6 +10,8 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
 import io.triadmq.protocol.command.TriadCode.SendField;
 import io.triadmq.protocol.transport.RpcClient;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -26,6 +28,7 @@ public final class OffsetHandoff implements Predicate<SaveOffsets.Offset> {
     private final RpcClient rpc;
     private final String ownAddress;
     private final BooleanSupplier cutOff;
+    private final AtomicInteger unwritten = new AtomicInteger();
 
     /**
      * @param ownAddress of this node, {@code host:port}
@@ -49,7 +52,8 @@ public final class OffsetHandoff implements Predicate<SaveOffsets.Offset> {
         }
         TopicSettings topic = topics.get(offset.queue().topicId());
         if (topic != null) {
-            rpc.sendOneWay(
+            unwritten.incrementAndGet();
+            CompletableFuture<Void> written = rpc.sendOneWay(
                     leader,
                     ForwardingChecksum.seal(Command.oneWay(RequestCode.UPDATE_CONSUMER_OFFSET)
                             .with("consumerGroup", offset.group())
@@ -60,7 +64,13 @@ public final class OffsetHandoff implements Predicate<SaveOffsets.Offset> {
                             .with(OffsetField.LOCK_EPOCH, offset.lockEpoch())
                             .with(OffsetField.LAST_RESET, offset.lastReset())
                             .with(SendField.FORWARDED_FOR, ownAddress)));
+            var unused = written.whenComplete((done, failure) -> unwritten.decrementAndGet());
         }
         return true;
+    }
+
+    /** Whether no offset still waits for the connection to the leader. */
+    public boolean isIdle() {
+        return unwritten.get() == 0;
     }
 }

@@ -15,5 +15,12 @@ public enum Placement {
     /** On the leader's client pool, after a read barrier has shown that the leader has applied all committed entries. */
     LEADER_LINEARIZABLE,
     /** On the leader's pool for messages that consumers send back. */
-    LEADER_SEND_BACK_POOL
+    LEADER_SEND_BACK_POOL;
+
+    public boolean isOnLeader() {
+        return switch (this) {
+            case EVENT_LOOP, QUERY_POOL, SEARCH_POOL -> false;
+            case LEADER, LEADER_QUERY_POOL, LEADER_LINEARIZABLE, LEADER_SEND_BACK_POOL -> true;
+        };
+    }
 }

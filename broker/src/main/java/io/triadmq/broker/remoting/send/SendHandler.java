@@ -42,7 +42,7 @@ final class SendHandler implements RequestHandler {
                 body == null ? new byte[0] : body,
                 RecordHosts.bornHost(connection, request),
                 forwarded ? null : new RemotingSession(connection),
-                request.isOneWay(),
+                request.isOneWay() || (forwarded && request.fields().get(SendField.FORWARDED_ONE_WAY) != null),
                 RequestUser.of(request.fields(), forwarded));
         boolean offersBatches = send.header().stamp() != null
                 && SysFlag.transaction(send.header().sysFlag()) == SysFlag.TRANSACTION_PREPARED

@@ -68,6 +68,19 @@ final class RelayedRequest implements Responder {
         return arrivalNanos;
     }
 
+    /**
+     * Whether the request is a one-way offset commit. The leader buffers it without a response. It must be forwarded
+     * one-way, because the leader would take the same fields in a two-way request for a reset.
+     */
+    boolean hasNoResponse() {
+        return request.isOneWay() && safety == RetrySafety.OFFSET_UPDATE;
+    }
+
+    /** Finishes a request that {@linkplain #hasNoResponse has no response}, once it is buffered or written to the leader. */
+    void handedOver() {
+        client.respond(Command.response(request, ResponseCode.SUCCESS));
+    }
+
     boolean isLongPoll() {
         return LongPolls.isLongPoll(request);
     }
@@ -100,6 +113,9 @@ final class RelayedRequest implements Responder {
     void executeHere() {
         try {
             local.handle(connection, request, this);
+            if (hasNoResponse()) {
+                handedOver();
+            }
         } catch (BadRequestException | IllegalArgumentException e) {
             respond(Command.response(request, ResponseCode.SYSTEM_ERROR, e.getMessage()));
         }
@@ -148,10 +164,16 @@ final class RelayedRequest implements Responder {
 
     /** Copies the request for the leader, and adds the client's address, its user and a checksum. */
     Command toSend() {
-        InetSocketAddress from = connection.remoteAddress();
-        return ForwardingChecksum.seal(request.copy()
-                .with(SendField.FORWARDED_USER, request.fields().get(RequestSignature.ACCESS_KEY))
-                .with(SendField.FORWARDED_FOR, from.getAddress().getHostAddress() + ":" + from.getPort()));
+        Command copy = request.copy();
+        if (!cameFromNode(request)) {
+            InetSocketAddress from = connection.remoteAddress();
+            copy.with(SendField.FORWARDED_USER, request.fields().get(RequestSignature.ACCESS_KEY))
+                    .with(SendField.FORWARDED_FOR, from.getAddress().getHostAddress() + ":" + from.getPort());
+        }
+        if (request.isOneWay() && !hasNoResponse()) {
+            copy.withFlag(request.flag() & ~Command.FLAG_ONE_WAY).with(SendField.FORWARDED_ONE_WAY, "true");
+        }
+        return ForwardingChecksum.seal(copy);
     }
 
     /** Handles the leader's response, or the failure of the call. */

@@ -30,10 +30,16 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>The leader executes the request itself. After {@link TriadCode#NOT_LEADER} nothing was executed, and the next
  *       cases apply.
- *   <li>With a known leader, the node forwards the request with the client's address. The receiver never forwards it.
+ *   <li>With a known leader, the node forwards the request with the client's address. A receiver that does not
+ *       lead answers NOT_LEADER.
  *   <li>Without a leader, the node holds the request for at most {@link ForwardingLimits#holdTimeout()}. It holds it only
  *       briefly if the leader has been missing for longer than an election takes.
  * </ul>
+ *
+ * <p>No client retries a one-way request, so the forwarder does. It forwards the request as a two-way request, holds it
+ * for longer, and responds once the request is finished. Only an offset commit stays one-way; see {@link
+ * RelayedRequest#hasNoResponse}. A node that gets a one-way request from another node treats it as a client's, because
+ * NOT_LEADER would not reach the sender. Each such hop leads to the leader of a later term.
  *
  * <p>A request that is unsafe when late is dropped once its client has disconnected, because this node may have been
  * paused or partitioned.
@@ -48,6 +54,9 @@ public final class RequestForwarder {
     private static final long RETRY_MILLIS = 20;
 
     private static final long DISCONNECT_WAIT_MILLIS = 50;
+
+    /** No client waits for a one-way request, so it may outlast a leadership transfer that fails after 5 s. */
+    private static final Duration ONE_WAY_HOLD_TIMEOUT = Duration.ofSeconds(10);
 
     /** The connection to the leader carries at most 65,536 requests at a time. A quarter of that stays free for sends. */
     private static final int MAX_FORWARDED_POLLS = 49_152;
@@ -128,7 +137,7 @@ public final class RequestForwarder {
     }
 
     private void handle(RequestHandler local, Connection connection, Command request, Responder responder) {
-        if (RelayedRequest.cameFromNode(request)) {
+        if (RelayedRequest.cameFromNode(request) && !request.isOneWay()) {
             handleRelayed(local, connection, request, responder);
             return;
         }
@@ -175,9 +184,11 @@ public final class RequestForwarder {
         String leader = view.leaderAddress();
         if (leader == null) {
             hold(relayed);
-        } else if (relayed.request().isOneWay()) {
-            rpc.sendOneWay(leader, relayed.toSend()).whenComplete((sent, failure) -> {
-                if (failure != null) {
+        } else if (relayed.hasNoResponse()) {
+            var unused = rpc.sendOneWay(leader, relayed.toSend()).whenComplete((sent, failure) -> {
+                if (failure == null) {
+                    relayed.handedOver();
+                } else {
                     hold(relayed);
                 }
             });
@@ -311,7 +322,10 @@ public final class RequestForwarder {
     }
 
     boolean isLate(RelayedRequest relayed) {
-        return nanoClock.getAsLong() - relayed.arrivalNanos() >= holdTime().toNanos();
+        // A late offset commit could undo a reset, and its consumer repeats it anyway.
+        boolean mayWaitLonger = relayed.request().isOneWay() && !relayed.hasNoResponse();
+        Duration timeout = mayWaitLonger && !isElectionOverdue() ? ONE_WAY_HOLD_TIMEOUT : holdTime();
+        return nanoClock.getAsLong() - relayed.arrivalNanos() >= timeout.toNanos();
     }
 
     /** How long a request of any protocol may wait for a leader now. */

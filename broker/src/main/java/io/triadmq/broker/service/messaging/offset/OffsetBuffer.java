@@ -216,6 +216,11 @@ public final class OffsetBuffer {
         }
     }
 
+    /** Whether no offset is buffered, and no flush is in progress. */
+    public synchronized boolean isEmpty() {
+        return waiting.isEmpty() && flushing.isEmpty();
+    }
+
     /** Proposes the buffered offsets to the log. */
     public void flush() {
         Map<Key, Long> taken;

@@ -59,7 +59,7 @@ final class SendInFlight extends AtomicBoolean implements Consumer<AppendOutcome
     @Override
     public void accept(AppendOutcome<SendResult> outcome) {
         count(outcome);
-        if (!compareAndSet(false, true) || oneWay) {
+        if (!compareAndSet(false, true)) {
             return;
         }
         if (outcome instanceof AppendOutcome.Applied<SendResult> applied) {
@@ -85,7 +85,8 @@ final class SendInFlight extends AtomicBoolean implements Consumer<AppendOutcome
     }
 
     private void count(AppendOutcome<SendResult> outcome) {
-        if (oneWay) {
+        // A send that the log has refused may be retried, at this node or at the next leader.
+        if (oneWay && !(outcome instanceof AppendOutcome.Refused)) {
             context.traffic.endedOneWay();
         }
         if (outcome instanceof AppendOutcome.Applied<SendResult> applied

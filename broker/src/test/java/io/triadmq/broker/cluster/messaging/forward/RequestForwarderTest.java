@@ -505,12 +505,78 @@ final class RequestForwarderTest {
     }
 
     @Test
-    void oneWayRequest_isRelayedOneWay() {
+    void oneWayCommit_isRetried_untilALeaderConfirmsIt() {
+        leadership.follow(1, "n1", "leader:1");
+        Answer answer = send(Command.oneWay(RequestCode.END_TRANSACTION));
+
+        answerNextCall(TriadCode.NOT_LEADER);
+        network.next().fail(RpcException.Kind.CONNECTION_LOST, "the leader has stopped");
+        leadership.follow(2, "n2", "leader:2");
+        timer.pass(50);
+        assertFalse(answer.isGiven());
+        assertEquals("leader:2", network.calls.get(0).address());
+        assertFalse(network.calls.get(0).request().isOneWay());
+        answerNextCall(ResponseCode.SUCCESS);
+
+        assertEquals(ResponseCode.SUCCESS, answer.code());
+    }
+
+    @Test
+    void oneWaySendWithUnknownOutcome_isNotRetried() {
+        leadership.follow(1, "n1", "leader:1");
+        Answer answer = send(plainSend().withFlag(Command.FLAG_ONE_WAY));
+
+        network.next().fail(RpcException.Kind.CONNECTION_LOST, "the leader has crashed");
+        timer.pass(50);
+
+        assertTrue(answer.isGiven());
+        assertEquals(List.of(), network.calls);
+    }
+
+    @Test
+    void oneWayRequest_outlastsATransferThatFails() {
+        leadership.lead(1);
+        localCode = TriadCode.NOT_LEADER;
+        Answer answer = send(Command.oneWay(RequestCode.END_TRANSACTION));
+
+        timer.pass(5_000);
+        localCode = ResponseCode.SUCCESS;
+        timer.pass(50);
+
+        assertEquals(ResponseCode.SUCCESS, answer.code());
+    }
+
+    @Test
+    void oneWayRequest_isDropped_onceTheElectionIsOverdue() {
+        leadership.nobodyLeads(1);
+        send(Command.oneWay(RequestCode.END_TRANSACTION));
+
+        timer.pass(2_100);
+
+        assertEquals(0, requestForwarder.heldCount());
+    }
+
+    /** The leader would take a two-way request for a reset. */
+    @Test
+    void oneWayOffsetCommit_staysOneWay_andIsFinishedOnceWritten() {
         leadership.follow(1, "n1", "leader:1");
 
-        send(plainSend().withFlag(Command.FLAG_ONE_WAY));
+        Answer answer = send(Command.oneWay(RequestCode.UPDATE_CONSUMER_OFFSET));
 
-        assertEquals(1, network.oneWays.size());
         assertTrue(network.oneWays.get(0).request().isOneWay());
+        assertEquals(ResponseCode.SUCCESS, answer.code());
+    }
+
+    @Test
+    void oneWayRequestFromAnotherNode_isPassedOnByAFormerLeader_withItsClient() {
+        leadership.follow(2, "n2", "leader:2");
+
+        send(Command.oneWay(RequestCode.END_TRANSACTION)
+                .with(SendField.FORWARDED_FOR, "9.9.9.9:1")
+                .with(SendField.FORWARDED_USER, "shop"));
+
+        Command sent = network.next().request();
+        assertEquals("9.9.9.9:1", sent.fields().get(SendField.FORWARDED_FOR));
+        assertEquals("shop", sent.fields().get(SendField.FORWARDED_USER));
     }
 }
