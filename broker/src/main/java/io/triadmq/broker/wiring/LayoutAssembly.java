@@ -14,6 +14,7 @@ import io.triadmq.broker.service.catalog.layout.LayoutMonitor;
 import io.triadmq.broker.service.catalog.layout.LayoutPeers;
 import io.triadmq.broker.service.catalog.layout.LayoutStore;
 import io.triadmq.broker.service.catalog.layout.SendAdmission;
+import io.triadmq.broker.service.catalog.layout.UncommittedReaders;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Topic;
@@ -113,6 +114,13 @@ final class LayoutAssembly {
                 node.identity().group(),
                 new LegacyLayoutRequests(legacy.coordinator, legacy.participant),
                 services.catalog.layoutReports,
-                releases);
+                releases,
+                new UncommittedReaders(
+                        state.topics(),
+                        state.index(),
+                        state.offsets(),
+                        node.replica().readHistories(),
+                        services.consuming.readServices.pulled,
+                        services.consumers.directory()));
     }
 }

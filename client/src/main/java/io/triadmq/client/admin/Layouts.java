@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -98,6 +99,28 @@ public final class Layouts {
             statusIn(queues.brokerName(), topic).ifPresent(status -> statuses.put(queues.brokerName(), status));
         }
         return statuses;
+    }
+
+    /**
+     * The consumer groups that pull from the topic and have never committed their progress. They stop at a barrier until
+     * they commit or are {@linkplain #release released}. Each broker group names at most 50, and one of an older
+     * version names none.
+     */
+    public SortedSet<String> uncommittedReaders(String topic) {
+        SortedSet<String> groups = new TreeSet<>();
+        for (QueueData queues : route(topic).queueDatas()) {
+            Command answer = calls.call(
+                    queues.brokerName(),
+                    () -> Command.request(ClusterCode.GET_LAYOUT)
+                            .with("topic", topic)
+                            .with(ClusterCode.UNCOMMITTED_READERS, "true"),
+                    "the readers of " + topic);
+            String names = answer.fields().get(ClusterCode.UNCOMMITTED_READERS);
+            if (names != null && !names.isEmpty()) {
+                groups.addAll(List.of(names.split(",", -1)));
+            }
+        }
+        return groups;
     }
 
     private Optional<LayoutStatus> statusIn(String group, String topic) {

@@ -49,6 +49,12 @@ public final class ClusterCode {
     /** Field {@code topic}. Answer: {@code LayoutStatus}. */
     public static final int GET_LAYOUT = 21121;
 
+    /**
+     * A field of {@link #GET_LAYOUT}. If it is {@code true} in the request, the answer has it too, and lists the pull
+     * consumer groups that have never committed progress in the topic, separated by commas. Older brokers omit it.
+     */
+    public static final String UNCOMMITTED_READERS = "uncommittedReaders";
+
     /** Answer: a {@code TopicList} of the broker group's topics whose key order matters. */
     public static final int LIST_ORDERED_TOPICS = 21122;
 

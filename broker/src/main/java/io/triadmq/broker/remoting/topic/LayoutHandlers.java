@@ -16,6 +16,7 @@ import io.triadmq.broker.remoting.base.RequestType;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.catalog.layout.BarrierReleases;
 import io.triadmq.broker.service.catalog.layout.LayoutReports;
+import io.triadmq.broker.service.catalog.layout.UncommittedReaders;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
@@ -80,13 +81,20 @@ public final class LayoutHandlers {
 
     private final LayoutReports reports;
     private final BarrierReleases releases;
+    private final UncommittedReaders uncommitted;
 
-    public LayoutHandlers(String ownGroup, WithoutOwner withoutOwner, LayoutReports reports, BarrierReleases releases) {
+    public LayoutHandlers(
+            String ownGroup,
+            WithoutOwner withoutOwner,
+            LayoutReports reports,
+            BarrierReleases releases,
+            UncommittedReaders uncommitted) {
         this.ownGroup = ownGroup;
         this.withoutOwner = withoutOwner;
 
         this.reports = reports;
         this.releases = releases;
+        this.uncommitted = uncommitted;
     }
 
     private void change(Connection connection, Command request, Responder responder) {
@@ -96,8 +104,13 @@ public final class LayoutHandlers {
 
     private void status(Connection connection, Command request, Responder responder) {
         requireOwnGroup(request);
-        responder.respond(Command.response(request, ResponseCode.SUCCESS)
-                .withBody(reports.status(request.fields().required("topic")).toJson()));
+        String topic = request.fields().required("topic");
+        Command response = Command.response(request, ResponseCode.SUCCESS)
+                .withBody(reports.status(topic).toJson());
+        if (request.fields().booleanOr(ClusterCode.UNCOMMITTED_READERS, false)) {
+            response.with(ClusterCode.UNCOMMITTED_READERS, String.join(",", uncommitted.of(topic)));
+        }
+        responder.respond(response);
     }
 
     private void orderedTopics(Connection connection, Command request, Responder responder) {

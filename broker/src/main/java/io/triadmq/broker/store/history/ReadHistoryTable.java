@@ -4,16 +4,20 @@ import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreBatch;
+import io.triadmq.broker.store.kv.StoreCursor;
 import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.model.QueueId;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
  * Stores the {@link ReadHistory} of each consumer group and queue. The rows take no heap, and go with the consumer offsets. The apply
- * thread changes the table; any thread may call {@link #get}.
+ * thread changes the table; any thread may call {@link #get} and {@link #groupsOf}.
  *
  * <pre>
  * META  "READS/", topic 4, queue 4, group name -> for each range: first offset as a varint, kind 1, filter, log time 8
@@ -37,6 +41,23 @@ public final class ReadHistoryTable {
     public ReadHistory get(String group, QueueId queue) {
         byte[] row = store.get(Table.META, key(group, queue));
         return row == null ? ReadHistory.EMPTY : ReadHistory.decode(row);
+    }
+
+    /** The consumer groups that have a history in a queue of the topic. Reads from disk. */
+    public SortedSet<String> groupsOf(int topicId) {
+        byte[] first = key("", new QueueId(topicId, 0));
+        int topicEnd = PREFIX.length + Integer.BYTES;
+        SortedSet<String> groups = new TreeSet<>();
+        try (StoreCursor rows = store.cursor(Table.META)) {
+            for (boolean more = rows.seek(first); more; more = rows.next()) {
+                if (rows.keyLength() < first.length || !Arrays.equals(rows.key(), 0, topicEnd, first, 0, topicEnd)) {
+                    break;
+                }
+                groups.add(
+                        new String(rows.key(), first.length, rows.keyLength() - first.length, StandardCharsets.UTF_8));
+            }
+        }
+        return groups;
     }
 
     /** The consumer group has had no offset in the queue, and now commits or reads this one. */

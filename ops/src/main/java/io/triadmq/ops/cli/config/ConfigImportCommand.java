@@ -14,6 +14,7 @@ import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.ImportFile;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.input.OnlyClusterOption;
+import io.triadmq.ops.cli.output.BarrierWarnings;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.imports.Findings;
@@ -124,7 +125,7 @@ final class ConfigImportCommand implements Callable<Integer> {
             plans.values().forEach(plan -> plan.check(CHECKED_ALREADY));
             input.printWarnings(command.commandLine().getErr());
             byTopic.forEach((topic, steps) -> {
-                Optional.ofNullable(plans.get(topic)).ifPresent(plan -> apply(topic, plan));
+                Optional.ofNullable(plans.get(topic)).ifPresent(plan -> apply(admin, topic, plan));
                 steps.forEach(step -> say("topic", step));
             });
             for (Step<SubscriptionGroupConfig> step : groupSteps) {
@@ -137,8 +138,11 @@ final class ConfigImportCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private void apply(String topic, TopicPlan plan) {
+    private void apply(Admin admin, String topic, TopicPlan plan) {
         boolean inOrder = plan.movesKeysInOrder();
+        if (inOrder) {
+            BarrierWarnings.print(command, admin, topic);
+        }
         if (!dryRun.isGiven()) {
             plan.apply(CHECKED_ALREADY);
         }

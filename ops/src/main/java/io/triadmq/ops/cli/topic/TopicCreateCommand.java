@@ -12,6 +12,7 @@ import io.triadmq.ops.cli.input.AttributeFlags;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.input.OnlyClusterOption;
+import io.triadmq.ops.cli.output.BarrierWarnings;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Terminal;
@@ -162,11 +163,14 @@ public final class TopicCreateCommand implements Callable<Integer> {
                     .withOrderEntry(Boolean.TRUE.equals(ordered)));
             Set<TopicPlan.Problem> accepted = force ? EnumSet.allOf(TopicPlan.Problem.class) : Set.of();
             plan.check(accepted);
+            boolean inOrder = plan.movesKeysInOrder();
+            if (inOrder) {
+                BarrierWarnings.print(command, admin, topic);
+            }
             if (dryRun.isGiven() && !changed.isEmpty()) {
                 plan.parts().forEach(part -> dryRun.say(describe(plan, part)));
                 return ExitCode.OK;
             }
-            boolean inOrder = plan.movesKeysInOrder();
             plan.apply(accepted);
             plan.awaitRoute();
             if (inOrder) {

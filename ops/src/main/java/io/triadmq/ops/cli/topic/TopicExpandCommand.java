@@ -15,6 +15,7 @@ import io.triadmq.ops.cli.compat.ClosedTopic;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.KeyOrderOptions;
 import io.triadmq.ops.cli.input.NameServerOption;
+import io.triadmq.ops.cli.output.BarrierWarnings;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Terminal;
@@ -99,6 +100,7 @@ final class TopicExpandCommand implements Callable<Integer> {
                     && plan.parts().stream().allMatch(part -> part.after().equals(part.before()))) {
                 say(topic + " has " + queues + " queues already");
             } else if (plan.movesKeysInOrder()) {
+                BarrierWarnings.print(command, admin, topic);
                 apply(plan);
                 say(
                         "Each key keeps its order: consumer groups get newer messages after the older ones. See triad topic barriers "

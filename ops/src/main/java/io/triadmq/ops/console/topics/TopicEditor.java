@@ -119,6 +119,7 @@ public final class TopicEditor {
         boolean hidesQueues = plan.parts().stream().anyMatch(TopicPlan.Part::hidesQueues);
         boolean inOrder = plan.movesKeysInOrder();
         boolean unordered = plan.movesKeys() && !inOrder;
+        Set<String> uncommitted = inOrder ? admin.layouts().uncommittedReaders(name) : Set.of();
         return new Change.Builder(request, "editTopic", name, Links.to("topics", name))
                 .fact("brokers", String.join(", ", brokers))
                 .changed(
@@ -131,6 +132,11 @@ public final class TopicEditor {
                 .changed(
                         "attributes", before(replaced, now -> Inputs.lines(now.attributes())), Inputs.lines(attributes))
                 .warnIf(inOrder, "movesKeysInOrder")
+                .warnIf(
+                        !uncommitted.isEmpty(),
+                        "stopsUncommitted",
+                        String.join(", ", uncommitted),
+                        ShellWords.quote(name))
                 .warnIf(unordered, "movesKeys")
                 .warnIf(
                         unordered && !admin.orderEntry(name).equals(OrderConf.NONE),
