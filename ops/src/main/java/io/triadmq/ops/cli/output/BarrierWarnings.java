@@ -1,7 +1,6 @@
 package io.triadmq.ops.cli.output;
 
 import io.triadmq.client.admin.Admin;
-import io.triadmq.protocol.internal.ShellWords;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Warns of the consumer groups that will stop at the barrier which a command is about to add to a topic. */
@@ -14,9 +13,8 @@ public final class BarrierWarnings {
                     command,
                     "Warning: consumer group " + group + " pulls from " + topic
                             + " and has never committed its progress, so it gets no message that is sent after this change."
-                            + " Make it commit its offsets to the brokers. Or let it go on without key order, after the change:"
-                            + " triad topic barriers " + ShellWords.quote(topic) + " --release "
-                            + ShellWords.quote(group));
+                            + " Make it commit its offsets to the brokers."
+                            + " Otherwise, once it waits, triad status prints the command that lets it go on without key order.");
         }
     }
 }

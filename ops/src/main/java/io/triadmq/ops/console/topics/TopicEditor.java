@@ -132,11 +132,7 @@ public final class TopicEditor {
                 .changed(
                         "attributes", before(replaced, now -> Inputs.lines(now.attributes())), Inputs.lines(attributes))
                 .warnIf(inOrder, "movesKeysInOrder")
-                .warnIf(
-                        !uncommitted.isEmpty(),
-                        "stopsUncommitted",
-                        String.join(", ", uncommitted),
-                        ShellWords.quote(name))
+                .warnIf(!uncommitted.isEmpty(), "stopsUncommitted", String.join(", ", uncommitted))
                 .warnIf(unordered, "movesKeys")
                 .warnIf(
                         unordered && !admin.orderEntry(name).equals(OrderConf.NONE),
