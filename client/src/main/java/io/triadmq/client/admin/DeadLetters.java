@@ -37,7 +37,6 @@ public final class DeadLetters {
     private static final long CLOCK_SLACK_MILLIS = 3_600_000;
 
     private static final int PERM_WRITE = 2;
-    private static final int COMPRESSION = SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK;
 
     private final Admin admin;
     private final AdminCalls calls;
@@ -219,7 +218,7 @@ public final class DeadLetters {
                         .with("defaultTopic", SystemTopic.TEMPLATE)
                         .with("defaultTopicQueueNums", 1)
                         .with("queueId", queue.queueId())
-                        .with("sysFlag", letter.sysFlag() & COMPRESSION)
+                        .with("sysFlag", letter.sysFlag() & SysFlag.KEPT_IN_COPY)
                         .with("bornTimestamp", letter.bornTimestamp())
                         .with("flag", letter.flag())
                         .with("properties", MessageProperties.format(properties))

@@ -2,6 +2,7 @@ package io.triadmq.client.jdbc;
 
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.consume.dedup.BatchDedupStore;
+import io.triadmq.client.consume.dedup.DedupKey;
 import io.triadmq.client.consume.dedup.DedupStore;
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
 import io.triadmq.client.consume.dedup.OnceListener;
@@ -139,7 +140,15 @@ public final class JdbcProducer implements AutoCloseable {
                         config.tracing)
                 : null;
         this.context = new TransactionContext(
-                schema.dialect(), table, reader, active, this::markStoreOf, this::run, new CounterPolicy(), outbox);
+                schema.dialect(),
+                table,
+                reader,
+                active,
+                this::markStoreOf,
+                config.compareContent,
+                this::run,
+                new CounterPolicy(),
+                outbox);
         reader.start();
         cleaner.start();
         await(abandoned.resolveDue(), ClientRuntime.monotonicMillis() + START_WAIT_MILLIS);
@@ -251,8 +260,8 @@ public final class JdbcProducer implements AutoCloseable {
      */
     public OnceListener<JdbcTransaction> once(
             String consumerGroup, OnceListener.MessageEffect<JdbcTransaction> effect) {
-        return OnceListener.by(
-                JdbcTransaction::dedupKeyOf, dedupStore(consumerGroup), Settings.given("effect", effect));
+        return OnceListener.byDedupKey(
+                context::dedupKeyOf, dedupStore(consumerGroup), Settings.given("effect", effect));
     }
 
     /**
@@ -266,8 +275,14 @@ public final class JdbcProducer implements AutoCloseable {
         return new BatchDedupStore<>() {
             @Override
             public boolean runOnce(String key, Effect<? super JdbcTransaction> effect) throws Exception {
+                return runOnce(DedupKey.of(Settings.given("key", key)), effect);
+            }
+
+            @Override
+            public boolean runOnce(DedupKey key, Effect<? super JdbcTransaction> effect) throws Exception {
                 return execute(transaction -> {
-                    boolean first = transaction.markOnce(consumerGroup, key);
+                    boolean first =
+                            transaction.markKeys(consumerGroup, List.of(key)).isNew(0);
                     if (first) {
                         effect.run(transaction);
                     }
@@ -277,6 +292,11 @@ public final class JdbcProducer implements AutoCloseable {
 
             @Override
             public void runBatch(List<String> keys, Effects<? super JdbcTransaction> effects) throws Exception {
+                runBatchOf(keys.stream().map(DedupKey::of).toList(), effects);
+            }
+
+            @Override
+            public void runBatchOf(List<DedupKey> keys, Effects<? super JdbcTransaction> effects) throws Exception {
                 run(transaction ->
                         nested.run(() -> effects.run(transaction.markKeys(consumerGroup, keys), transaction)));
             }

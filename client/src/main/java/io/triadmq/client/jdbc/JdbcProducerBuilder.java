@@ -53,6 +53,7 @@ public final class JdbcProducerBuilder {
     Namespace namespace = Namespace.NONE;
     SharedConnections connections = new SharedConnections();
     boolean createTables = true;
+    boolean compareContent = true;
     Duration retention = Duration.ofDays(7);
     Duration closeTimeout = Duration.ofSeconds(10);
 
@@ -227,6 +228,17 @@ public final class JdbcProducerBuilder {
     /** Whether the producer creates missing tables, in {@link #build} and after they were dropped; default true. */
     public JdbcProducerBuilder createTables(boolean create) {
         createTables = create;
+        return this;
+    }
+
+    /**
+     * Whether {@link JdbcProducer#once}, {@link JdbcTransaction#markOnce} and {@link JdbcTransaction#markAll} tell
+     * messages of RocketMQ's clients apart by their {@linkplain io.triadmq.client.consume.dedup.DedupKey content} as
+     * well as by their id; default true. Turn it off if the senders set {@code UNIQ_KEY} on purpose, so that equal ids
+     * mean the same message.
+     */
+    public JdbcProducerBuilder compareContent(boolean compare) {
+        compareContent = compare;
         return this;
     }
 

@@ -2,6 +2,7 @@ package io.triadmq.client.jdbc;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.consume.dedup.DedupKey;
 import io.triadmq.client.consume.dedup.MarkBatch;
 import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.internal.sql.DriverStatus;
@@ -225,29 +226,30 @@ public final class JdbcTransaction implements AutoCloseable {
     }
 
     /**
-     * Records in this transaction that a consumer group has processed the message.
+     * Records in this transaction that a consumer group has processed the message. The mark consists of the topic, the
+     * message's id and, for a message of RocketMQ's clients, its {@linkplain DedupKey content}.
      *
      * @return false if the consumer group has processed the message before; the caller then skips it
      * @throws SQLException if a database operation fails
      * @throws IllegalStateException if the transaction is prepared or has ended, or auto-commit is on
      */
     public boolean markOnce(String consumerGroup, ReceivedMessage message) throws SQLException {
-        return markOnce(consumerGroup, dedupKeyOf(message));
+        return markKeys(consumerGroup, List.of(context.dedupKeyOf(message))).isNew(0);
     }
 
     /** As {@link #markOnce(String, ReceivedMessage)}, with a key of the application of at most 255 characters. */
     public boolean markOnce(String consumerGroup, String key) throws SQLException {
-        return markKeys(consumerGroup, List.of(Settings.given("key", key))).isNew(0);
+        return markKeys(consumerGroup, List.of(DedupKey.of(Settings.given("key", key))))
+                .isNew(0);
     }
 
     /** As {@link #markOnce(String, ReceivedMessage)}, for several messages with one statement. */
     public MarkBatch markAll(String consumerGroup, List<ReceivedMessage> messages) throws SQLException {
         return markKeys(
-                consumerGroup,
-                messages.stream().map(JdbcTransaction::dedupKeyOf).toList());
+                consumerGroup, messages.stream().map(context::dedupKeyOf).toList());
     }
 
-    MarkBatch markKeys(String consumerGroup, List<String> keys) throws SQLException {
+    MarkBatch markKeys(String consumerGroup, List<DedupKey> keys) throws SQLException {
         requireOpen();
         if (noStatementYet && marks.isEmpty() && context.dialect() == SqlDialect.POSTGRESQL) {
             // A data source may have begun the transaction with a statement of its own, such as SET LOCAL.
@@ -255,14 +257,6 @@ public final class JdbcTransaction implements AutoCloseable {
         }
         watchForUnobservedRollback();
         return marks.add(context.dedupStores().apply(consumerGroup), keys, /* mayPostpone= */ managed);
-    }
-
-    /**
-     * Returns the key of a message's mark. The key includes the topic, because RocketMQ's clients keep the id of a
-     * message that they forward to another topic.
-     */
-    static String dedupKeyOf(ReceivedMessage message) {
-        return Settings.given("message", message).topic() + ":" + message.msgId();
     }
 
     /**

@@ -21,6 +21,15 @@ public final class SysFlag {
     public static final int COMPRESSION_ZSTD = 0x200;
     public static final int COMPRESSION_ZLIB = 0x300;
 
+    /**
+     * The message's id alone identifies it. TriadMQ's producers set this bit, and every broker stores it. It is no
+     * property, because RocketMQ's clients copy those to a message that they forward.
+     */
+    public static final int UNIQUE_ID = 0x4000_0000;
+
+    /** The bits that a client keeps when it sends a copy of a stored message for another attempt. */
+    public static final int KEPT_IN_COPY = COMPRESSED | COMPRESSION_MASK | UNIQUE_ID;
+
     private SysFlag() {}
 
     public static int transaction(int sysFlag) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of a batched {@code once} listener on every database. The tests call the listener themselves. */
-abstract class BatchedOnceContract extends JdbcFixture {
+abstract class BatchedOnceContract extends ReusedIdContract {
     @Test
     void batch_appliesEachMessageOnce_inOneTransaction() throws Exception {
         List<ReceivedMessage> input = inputs("a", "b", "c", "d");

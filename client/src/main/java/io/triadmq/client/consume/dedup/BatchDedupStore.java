@@ -19,6 +19,18 @@ public interface BatchDedupStore<T> extends DedupStore<T> {
      */
     void runBatch(List<String> keys, Effects<? super T> effects) throws Exception;
 
+    /** As {@link #runBatch}, and treats the keys as {@link #runOnce(DedupKey, Effect)} does. */
+    default void runBatchOf(List<DedupKey> keys, Effects<? super T> effects) throws Exception {
+        runBatch(keys.stream().map(DedupKey::id).toList(), (marks, transaction) -> {
+            for (int index = 0; index < keys.size(); index++) {
+                if (!marks.isNew(index)) {
+                    ReusedIdLog.skippedBy(this, keys.get(index));
+                }
+            }
+            effects.run(marks, transaction);
+        });
+    }
+
     /** The work of one transaction. */
     @FunctionalInterface
     interface Effects<T> {

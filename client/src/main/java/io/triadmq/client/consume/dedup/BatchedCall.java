@@ -26,7 +26,7 @@ final class BatchedCall<T> {
     private static final Logger LOG = LoggerFactory.getLogger(OnceListener.class);
 
     private final BatchDedupStore<T> store;
-    private final Function<ReceivedMessage, String> key;
+    private final Function<ReceivedMessage, DedupKey> key;
     private final MessageEffect<? super T> effect;
     private final BatchLimit limit;
     private final List<ReceivedMessage> messages;
@@ -45,7 +45,7 @@ final class BatchedCall<T> {
     /** @param key throws for a message that has no key */
     BatchedCall(
             BatchDedupStore<T> store,
-            Function<ReceivedMessage, String> key,
+            Function<ReceivedMessage, DedupKey> key,
             MessageEffect<? super T> effect,
             BatchLimit limit,
             List<ReceivedMessage> messages) {
@@ -94,14 +94,14 @@ final class BatchedCall<T> {
     }
 
     private void tryShared(int from) {
-        List<String> keys = sharedKeys(from);
+        List<DedupKey> keys = sharedKeys(from);
         if (keys.size() < 2) {
             return;
         }
         BatchLimit.Timer timer = limit.start();
         reached = 0;
         try {
-            store.runBatch(keys, (marks, transaction) -> {
+            store.runBatchOf(keys, (marks, transaction) -> {
                 boolean holdsUpOthers = progress.hasSeveralLines(messages.subList(from, from + keys.size()));
                 StallGuard guard =
                         new StallGuard(() -> timer.abort(marks), limit.abortMillis(), progress, holdsUpOthers);
@@ -128,10 +128,10 @@ final class BatchedCall<T> {
     }
 
     /** Returns the keys of the messages that may share a transaction. A retried message would probably fail the others. */
-    private List<String> sharedKeys(int from) {
-        List<String> keys = new ArrayList<>();
+    private List<DedupKey> sharedKeys(int from) {
+        List<DedupKey> keys = new ArrayList<>();
         for (ReceivedMessage message : messages.subList(from, Math.min(messages.size(), from + limit.size()))) {
-            String mark = message.reconsumeTimes() == 0 && progress.owns(message) ? keyOrNull(message) : null;
+            DedupKey mark = message.reconsumeTimes() == 0 && progress.owns(message) ? keyOrNull(message) : null;
             if (mark == null) {
                 break;
             }
@@ -140,7 +140,7 @@ final class BatchedCall<T> {
         return keys;
     }
 
-    private @Nullable String keyOrNull(ReceivedMessage message) {
+    private @Nullable DedupKey keyOrNull(ReceivedMessage message) {
         try {
             return key.apply(message);
         } catch (RuntimeException reportedWhenItRunsAlone) {

@@ -35,6 +35,19 @@ public interface DedupStore<T> {
      */
     boolean runOnce(String key, Effect<? super T> effect) throws Exception;
 
+    /**
+     * As {@link #runOnce(String, Effect)}, for a message whose sender may reuse ids. The stores of this library run the
+     * effect once for each content of an id. The default implementation goes by the id alone, and logs each skipped
+     * message that has a content.
+     */
+    default boolean runOnce(DedupKey key, Effect<? super T> effect) throws Exception {
+        boolean ran = runOnce(key.id(), effect);
+        if (!ran) {
+            ReusedIdLog.skippedBy(this, key);
+        }
+        return ran;
+    }
+
     /** The work that must happen once. */
     @FunctionalInterface
     interface Effect<T> {

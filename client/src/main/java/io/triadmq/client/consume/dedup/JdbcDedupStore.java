@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +47,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Keys are compared exactly. If the table's collation treats two keys as equal, as MySQL's does with trailing spaces, the second
  * one is stored as a digest. Two scopes that the table treats as equal give an error.
  *
+ * <p>A {@link DedupKey} with a content takes a second row, and its rows count as made up to an hour later.
+ *
  * <p>Thread-safe if the data source is.
  */
 public final class JdbcDedupStore implements BatchDedupStore<Connection> {
     private static final int MAX_SCOPE_LENGTH = 128;
-    private static final int MAX_KEY_LENGTH = 255;
+    static final int MAX_KEY_LENGTH = 255;
 
     /**
      * After a duplicate, batches use the slower statement that tolerates duplicates for this long. Redeliveries come in bursts, and
@@ -65,6 +68,7 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
     private final String table;
     private final String scope;
     private final Clock clock;
+    private final ReusedIdLog reusedIds = new ReusedIdLog();
 
     /** When a batch last had a key that was marked already. */
     private volatile @Nullable Long lastDuplicateMillis;
@@ -123,6 +127,12 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
      */
     @Override
     public boolean runOnce(String key, Effect<? super Connection> effect) throws Exception {
+        return runOnce(DedupKey.of(key), effect);
+    }
+
+    /** As {@link #runOnce(String, Effect)}, and tells different contents under one id apart. */
+    @Override
+    public boolean runOnce(DedupKey key, Effect<? super Connection> effect) throws Exception {
         OpenMarks committed = commit(List.of(key), (marks, connection) -> {
             if (marks.isNew(0)) {
                 effect.run(connection);
@@ -139,16 +149,26 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
      */
     @Override
     public void runBatch(List<String> keys, Effects<? super Connection> effects) throws Exception {
+        runBatchOf(withoutContent(keys), effects);
+    }
+
+    /** As {@link #runBatch}, and tells different contents under one id apart. */
+    @Override
+    public void runBatchOf(List<DedupKey> keys, Effects<? super Connection> effects) throws Exception {
         var unused = commit(keys, effects);
     }
 
-    private OpenMarks commit(List<String> keys, Effects<? super Connection> effects) throws Exception {
+    private static List<DedupKey> withoutContent(List<String> keys) {
+        return keys.stream().map(DedupKey::of).toList();
+    }
+
+    private OpenMarks commit(List<DedupKey> keys, Effects<? super Connection> effects) throws Exception {
         try (Connection connection = database.getConnection()) {
             boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(false);
             OpenMarks marks;
             try {
-                marks = markAll(connection, keys, keys, /* mayPostpone= */ true);
+                marks = markAllOf(connection, keys, keys, /* mayPostpone= */ true);
                 effects.run(marks, marks.isWritten() ? connection : FirstUse.watching(connection, marks));
                 marks.verify();
                 connection.commit();
@@ -199,7 +219,12 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
 
     /** As {@link #mark}, for an effect that may continue after a failed statement. Empty if the key is marked already. */
     public Optional<Mark> tryMark(Connection connection, String key) throws SQLException {
-        return ifNew(markAll(connection, List.of(key), List.of(key), /* mayPostpone= */ false));
+        return tryMark(connection, DedupKey.of(key));
+    }
+
+    /** As {@link #tryMark(Connection, String)}, and tells different contents under one id apart. */
+    public Optional<Mark> tryMark(Connection connection, DedupKey key) throws SQLException {
+        return ifNew(markAllOf(connection, List.of(key), List.of(key), /* mayPostpone= */ false));
     }
 
     private static Optional<Mark> ifNew(OpenMarks mark) {
@@ -212,7 +237,12 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
      * {@link Mark#verify} then writes the mark. In either case, the caller's transaction has begun when this method returns.
      */
     public Optional<Mark> tryMarkFirst(Connection connection, String key) throws SQLException {
-        OpenMarks mark = markAll(connection, List.of(key), List.of(key), /* mayPostpone= */ true);
+        return tryMarkFirst(connection, DedupKey.of(key));
+    }
+
+    /** As {@link #tryMarkFirst(Connection, String)}, and tells different contents under one id apart. */
+    public Optional<Mark> tryMarkFirst(Connection connection, DedupKey key) throws SQLException {
+        OpenMarks mark = markAllOf(connection, List.of(key), List.of(key), /* mayPostpone= */ true);
         mark.watchForRollback(0);
         return ifNew(mark);
     }
@@ -228,12 +258,19 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
      */
     public OpenMarks markAll(Connection connection, List<String> keys, List<String> candidates, boolean mayPostpone)
             throws SQLException {
+        return markAllOf(connection, withoutContent(keys), withoutContent(candidates), mayPostpone);
+    }
+
+    /** As {@link #markAll}, and tells different contents under one id apart. The contents take a second statement. */
+    public OpenMarks markAllOf(
+            Connection connection, List<DedupKey> keys, List<DedupKey> candidates, boolean mayPostpone)
+            throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalArgumentException(
                     "a deduplication mark needs a transaction; otherwise it would remain after a failed effect");
         }
         requireValid(keys);
-        MarkRows rows = rowsOn(connection);
+        ContentMarks rows = rowsOn(connection, keys);
         boolean idle = mayPostpone
                 && SqlDialect.of(connection) == SqlDialect.POSTGRESQL
                 && DriverStatus.of(connection) == DriverStatus.IDLE;
@@ -243,14 +280,17 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
         boolean mayRollBack = idle && DriverStatus.of(connection) == DriverStatus.IN_TRANSACTION;
         if (mayRollBack && hasOneSnapshot) {
             try (ConnectionLease lookUp = ConnectionLease.readCommittedOn(connection)) {
-                Set<String> unmarked =
-                        rowsOn(lookUp.get()).insertAll(candidates).keySet();
+                Set<DedupKey> unmarked =
+                        rowsOn(lookUp.get(), keys).insertAll(candidates).marks().keySet();
                 return OpenMarks.postponed(connection, rows, keys, unmarked);
             }
         }
         boolean isBatch = mayRollBack && candidates.size() > 1;
         return OpenMarks.written(
-                connection, rows, keys, isBatch ? insertBatch(rows, candidates) : rows.insertAll(candidates));
+                connection,
+                rows,
+                keys,
+                isBatch ? rows.insertAll(candidates, this::insertBatch) : rows.insertAll(candidates));
     }
 
     /** Inserts the first marks of a PostgreSQL transaction that holds nothing else yet. */
@@ -273,9 +313,16 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
      * @throws SQLException if a database operation fails
      */
     public Set<String> findUnmarked(Connection connection, List<String> keys) throws SQLException {
-        MarkRows rows = rowsOn(connection);
-        Set<String> unmarked = new HashSet<>();
-        for (String key : keys) {
+        return findUnmarkedOf(connection, withoutContent(keys)).stream()
+                .map(DedupKey::id)
+                .collect(Collectors.toSet());
+    }
+
+    /** As {@link #findUnmarked}, and tells different contents under one id apart. */
+    public Set<DedupKey> findUnmarkedOf(Connection connection, List<DedupKey> keys) throws SQLException {
+        ContentMarks rows = rowsOn(connection, keys);
+        Set<DedupKey> unmarked = new HashSet<>();
+        for (DedupKey key : keys) {
             if (!rows.isMarked(key)) {
                 unmarked.add(key);
             }
@@ -290,20 +337,29 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
      * @throws SQLException if a database operation fails
      */
     public OpenMarks postpone(Connection connection, List<String> keys, Set<String> unmarked) throws SQLException {
-        requireValid(keys);
-        return OpenMarks.postponed(connection, rowsOn(connection), keys, unmarked);
+        return postponeOf(
+                connection,
+                withoutContent(keys),
+                unmarked.stream().map(DedupKey::of).collect(Collectors.toSet()));
     }
 
-    private static void requireValid(List<String> keys) {
-        for (String key : keys) {
-            if (key.length() > MAX_KEY_LENGTH) {
-                throw new IllegalArgumentException("a key has at most " + MAX_KEY_LENGTH + " characters: " + key);
+    /** As {@link #postpone}, for the keys that {@link #findUnmarkedOf} has returned. */
+    public OpenMarks postponeOf(Connection connection, List<DedupKey> keys, Set<DedupKey> unmarked)
+            throws SQLException {
+        requireValid(keys);
+        return OpenMarks.postponed(connection, rowsOn(connection, keys), keys, unmarked);
+    }
+
+    private static void requireValid(List<DedupKey> keys) {
+        for (DedupKey key : keys) {
+            if (key.id().length() > MAX_KEY_LENGTH) {
+                throw new IllegalArgumentException("a key has at most " + MAX_KEY_LENGTH + " characters: " + key.id());
             }
         }
     }
 
-    private MarkRows rowsOn(Connection connection) throws SQLException {
-        return new MarkRows(connection, table, scope, clock.millis());
+    private ContentMarks rowsOn(Connection connection, List<DedupKey> keys) throws SQLException {
+        return new ContentMarks(new MarkRows(connection, table, scope, clock.millis()), keys, reusedIds);
     }
 
     /** A mark that {@link Mark#verify} writes. Unlike that of {@link #tryMarkFirst}, it does not notice a rollback. */

@@ -3,9 +3,6 @@ package io.triadmq.client.consume.dedup;
 import io.triadmq.client.internal.sql.PostgresSql;
 import io.triadmq.client.internal.sql.SqlDialect;
 import io.triadmq.client.internal.sql.Statements;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -49,7 +46,7 @@ final class MarkRows {
     /** Keeps a statement below the drivers' limits on parameters. */
     private static final int KEYS_PER_STATEMENT = 1_000;
 
-    private record Row(String key, long markedAt) {}
+    record Row(String key, long markedAt) {}
 
     private final Connection connection;
     private final SqlDialect dialect;
@@ -63,6 +60,16 @@ final class MarkRows {
         this.table = table;
         this.scope = scope;
         this.now = now;
+    }
+
+    /** The time that new rows get, in milliseconds since 1970. */
+    long time() {
+        return now;
+    }
+
+    /** Returns an object that gives new rows another time. */
+    MarkRows at(long time) throws SQLException {
+        return new MarkRows(connection, table, scope, time);
     }
 
     /**
@@ -205,15 +212,41 @@ final class MarkRows {
         }
     }
 
-    /** Looks a key up without a write. The result does not reflect transactions that are still open. */
-    boolean isMarked(String key) throws SQLException {
+    /** Returns the row that marks a key, or null. It does not write, and does not reflect transactions that are still open. */
+    @Nullable
+    Row findMark(String key) throws SQLException {
         if (isStorable(key)) {
             Row row = find(key);
             if (row == null || row.key.equals(key)) {
-                return row != null;
+                return row;
             }
         }
-        return find(digestOf(key)) != null;
+        return find(digestOf(key));
+    }
+
+    /** Returns the first row in a range of keys that is not older than a time, or null. */
+    @Nullable
+    Row findBetween(String from, String to, long minTime) throws SQLException {
+        // The limit keeps MySQL from locking the row behind the range.
+        return select(
+                " WHERE scope = ? AND message_key BETWEEN ? AND ? AND marked_at >= ? ORDER BY message_key"
+                        + (dialect == SqlDialect.STANDARD ? "" : " LIMIT 1"),
+                scope,
+                from,
+                to,
+                minTime);
+    }
+
+    /** Gives an existing row the time of new rows. Throws if a clean-up has deleted the row. */
+    void refresh(String rowKey) throws SQLException {
+        // With useAffectedRows, MySQL's drivers do not count a row that has the time already.
+        if (setTime(rowKey) == 0 && find(rowKey) == null) {
+            throw justChanged(rowKey);
+        }
+    }
+
+    private int setTime(String rowKey) throws SQLException {
+        return Statements.update(connection, "UPDATE " + table + " SET marked_at = ?" + BY_KEY, now, scope, rowKey);
     }
 
     private boolean isStorable(String key) {
@@ -233,7 +266,7 @@ final class MarkRows {
             // A redelivery looks for the digest only after colliding with this row, so the clean-up must keep both
             // equally long.
             if (other.markedAt < now - REFRESH_AFTER_MILLIS) {
-                Statements.update(connection, "UPDATE " + table + " SET marked_at = ?" + BY_KEY, now, scope, key);
+                setTime(key);
             }
         }
         String digest = digestOf(key);
@@ -251,9 +284,7 @@ final class MarkRows {
             String returning = " ON CONFLICT DO NOTHING RETURNING 1, " + PostgresSql.DURABLE_COMMIT;
             return Statements.number(connection, insert + returning, scope, key, now) != null
                     ? null
-                    : findOrThrow(
-                            key,
-                            new SQLTransactionRollbackException("the mark of " + key + " has just changed", "40001"));
+                    : findOrThrow(key, justChanged(key));
         }
         // Some databases end a transaction in which a statement failed; going back to the savepoint keeps it alive.
         Savepoint before = dialect.isMySqlFamily() ? null : connection.setSavepoint();
@@ -315,15 +346,23 @@ final class MarkRows {
         }
     }
 
+    static SQLException justChanged(String key) {
+        return new SQLTransactionRollbackException("the mark of " + key + " has just changed", "40001");
+    }
+
     static SQLException rolledBack(String key) {
         return new SQLTransactionRollbackException(
                 "the transaction was rolled back while the effect of " + key + " was running");
     }
 
     private @Nullable Row find(String key) throws SQLException {
+        return select(BY_KEY, scope, key);
+    }
+
+    private @Nullable Row select(String condition, Object... values) throws SQLException {
         try (PreparedStatement find = connection.prepareStatement("SELECT scope, message_key, marked_at FROM " + table
-                + BY_KEY + (dialect.isMySqlFamily() ? " LOCK IN SHARE MODE" : ""))) {
-            Statements.bind(find, scope, key);
+                + condition + (dialect.isMySqlFamily() ? " LOCK IN SHARE MODE" : ""))) {
+            Statements.bind(find, values);
             try (ResultSet found = find.executeQuery()) {
                 if (!found.next()) {
                     return null;
@@ -338,14 +377,6 @@ final class MarkRows {
     }
 
     private static String digestOf(String key) {
-        ByteBuffer chars = ByteBuffer.allocate(key.length() * Character.BYTES);
-        chars.asCharBuffer().put(key);
-        try {
-            return "sha256:"
-                    + HexFormat.of()
-                            .formatHex(MessageDigest.getInstance("SHA-256").digest(chars.array()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return "sha256:" + HexFormat.of().formatHex(Digests.sha256(key));
     }
 }

@@ -1,7 +1,8 @@
 package io.triadmq.client.consume.dedup;
 
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -16,27 +17,27 @@ import java.util.Set;
  * <p>Thread-safe; the lock is not held while effects run.
  */
 public final class MemoryDedupStore implements DedupStore<NoTransaction> {
-    private final Set<String> inFlight = new HashSet<>();
-    private final Map<String, Boolean> marked;
+    private final int capacity;
+    private final ReusedIdLog reusedIds = new ReusedIdLog();
+    private final Set<DedupKey> inFlight = new HashSet<>();
+
+    /** The marked keys, oldest first. */
+    private final Set<DedupKey> marked = new LinkedHashSet<>();
+
+    /** For each id, how many of the marked keys have it together with a content. */
+    private final Map<String, Integer> contentCounts = new HashMap<>();
 
     /**
      * Creates an empty store.
      *
-     * @param capacity the number of keys to keep; each costs about 100 bytes plus the key
+     * @param capacity the number of keys to keep; each costs about 100 bytes plus the key, or 250 with a content
      * @throws IllegalArgumentException if the capacity is not positive
      */
     public MemoryDedupStore(int capacity) {
         if (capacity < 1) {
             throw new IllegalArgumentException("capacity must be positive, got " + capacity);
         }
-        marked = new LinkedHashMap<>() {
-            private static final long serialVersionUID = 1;
-
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
-                return size() > capacity;
-            }
-        };
+        this.capacity = capacity;
     }
 
     /**
@@ -48,13 +49,14 @@ public final class MemoryDedupStore implements DedupStore<NoTransaction> {
      */
     @Override
     public boolean runOnce(String key, Effect<? super NoTransaction> effect) throws Exception {
-        synchronized (this) {
-            if (marked.containsKey(key)) {
-                return false;
-            }
-            if (!inFlight.add(key)) {
-                throw new EffectUnderWayException(key);
-            }
+        return runOnce(DedupKey.of(key), effect);
+    }
+
+    /** As {@link #runOnce(String, Effect)}, and tells different contents under one id apart. */
+    @Override
+    public boolean runOnce(DedupKey key, Effect<? super NoTransaction> effect) throws Exception {
+        if (!begin(key)) {
+            return false;
         }
         boolean succeeded = false;
         try {
@@ -66,10 +68,38 @@ public final class MemoryDedupStore implements DedupStore<NoTransaction> {
         return true;
     }
 
-    private synchronized void end(String key, boolean succeeded) {
+    /** Returns false if the key matches a marked one. */
+    private synchronized boolean begin(DedupKey key) throws EffectUnderWayException {
+        boolean idHasContents = contentCounts.containsKey(key.id());
+        if (marked.contains(key) || (key.content() == null && idHasContents)) {
+            return false;
+        }
+        if (key.content() != null && marked.contains(DedupKey.of(key.id()))) {
+            reusedIds.skippedByIdAlone(key);
+            return false;
+        }
+        if (inFlight.stream().anyMatch(key::matches)) {
+            throw new EffectUnderWayException(key.id());
+        }
+        inFlight.add(key);
+        return true;
+    }
+
+    private synchronized void end(DedupKey key, boolean succeeded) {
         inFlight.remove(key);
-        if (succeeded) {
-            marked.put(key, Boolean.TRUE);
+        if (!succeeded) {
+            return;
+        }
+        marked.add(key);
+        if (key.content() != null && contentCounts.merge(key.id(), 1, Integer::sum) > 1) {
+            reusedIds.otherContent(key);
+        }
+        if (marked.size() > capacity) {
+            DedupKey oldest = marked.iterator().next();
+            marked.remove(oldest);
+            if (oldest.content() != null) {
+                contentCounts.computeIfPresent(oldest.id(), (id, count) -> count == 1 ? null : count - 1);
+            }
         }
     }
 

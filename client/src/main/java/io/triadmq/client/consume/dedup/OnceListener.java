@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed class OnceListener<T> implements ConcurrentListener {
     private final DedupStore<T> store;
-    private final Function<ReceivedMessage, @Nullable String> key;
+    private final Function<ReceivedMessage, DedupKey> key;
     private final MessageEffect<? super T> effect;
 
     /** The effect of one message. */
@@ -33,7 +33,7 @@ public sealed class OnceListener<T> implements ConcurrentListener {
     }
 
     private OnceListener(
-            DedupStore<T> store, Function<ReceivedMessage, @Nullable String> key, MessageEffect<? super T> effect) {
+            DedupStore<T> store, Function<ReceivedMessage, DedupKey> key, MessageEffect<? super T> effect) {
         this.store = store;
         this.key = key;
         this.effect = effect;
@@ -43,9 +43,12 @@ public sealed class OnceListener<T> implements ConcurrentListener {
      * Returns a listener that deduplicates by {@link ReceivedMessage#msgId()}: the sender's client chose it, so it is
      * the same in every delivery and retry of one send. Two sends of the same content have different ids; to
      * deduplicate those, use a key of the application.
+     *
+     * <p>RocketMQ's clients can give different messages one id, so the listener also compares the {@linkplain DedupKey
+     * content} of their messages. To go by the id alone, pass {@code ReceivedMessage::msgId} to {@link #by}.
      */
     public static <T> OnceListener<T> byMessageId(DedupStore<T> store, MessageEffect<? super T> effect) {
-        return by(ReceivedMessage::msgId, store, effect);
+        return byDedupKey(message -> DedupKey.of(message.msgId(), message), store, effect);
     }
 
     /**
@@ -56,6 +59,12 @@ public sealed class OnceListener<T> implements ConcurrentListener {
      */
     public static <T> OnceListener<T> by(
             Function<ReceivedMessage, @Nullable String> key, DedupStore<T> store, MessageEffect<? super T> effect) {
+        return byDedupKey(message -> requireKey(key.apply(message), message), store, effect);
+    }
+
+    /** Returns a listener that deduplicates by a key which may include the message's content. */
+    public static <T> OnceListener<T> byDedupKey(
+            Function<ReceivedMessage, DedupKey> key, DedupStore<T> store, MessageEffect<? super T> effect) {
         return new OnceListener<>(store, key, effect);
     }
 
@@ -105,16 +114,15 @@ public sealed class OnceListener<T> implements ConcurrentListener {
 
     private void runAll(List<ReceivedMessage> messages) throws Exception {
         for (ReceivedMessage message : messages) {
-            boolean unused = store.runOnce(keyOf(message), transaction -> effect.run(message, transaction));
+            boolean unused = store.runOnce(key.apply(message), transaction -> effect.run(message, transaction));
         }
     }
 
-    private String keyOf(ReceivedMessage message) {
-        String mark = key.apply(message);
-        if (mark == null) { // otherwise all messages without a key would count as duplicates
+    private static DedupKey requireKey(@Nullable String key, ReceivedMessage message) {
+        if (key == null) { // otherwise all messages without a key would count as duplicates
             throw new IllegalArgumentException("the message has no deduplication key: " + message);
         }
-        return mark;
+        return DedupKey.of(key);
     }
 
     private static final class Batched<T> extends OnceListener<T> implements ProgressListener {
@@ -123,7 +131,7 @@ public sealed class OnceListener<T> implements ConcurrentListener {
 
         private Batched(OnceListener<T> plain, BatchDedupStore<T> store, BatchLimit limit) {
             super(store, plain.key, plain.effect);
-            this.newCall = messages -> new BatchedCall<>(store, plain::keyOf, plain.effect, limit, messages);
+            this.newCall = messages -> new BatchedCall<>(store, plain.key, plain.effect, limit, messages);
             this.limit = limit;
         }
 

@@ -1,11 +1,12 @@
 package io.triadmq.client.consume.dedup;
 
+import io.triadmq.client.consume.dedup.ContentMarks.Inserted;
 import io.triadmq.client.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,21 +25,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpenMarks implements MarkBatch, JdbcDedupStore.Mark {
     private final Connection connection;
-    private final MarkRows rows;
-    private final List<String> keys;
+    private final ContentMarks rows;
+    private final List<DedupKey> keys;
 
-    /** The keys that this object has marked, each with its first index in {@link #keys}. */
-    private final Map<String, Integer> indexes = new HashMap<>();
+    /** The keys that this object has marked, each with its first index in {@link #keys}, in that order. */
+    private final Map<DedupKey, Integer> indexes = new LinkedHashMap<>();
 
-    /** The key of each mark's row, which may be a digest. Null while the marks are postponed. */
-    private @Nullable Map<String, String> rowKeys;
+    /** The rows of the marks. Null while the marks are postponed. */
+    private @Nullable Inserted inserted;
 
     /** The name of the PostgreSQL variable that {@link #watchForRollback} has set; null if it has set none. */
     private @Nullable String witness;
 
     private boolean undone;
 
-    private OpenMarks(Connection connection, MarkRows rows, List<String> keys, Set<String> newKeys) {
+    private OpenMarks(Connection connection, ContentMarks rows, List<DedupKey> keys, Set<DedupKey> newKeys) {
         this.connection = connection;
         this.rows = rows;
         this.keys = keys;
@@ -49,14 +50,13 @@ public final class OpenMarks implements MarkBatch, JdbcDedupStore.Mark {
         }
     }
 
-    /** @param rowKeys the result of {@link MarkRows#insertAll} */
-    static OpenMarks written(Connection connection, MarkRows rows, List<String> keys, Map<String, String> rowKeys) {
-        OpenMarks marks = new OpenMarks(connection, rows, keys, rowKeys.keySet());
-        marks.rowKeys = rowKeys;
+    static OpenMarks written(Connection connection, ContentMarks rows, List<DedupKey> keys, Inserted inserted) {
+        OpenMarks marks = new OpenMarks(connection, rows, keys, inserted.marks().keySet());
+        marks.inserted = inserted;
         return marks;
     }
 
-    static OpenMarks postponed(Connection connection, MarkRows rows, List<String> keys, Set<String> newKeys) {
+    static OpenMarks postponed(Connection connection, ContentMarks rows, List<DedupKey> keys, Set<DedupKey> newKeys) {
         return new OpenMarks(connection, rows, keys, newKeys);
     }
 
@@ -67,13 +67,13 @@ public final class OpenMarks implements MarkBatch, JdbcDedupStore.Mark {
 
     @Override
     public void keepFirst(int count) throws SQLException {
-        List<String> unused = new ArrayList<>();
+        List<DedupKey> unused = new ArrayList<>();
         for (int index = count; index < keys.size(); index++) {
             if (isNew(index)) {
                 unused.add(keys.get(index));
             }
         }
-        Map<String, String> written = rowKeys;
+        Inserted written = inserted;
         if (written != null && !unused.isEmpty()) {
             rows.delete(unused, written);
         }
@@ -91,29 +91,39 @@ public final class OpenMarks implements MarkBatch, JdbcDedupStore.Mark {
     }
 
     /** Whether this object is responsible for the key's mark. */
-    public boolean has(String key) {
+    public boolean has(DedupKey key) {
         return indexes.containsKey(key);
     }
 
+    /** As {@link #has(DedupKey)}, for a key without a content. */
+    public boolean has(String key) {
+        return has(DedupKey.of(key));
+    }
+
     /** Ends the responsibility for a key that another object of the same transaction has marked. */
-    public void disown(String key) {
+    public void disown(DedupKey key) {
         indexes.remove(key);
+    }
+
+    /** As {@link #disown(DedupKey)}, for a key without a content. */
+    public void disown(String key) {
+        disown(DedupKey.of(key));
     }
 
     @Override
     public boolean isWritten() {
-        return rowKeys != null;
+        return inserted != null;
     }
 
     /** Postpones the marks. The caller has just rolled back a transaction that held nothing but marks. */
     public void postpone() {
-        rowKeys = null;
+        inserted = null;
         witness = null;
     }
 
     /** Treats the marks as written and then rolled back, so {@link #verify} fails. */
     public void undo() {
-        rowKeys = Map.of();
+        inserted = new Inserted(Map.of(), Map.of());
         undone = true;
     }
 
@@ -148,26 +158,26 @@ public final class OpenMarks implements MarkBatch, JdbcDedupStore.Mark {
         if (isEmpty()) {
             return;
         }
-        String anyKey = indexes.keySet().iterator().next();
+        DedupKey anyKey = indexes.keySet().iterator().next();
         if (undone) {
-            throw MarkRows.rolledBack(anyKey);
+            throw MarkRows.rolledBack(anyKey.id());
         }
-        if (rowKeys != null) {
+        if (inserted != null) {
             // No savepoint lies between the rows, so a rollback removes all of them or none.
-            rows.verify(rowKeys.getOrDefault(anyKey, anyKey));
+            rows.verify(anyKey, inserted);
             return;
         }
         if (witness != null
                 && !witnessValue().equals(Statements.text(connection, "SELECT current_setting(?, true)", witness))) {
-            throw MarkRows.rolledBack(anyKey);
+            throw MarkRows.rolledBack(anyKey.id());
         }
-        Map<String, String> inserted = rows.insertAll(indexes.keySet());
-        for (String key : indexes.keySet()) {
-            if (!inserted.containsKey(key)) {
+        Inserted written = rows.insertAll(indexes.keySet());
+        for (DedupKey key : indexes.keySet()) {
+            if (!written.marks().containsKey(key)) {
                 throw new SQLTransactionRollbackException(
-                        "another transaction has marked " + key + " meanwhile", "40001");
+                        "another transaction has marked " + key.id() + " meanwhile", "40001");
             }
         }
-        rowKeys = inserted;
+        inserted = written;
     }
 }

@@ -75,7 +75,7 @@ final class ResentMessage {
                 .with("c", SystemTopic.TEMPLATE)
                 .with("d", 1)
                 .with("e", 0)
-                .with("f", message.sysFlag() & (SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK))
+                .with("f", message.sysFlag() & SysFlag.KEPT_IN_COPY)
                 .with("g", message.bornTimestamp())
                 .with("h", message.flag())
                 .with("i", MessageProperties.format(properties))

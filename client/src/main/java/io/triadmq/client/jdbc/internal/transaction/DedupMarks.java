@@ -1,5 +1,6 @@
 package io.triadmq.client.jdbc.internal.transaction;
 
+import io.triadmq.client.consume.dedup.DedupKey;
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
 import io.triadmq.client.consume.dedup.MarkBatch;
 import io.triadmq.client.consume.dedup.OpenMarks;
@@ -26,7 +27,7 @@ import java.util.Set;
  * rollback to {@link #beforeFullRollback}. An application that can bypass it needs {@link #watchForRollback}.
  */
 public final class DedupMarks {
-    private record MarkKey(JdbcDedupStore store, String key) {}
+    private record MarkKey(JdbcDedupStore store, DedupKey key) {}
 
     private final Connection connection;
     private final OutcomeReader reader;
@@ -50,20 +51,20 @@ public final class DedupMarks {
      *
      * @param mayPostpone whether the caller guarantees that {@link #verify} runs before the commit
      */
-    public MarkBatch add(JdbcDedupStore store, List<String> keys, boolean mayPostpone) throws SQLException {
-        List<String> candidates = new ArrayList<>(keys.size());
-        for (String key : keys) {
+    public MarkBatch add(JdbcDedupStore store, List<DedupKey> keys, boolean mayPostpone) throws SQLException {
+        List<DedupKey> candidates = new ArrayList<>(keys.size());
+        for (DedupKey key : keys) {
             if (!isPostponed(new MarkKey(store, key))) { // The table cannot know the postponed marks.
                 candidates.add(key);
             }
         }
         // Watching has begun the transaction, so the store can no longer look keys up on its connection.
         boolean followsPostponedMarks = watching && mayPostpone && !batches.isEmpty() && !anyWritten;
-        Set<String> unmarked =
-                followsPostponedMarks ? reader.read(other -> store.findUnmarked(other, candidates)) : null;
+        Set<DedupKey> unmarked =
+                followsPostponedMarks ? reader.read(other -> store.findUnmarkedOf(other, candidates)) : null;
         OpenMarks added = unmarked != null
-                ? store.postpone(connection, keys, unmarked)
-                : store.markAll(connection, keys, candidates, mayPostpone);
+                ? store.postponeOf(connection, keys, unmarked)
+                : store.markAllOf(connection, keys, candidates, mayPostpone);
         for (int index = 0; index < keys.size(); index++) {
             OpenMarks earlier = added.isNew(index) ? owners.put(new MarkKey(store, keys.get(index)), added) : null;
             if (earlier != null) {

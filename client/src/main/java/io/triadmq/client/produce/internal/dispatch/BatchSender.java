@@ -12,6 +12,7 @@ import io.triadmq.client.produce.internal.send.QueueChoice;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.Settings;
 import io.triadmq.protocol.message.BatchBody;
+import io.triadmq.protocol.message.SysFlag;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +140,6 @@ public final class BatchSender {
                             + " bytes with their properties, at most " + config.maxMessageBytes()
                             + " are allowed together");
         }
-        return new PendingBatch(parts, BatchBody.encode(encoded), alike ? sysFlag : 0, callerWaits);
+        return new PendingBatch(parts, BatchBody.encode(encoded), alike ? sysFlag : SysFlag.UNIQUE_ID, callerWaits);
     }
 }

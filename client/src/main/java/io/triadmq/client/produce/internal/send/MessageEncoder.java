@@ -92,7 +92,9 @@ public final class MessageEncoder {
                 body.bytes(),
                 properties,
                 message.flag(),
-                body.flags() | (transactionGroup == null ? SysFlag.TRANSACTION_NONE : SysFlag.TRANSACTION_PREPARED),
+                body.flags()
+                        | SysFlag.UNIQUE_ID
+                        | (transactionGroup == null ? SysFlag.TRANSACTION_NONE : SysFlag.TRANSACTION_PREPARED),
                 clock.millis(),
                 deadline,
                 deadline - settling,
