@@ -84,6 +84,7 @@ final class ClientBuilders {
                 .maxMessageBytes((int) options.maxMessageSize().toBytes())
                 .sharedConnections(tenantConnections)
                 .outbox(properties.transaction().extensions().outbox())
+                .compareContent(properties.transaction().extensions().compareContent())
                 .createTables(properties.transaction().createTables())
                 .retention(properties.transaction().retention());
         try {

@@ -261,14 +261,36 @@ public record TriadProperties(
                 @DefaultValue("7d") @DurationUnit(ChronoUnit.DAYS) Duration retention,
                 @Nullable String checkDataSource,
                 @DefaultValue Map<String, String> checkDataSources,
-                @DefaultValue("false") boolean outbox) {
+                @DefaultValue("false") boolean outbox,
+                @DefaultValue("true") boolean compareContent) {
             this(
                     enabled,
                     managers,
                     createTables,
                     tablePrefix,
                     retention,
-                    new TransactionExtensions(checkDataSource, checkDataSources, outbox));
+                    new TransactionExtensions(checkDataSource, checkDataSources, outbox, compareContent));
+        }
+
+        public TransactionOptions(
+                boolean enabled,
+                @Nullable List<String> managers,
+                boolean createTables,
+                String tablePrefix,
+                Duration retention,
+                @Nullable String checkDataSource,
+                Map<String, String> checkDataSources,
+                boolean outbox) {
+            this(
+                    enabled,
+                    managers,
+                    createTables,
+                    tablePrefix,
+                    retention,
+                    checkDataSource,
+                    checkDataSources,
+                    outbox,
+                    /* compareContent= */ true);
         }
 
         public TransactionOptions(
@@ -310,7 +332,10 @@ public record TriadProperties(
     }
 
     record TransactionExtensions(
-            @Nullable String checkDataSource, Map<String, String> checkDataSources, boolean outbox) {}
+            @Nullable String checkDataSource,
+            Map<String, String> checkDataSources,
+            boolean outbox,
+            boolean compareContent) {}
 
     /** Omits the password. */
     @Override
