@@ -20,6 +20,8 @@ import java.util.concurrent.Executors;
  *                                                          SENT body queueId queueOffset
  * try plain|avoiding TOPIC COUNT                           TRIED broker queueId number, see Trying
  * body zeros|noise TOPIC BYTES [LZ4|ZSTD]                  SENT bytes queueId queueOffset, once it was read back
+ * reuse object TOPIC PREFIX COUNT BYTES                    SENT id queueId queueOffset, see Reusing
+ * reuse received TOPIC PREFIX COUNT BYTES SOURCE_TOPIC     SENT id queueId queueOffset
  * refused client|broker TOPIC                              SENT body queueId queueOffset, of what is sent next
  * find key|unique|stored|trace TOPIC                       SENT body queueId queueOffset, see Finding
  * ask topic|offsets TOPIC                                  SENT body queueId queueOffset, see Asking
@@ -92,6 +94,9 @@ public final class Driver {
                 break;
             case "body":
                 Bodies.run(nameServers, words.subList(1, words.size()), answers);
+                break;
+            case "reuse":
+                Reusing.run(nameServers, words.subList(1, words.size()), answers);
                 break;
             case "refused":
                 Refused.run(nameServers, words.subList(1, words.size()), answers);
