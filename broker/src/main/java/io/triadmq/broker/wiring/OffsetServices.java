@@ -3,6 +3,7 @@ package io.triadmq.broker.wiring;
 import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
+import io.triadmq.broker.service.messaging.offset.FirstReads;
 import io.triadmq.broker.service.messaging.offset.OffsetBuffer;
 import io.triadmq.broker.service.messaging.offset.OffsetQueries;
 import io.triadmq.broker.service.messaging.offset.OffsetResetService;
@@ -80,7 +81,15 @@ final class OffsetServices {
                 guard);
         queueOffsets = new QueueOffsets(state.topics(), state.index(), state.losses(), starts, guard);
         StockStarts stockStarts = new StockStarts(
-                state.leadership(), state.losses(), offsetBuffer, young, starts, guard, directory, queueOffsets);
+                state.leadership(),
+                state.losses(),
+                offsetBuffer,
+                young,
+                starts,
+                guard,
+                directory,
+                queueOffsets,
+                new FirstReads(replica.readHistories(), state.featureLevel()));
         offsetQueries = new OffsetQueries(
                 state.topics(),
                 state.offsets(),

@@ -3,9 +3,16 @@ package io.triadmq.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.client.MessageQueue;
+import io.triadmq.protocol.body.ConsumeFromWhere;
+import io.triadmq.protocol.body.ConsumeType;
+import io.triadmq.protocol.body.ConsumerData;
+import io.triadmq.protocol.body.HeartbeatData;
+import io.triadmq.protocol.body.MessageModel;
+import io.triadmq.protocol.body.SubscriptionData;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.message.TagExpression;
 import io.triadmq.sim.Application.Member;
 import io.triadmq.sim.Application.Verdict;
 import io.triadmq.sim.TwinTrial.Client;
@@ -15,9 +22,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The starts that a consumer group keeps when its member leaves before a commit. Each queue had 2 messages before that member. */
 final class SavedStartIT {
@@ -44,15 +53,19 @@ final class SavedStartIT {
 
     /** With several broker groups, the catalog notes a start too. A lite pull consumer's heartbeat says that it starts at the end. */
     @ParameterizedTest
-    @EnumSource(names = {"STOCK_LITE_PULL", "STOCK_LITE_PULL_FROM_FIRST"})
-    void litePullMemberThatNeverCommitted_leavesItsOwnStartToItsSuccessor(Client client) {
+    @CsvSource({"STOCK_LITE_PULL,0", "STOCK_LITE_PULL,4", "STOCK_LITE_PULL_FROM_FIRST,0", "STOCK_LITE_PULL_FROM_FIRST,4"
+    })
+    void litePullMemberThatNeverCommitted_leavesItsOwnStartToItsSuccessor(Client client, int queuesRead) {
         Simulation.run(1, sim -> {
             Cluster cluster = start(sim, List.of(1, 1), false);
             TwinTrial trial = new TwinTrial(cluster, new Oracle(sim), client, 1);
             String orders = trial.createTopic("Orders", cluster.groups);
             List<Integer> older = trial.send(orders, "paid", 16);
             sim.sleep(Duration.ofSeconds(8));
-            Member first = trial.subject.start(Map.of(orders, "*"), message -> Verdict.RETRY);
+            Member first = trial.subject.start(
+                    Map.of(orders, "*"),
+                    Application.onlyQueues(number -> number < queuesRead),
+                    message -> Verdict.RETRY);
             sim.sleep(Duration.ofSeconds(3));
             first.process().crash();
             List<Integer> later = trial.send(orders, "paid", 16);
@@ -63,6 +76,37 @@ final class SavedStartIT {
 
             assertEquals(client.fromFirst ? older.size() : 0, trial.subject.countOf(older));
             assertEquals(later.size(), trial.subject.countOf(later));
+        });
+    }
+
+    /** RocketMQ's client checks a seek against the queue's end, on the connection on which it has just asked for its offset. */
+    @Test
+    void litePullMemberThatHasReadAndNeverCommits_isToldTheTrueEndOfItsQueue() {
+        Simulation.run(1, sim -> {
+            Cluster cluster = start(sim, List.of(1, 1), false);
+            TwinTrial trial = new TwinTrial(cluster, new Oracle(sim), Client.STOCK_LITE_PULL, 1);
+            MessageQueue queue = new MessageQueue(trial.createTopic("Orders", cluster.groups), "broker-a", 0);
+            Probe member = new Probe(cluster, null);
+            Function<Command, Command> ask =
+                    request -> sim.join(member.askLeader(queue, request)).orElseThrow();
+            ConsumerData litePull = new ConsumerData(
+                    "seeker",
+                    ConsumeType.CONSUME_ACTIVELY,
+                    MessageModel.CLUSTERING,
+                    ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET,
+                    Set.of(SubscriptionData.ofTags(queue.topic(), TagExpression.parse("*"), 1)),
+                    false);
+            trial.send(queue.topic(), "paid", 16);
+            ask.apply(Command.request(RequestCode.HEART_BEAT)
+                    .withBody(new HeartbeatData("member", List.of(), List.of(litePull)).toJson()));
+            ask.apply(Probe.pull("seeker", queue, 0));
+            sim.sleep(Duration.ofSeconds(10));
+            trial.send(queue.topic(), "paid", 16);
+
+            ask.apply(Command.request(RequestCode.QUERY_CONSUMER_OFFSET).with("consumerGroup", "seeker"));
+            Command end = ask.apply(Command.request(RequestCode.GET_MAX_OFFSET));
+
+            assertEquals(4, end.fields().requiredLong("offset"));
         });
     }
 

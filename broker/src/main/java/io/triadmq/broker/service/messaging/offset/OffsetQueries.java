@@ -9,6 +9,7 @@ import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.model.QueueId;
+import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.replica.StateBudget;
 import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.broker.store.state.QueueLocks;
@@ -116,9 +117,15 @@ public final class OffsetQueries {
         });
     }
 
-    /** Whether a consumer that finds no offset learns its start by asking for the queue's end; see {@link QueueOffsets#endFor}. */
+    /**
+     * Whether a consumer that finds no offset learns its start by asking for the queue's end; see {@link QueueOffsets#endFor}. Reads
+     * from disk.
+     */
     public boolean startsOnRequest(Query query) {
-        return query.zeroIfYoung() && stockStarts.startsOnRequest(query);
+        TopicSettings topic = topics.get(query.topic());
+        return query.zeroIfYoung()
+                && topic != null
+                && stockStarts.startsOnRequest(query, new QueueId(topic.id(), query.queueId()));
     }
 
     private void readAfterBarrier(Query query, Consumer<Outcome<Optional<SavedOffset>>> done) {

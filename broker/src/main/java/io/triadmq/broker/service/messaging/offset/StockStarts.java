@@ -38,6 +38,7 @@ public final class StockStarts {
     private final StaleOffsetGuard guard;
     private final GroupDirectory directory;
     private final QueueOffsets queues;
+    private final FirstReads firstReads;
 
     public StockStarts(
             Leadership leadership,
@@ -47,7 +48,8 @@ public final class StockStarts {
             ConsumerStarts remote,
             StaleOffsetGuard guard,
             GroupDirectory directory,
-            QueueOffsets queues) {
+            QueueOffsets queues,
+            FirstReads firstReads) {
         this.leadership = leadership;
         this.losses = losses;
         this.buffer = buffer;
@@ -56,6 +58,7 @@ public final class StockStarts {
         this.guard = guard;
         this.directory = directory;
         this.queues = queues;
+        this.firstReads = firstReads;
     }
 
     /** Where RocketMQ's consumer starts without a saved offset; empty if it decides that itself. */
@@ -67,30 +70,42 @@ public final class StockStarts {
             }
             return Optional.of(0L);
         }
-        if (startsOnRequest(query)) {
-            // The consumer may want the whole queue. If it asks for the end, QueueOffsets gives it the start.
+        // A consumer that starts on request may want the whole queue. If it asks for the end, QueueOffsets gives it the
+        // start.
+        if (startsOnRequest(query, queue) || !mayOweMessages(query, queue)) {
             return Optional.empty();
         }
-        boolean mayOweMessages = leadership.current().leading()
+        long start = queues.startAtEnd(query.group(), query.topic(), queue);
+        return Optional.of(firstReads.limit(query.group(), queue, start));
+    }
+
+    /**
+     * Whether only a request for the queue's end can show that the consumer starts there. The heartbeat of RocketMQ's lite pull consumer
+     * says "last offset" wherever it starts. Its seeks ask for the end too, so this holds only while an earlier start is at stake, and
+     * no read shows where the consumer group begins.
+     */
+    boolean startsOnRequest(OffsetQueries.Query query, QueueId queue) {
+        return remote.hasStartOnRequest(query.group(), query.topic())
+                || (isFromLitePullMember(query)
+                        && firstReads.isUnread(query.group(), queue)
+                        && mayOweMessages(query, queue));
+    }
+
+    private boolean isFromLitePullMember(OffsetQueries.Query query) {
+        ConsumerMember member = directory.member(query.group(), query.clientId());
+        return member != null
+                && member.consumeType() == ConsumeType.CONSUME_ACTIVELY
+                && Interest.kindOf(member) == Interest.Kind.DIVIDES_QUEUES;
+    }
+
+    private boolean mayOweMessages(OffsetQueries.Query query, QueueId queue) {
+        return leadership.current().leading()
                 && (losses.anyWithin(Losses.RECENT)
                         || remote.start(query.group(), queue).isPresent()
                         || guard.provisionalStart(query.group(), query.topic(), queue)
                                 .isPresent())
                 && !SystemTopic.isRetry(query.topic())
                 && startsAtEnd(query);
-        return mayOweMessages ? Optional.of(queues.startAtEnd(query.group(), query.topic(), queue)) : Optional.empty();
-    }
-
-    /**
-     * Whether only a request for the queue's end shows that the consumer starts there. The heartbeat of RocketMQ's lite pull consumer
-     * says "last offset" wherever it starts.
-     */
-    boolean startsOnRequest(OffsetQueries.Query query) {
-        ConsumerMember member = directory.member(query.group(), query.clientId());
-        boolean litePull = member != null
-                && member.consumeType() == ConsumeType.CONSUME_ACTIVELY
-                && Interest.kindOf(member) == Interest.Kind.DIVIDES_QUEUES;
-        return litePull || remote.hasStartOnRequest(query.group(), query.topic());
     }
 
     /**

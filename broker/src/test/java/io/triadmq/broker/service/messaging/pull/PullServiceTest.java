@@ -18,6 +18,7 @@ import io.triadmq.broker.service.messaging.group.ClientRegistry;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
+import io.triadmq.broker.service.messaging.offset.FirstReads;
 import io.triadmq.broker.service.messaging.offset.OffsetBuffer;
 import io.triadmq.broker.service.messaging.offset.OffsetQueries;
 import io.triadmq.broker.service.messaging.offset.OffsetResetService;
@@ -140,8 +141,16 @@ final class PullServiceTest {
                 guard);
         ConsumerStarts starts = TestConsumers.starts(state);
         queueOffsets = new QueueOffsets(state.topics(), state.index(), state.losses(), starts, guard);
-        StockStarts stockStarts =
-                new StockStarts(state.leadership(), state.losses(), buffer, young, starts, guard, groups, queueOffsets);
+        StockStarts stockStarts = new StockStarts(
+                state.leadership(),
+                state.losses(),
+                buffer,
+                young,
+                starts,
+                guard,
+                groups,
+                queueOffsets,
+                new FirstReads(node.readHistories(), state.featureLevel()));
         offsetQueries = new OffsetQueries(
                 state.topics(),
                 state.offsets(),
