@@ -100,6 +100,24 @@ final class TotalBufferTest extends PushConsumerFixture {
     }
 
     @Test
+    void failingKeysThatFillTheBudget_blockNoOtherKey() {
+        long failing = 3 * BUDGET / 2 / BODY_BYTES;
+        storeLarge(100, 1);
+        try (PushConsumer consumer = builder()
+                .maxTotalBufferedBytes(BUDGET)
+                .keysInParallel()
+                .startOrderly(messages -> {
+                    if (messages.get(0).queueOffset() < failing) {
+                        return OrderlyListener.Result.SUSPEND;
+                    }
+                    received.addAll(messages);
+                    return OrderlyListener.Result.SUCCESS;
+                })) {
+            await(() -> received.size() == 100 - failing);
+        }
+    }
+
+    @Test
     void orderlyConsumer_readsNoFurtherAheadThanTheBudget() {
         storeLarge(400, QUEUES);
         AtomicInteger farAhead = new AtomicInteger();

@@ -37,6 +37,11 @@ public interface FetchSink {
     /** The stored size of the unfinished messages. Called under the fetcher's lock. */
     long bufferedBytes();
 
+    /** The part of {@link #bufferedBytes} that waits for a retry while other messages may go on. Called under the fetcher's lock. */
+    default long retryBytes() {
+        return 0;
+    }
+
     /**
      * Whether another message would go straight to a free listener thread, and would not pile up behind waiting or failed ones. Called
      * under the fetcher's lock.

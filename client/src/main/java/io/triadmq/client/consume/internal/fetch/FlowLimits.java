@@ -89,10 +89,13 @@ public final class FlowLimits {
             return false;
         }
         long buffered = sink.bufferedBytes();
-        budgetedBytes = Math.min(configuredBytes, share.update(buffered + reservedBytes));
-        boolean starvesAThread = buffered >= budgetedBytes && hasFreeThread.getAsBoolean() && sink.canUseFreeThread();
-        maxBytes = starvesAThread ? configuredBytes : budgetedBytes;
-        return buffered + reservedBytes >= share.guaranteedBytes();
+        boolean isLarge = buffered + reservedBytes >= share.guaranteedBytes();
+        long forRetries = share.holdForRetries(isLarge ? Math.min(buffered, sink.retryBytes()) : 0);
+        budgetedBytes = Math.min(configuredBytes, share.update(buffered - forRetries + reservedBytes));
+        long limit = Math.min(configuredBytes, budgetedBytes + forRetries);
+        boolean starvesAThread = buffered >= limit && hasFreeThread.getAsBoolean() && sink.canUseFreeThread();
+        maxBytes = starvesAThread ? configuredBytes : limit;
+        return isLarge;
     }
 
     /** The size of a pull that reserves nothing. The budget can take such a response from all queues at once. */

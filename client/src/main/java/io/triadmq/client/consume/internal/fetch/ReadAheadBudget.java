@@ -10,6 +10,9 @@ import io.triadmq.protocol.env.Environment;
  * idle queues cost only their part. The others borrow from the rest. Each borrower's limit is the free rest divided by the number of
  * borrowers. Equal borrowers thus settle at half of the rest, and a paused consumer leaves memory for a later one.
  *
+ * <p>A message that waits for a retry in memory is no read-ahead, and would keep the messages behind it from being fetched. Such messages
+ * have an allowance of their own, of twice the budget. Beyond it they count as read-ahead, so that an outage cannot fill the heap.
+ *
  * <p>Each share brings its own figure for the budget, so one consumer's setting does not change another consumer's. Thread-safe; the
  * lock is not held during calls to other objects.
  */
@@ -18,12 +21,14 @@ public final class ReadAheadBudget {
     private static final int HEAP_PART = 8;
 
     private static final int GUARANTEED_PART = 4;
+    private static final int RETRY_ALLOWANCE_FACTOR = 2;
 
     /** Written under the lock. */
     private volatile int openShares;
 
     private int borrowers;
     private long borrowedBytes;
+    private long retryBytes;
 
     public static ReadAheadBudget ofThisProcess() {
         return Environment.current().singleton(ReadAheadBudget.class, ReadAheadBudget::new);
@@ -45,6 +50,7 @@ public final class ReadAheadBudget {
         // Guarded by the budget's lock.
         private boolean open;
         private long borrowed;
+        private long heldForRetries;
 
         private Share(long budgetBytes) {
             this.budgetBytes = budgetBytes;
@@ -65,6 +71,7 @@ public final class ReadAheadBudget {
                     open = false;
                     openShares--;
                     borrow(0);
+                    holdForRetries(0);
                 }
             }
         }
@@ -81,6 +88,18 @@ public final class ReadAheadBudget {
                 borrow(open ? Math.max(0, heldBytes - guaranteed) : 0);
                 long free = Math.max(0, budgetBytes - budgetBytes / GUARANTEED_PART - borrowedBytes);
                 return guaranteed + free / (borrowed > 0 ? borrowers : borrowers + 1);
+            }
+        }
+
+        /** Records the bytes that wait for a retry, and returns how many of them the allowance covers. */
+        long holdForRetries(long bytes) {
+            synchronized (ReadAheadBudget.this) {
+                long ofOthers = retryBytes - heldForRetries;
+                long allowance =
+                        RETRY_ALLOWANCE_FACTOR * Math.min(budgetBytes, Long.MAX_VALUE / RETRY_ALLOWANCE_FACTOR);
+                heldForRetries = open ? Math.max(0, Math.min(bytes, allowance - ofOthers)) : 0;
+                retryBytes = ofOthers + heldForRetries;
+                return heldForRetries;
             }
         }
 

@@ -80,6 +80,11 @@ final class KeyBuffer {
         return first;
     }
 
+    /** The stored size of the messages in memory. */
+    long bytes() {
+        return bytes;
+    }
+
     /** Whether the key holds more than one of {@code share} equal parts of the queue's buffer. */
     boolean exceeds(FlowLimits limits, int share) {
         return waiting.size() > limits.maxMessages() / share || bytes > limits.maxBytes() / share;

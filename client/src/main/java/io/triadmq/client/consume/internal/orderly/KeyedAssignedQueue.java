@@ -428,7 +428,15 @@ public final class KeyedAssignedQueue extends LockedQueue {
         return usage.bytes();
     }
 
-    /** One failing key is allowed, so that a single large message cannot block the other keys. Many would fill the heap in an outage. */
+    @Override
+    public synchronized long retryBytes() {
+        return lines.values().stream()
+                .filter(line -> line.attemptsOfFirst > 0)
+                .mapToLong(line -> line.buffer.bytes())
+                .sum();
+    }
+
+    /** One failing key is allowed, so that a single message cannot block the other keys, however large it is. */
     @Override
     public synchronized boolean canUseFreeThread() {
         boolean noKeyHasABacklog = usage.messages() <= lines.size();

@@ -39,6 +39,16 @@ final class ReadAheadBudgetTest {
     }
 
     @Test
+    void messagesThatWaitForRetries_shareTwiceTheBudget_untilTheirQueueCloses() {
+        List<Share> shares = open(2);
+
+        assertEquals(50 * MIB, shares.get(0).holdForRetries(50 * MIB));
+        assertEquals(2 * BUDGET - 50 * MIB, shares.get(1).holdForRetries(50 * MIB));
+        shares.get(0).close();
+        assertEquals(50 * MIB, shares.get(1).holdForRetries(50 * MIB));
+    }
+
+    @Test
     void thousandIdleQueues_leaveABusyQueueAThirdOfTheBudget() {
         open(1_000).forEach(idle -> idle.update(1_000));
 
