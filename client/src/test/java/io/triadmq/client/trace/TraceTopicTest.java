@@ -17,6 +17,7 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.client.testing.FakeCluster;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.message.SystemTopic;
+import io.triadmq.testing.Waiter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -195,7 +196,8 @@ final class TraceTopicTest {
         }
         traces.close();
         assertEquals(200, cluster.messages(TOPIC, 0).size());
-        assertEquals(200, traces.dropped());
+        // The producer reports the last failures on its callback thread, which a close does not wait for.
+        Waiter.within(Duration.ofSeconds(30)).until("all steps to count as dropped", () -> traces.dropped() == 200);
     }
 
     @Test
