@@ -89,6 +89,10 @@ record GroupSetting(ConfigurationPropertyName name, String group, boolean exact,
         Object written = binder.bind(name, Bindable.of(Object.class)).orElse("");
         String text = written.toString().strip();
         Object source = written instanceof Number && key.getType() == Integer.class ? written : text;
+        if (written instanceof Double number && key.getType() == Duration.class) {
+            source = Long.toString(
+                    number.longValue()); // YAML reads 100.0 as a Double, which Spring takes for no duration.
+        }
         Assert.state(
                 !text.isEmpty() || MAY_BE_EMPTY.contains(key.getName()),
                 () -> name + " is empty; give it a value or remove it");

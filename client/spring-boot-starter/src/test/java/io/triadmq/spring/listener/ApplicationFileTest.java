@@ -79,6 +79,13 @@ final class ApplicationFileTest {
         assertEquals(2_000, group.settings().batchMillis());
     }
 
+    @Test
+    void batchMillis_mayHaveADecimalPointInYaml() throws IOException {
+        ListenerGroup group = start("application.yml", SHIPPING + ".batch-millis: 2000.0", Map.of());
+
+        assertEquals(2_000, group.settings().batchMillis());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -116,7 +123,7 @@ final class ApplicationFileTest {
 
     private ListenerGroup start(String fileName, String content, Map<String, Object> variables) throws IOException {
         Path file = Files.writeString(directory.resolve(fileName), content);
-        try (ServerSocket silentNameServer = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket silentNameServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ConfigurableApplicationContext context = new SpringApplicationBuilder(
                                 TriadAutoConfiguration.class, Shipping.class)
                         .bannerMode(Banner.Mode.OFF)
