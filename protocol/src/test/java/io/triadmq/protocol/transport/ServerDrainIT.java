@@ -59,8 +59,7 @@ final class ServerDrainIT {
     }
 
     private static Socket connect(RpcPair pair) throws IOException {
-        return new Socket(
-                InetAddress.getByName("127.0.0.1"), pair.server.ports().get(0));
+        return new Socket(InetAddress.getLoopbackAddress(), pair.server.ports().get(0));
     }
 
     private static void writeUntilClosed(Socket socket) throws IOException {

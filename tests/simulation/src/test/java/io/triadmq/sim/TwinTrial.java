@@ -204,7 +204,9 @@ final class TwinTrial {
                             new StockMember.Settings(group, client.mode, client.fromFirst, allocation),
                             new TreeMap<>(tags),
                             queues,
-                            recording::apply);
+                            message -> {
+                                Verdict unused = recording.apply(message);
+                            });
             members.add(member);
             return member;
         }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 final class MixedHandoversIT {
     private static final String TOPIC = "Orders";
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Waiter WAIT = Waiter.within(TIMEOUT).everyMillis(20);
     private static final int MAX_MESSAGES = 30_000;
 

@@ -37,7 +37,7 @@ final class SlowMembers implements AutoCloseable {
     private static final String CALL = "call ";
     private static final int SLOW_EVERY = 50;
     private static final long SLOW_MILLIS = 2_000;
-    private static final Waiter WAIT = Waiter.within(Duration.ofSeconds(120)).everyMillis(10);
+    private static final Waiter WAIT = Waiter.within(Duration.ofMinutes(2)).everyMillis(10);
 
     private final Queue<Integer> calls = new ConcurrentLinkedQueue<>();
     private final AtomicInteger unanswered = new AtomicInteger();
