@@ -20,6 +20,7 @@ import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The starts that a consumer group keeps when its member leaves before a commit. Each queue had 2 messages before that member. */
 final class SavedStartIT {
@@ -80,8 +82,9 @@ final class SavedStartIT {
     }
 
     /** RocketMQ's client checks a seek against the queue's end, on the connection on which it has just asked for its offset. */
-    @Test
-    void litePullMemberThatHasReadAndNeverCommits_isToldTheTrueEndOfItsQueue() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void litePullMemberThatHasReadAndNeverCommits_isToldTheTrueEndOfItsQueue(boolean addsTheTopic) {
         Simulation.run(1, sim -> {
             Cluster cluster = start(sim, List.of(1, 1), false);
             TwinTrial trial = new TwinTrial(cluster, new Oracle(sim), Client.STOCK_LITE_PULL, 1);
@@ -89,21 +92,30 @@ final class SavedStartIT {
             Probe member = new Probe(cluster, null);
             Function<Command, Command> ask =
                     request -> sim.join(member.askLeader(queue, request)).orElseThrow();
+            String group = trial.subject.group;
+            Set<SubscriptionData> topics = new LinkedHashSet<>();
+            topics.add(SubscriptionData.ofTags(queue.topic(), TagExpression.parse("*"), 1));
+            if (addsTheTopic) {
+                String other = trial.createTopic("Other", cluster.groups);
+                trial.subject.start(Map.of(other, "*"));
+                topics.add(SubscriptionData.ofTags(other, TagExpression.parse("*"), 1));
+            }
             ConsumerData litePull = new ConsumerData(
-                    "seeker",
+                    group,
                     ConsumeType.CONSUME_ACTIVELY,
                     MessageModel.CLUSTERING,
                     ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET,
-                    Set.of(SubscriptionData.ofTags(queue.topic(), TagExpression.parse("*"), 1)),
+                    topics,
                     false);
             trial.send(queue.topic(), "paid", 16);
+            sim.sleep(Duration.ofSeconds(8));
             ask.apply(Command.request(RequestCode.HEART_BEAT)
                     .withBody(new HeartbeatData("member", List.of(), List.of(litePull)).toJson()));
-            ask.apply(Probe.pull("seeker", queue, 0));
+            ask.apply(Probe.pull(group, queue, 0));
             sim.sleep(Duration.ofSeconds(10));
             trial.send(queue.topic(), "paid", 16);
 
-            ask.apply(Command.request(RequestCode.QUERY_CONSUMER_OFFSET).with("consumerGroup", "seeker"));
+            ask.apply(Command.request(RequestCode.QUERY_CONSUMER_OFFSET).with("consumerGroup", group));
             Command end = ask.apply(Command.request(RequestCode.GET_MAX_OFFSET));
 
             assertEquals(4, end.fields().requiredLong("offset"));

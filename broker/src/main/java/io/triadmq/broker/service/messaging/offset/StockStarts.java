@@ -85,10 +85,12 @@ public final class StockStarts {
      * no read shows where the consumer group begins.
      */
     boolean startsOnRequest(OffsetQueries.Query query, QueueId queue) {
-        return remote.hasStartOnRequest(query.group(), query.topic())
-                || (isFromLitePullMember(query)
-                        && firstReads.isUnread(query.group(), queue)
-                        && mayOweMessages(query, queue));
+        if (remote.hasStartOnRequest(query.group(), query.topic())) {
+            long start = queues.startAtEnd(query.group(), query.topic(), queue);
+            boolean readsOlderMessages = firstReads.limit(query.group(), queue, start) < start;
+            return !readsOlderMessages;
+        }
+        return isFromLitePullMember(query) && firstReads.isUnread(query.group(), queue) && mayOweMessages(query, queue);
     }
 
     private boolean isFromLitePullMember(OffsetQueries.Query query) {
