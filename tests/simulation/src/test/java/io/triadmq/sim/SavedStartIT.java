@@ -24,7 +24,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,8 +89,6 @@ final class SavedStartIT {
             TwinTrial trial = new TwinTrial(cluster, new Oracle(sim), Client.STOCK_LITE_PULL, 1);
             MessageQueue queue = new MessageQueue(trial.createTopic("Orders", cluster.groups), "broker-a", 0);
             Probe member = new Probe(cluster, null);
-            Function<Command, Command> ask =
-                    request -> sim.join(member.askLeader(queue, request)).orElseThrow();
             String group = trial.subject.group;
             Set<SubscriptionData> topics = new LinkedHashSet<>();
             topics.add(SubscriptionData.ofTags(queue.topic(), TagExpression.parse("*"), 1));
@@ -109,17 +106,29 @@ final class SavedStartIT {
                     false);
             trial.send(queue.topic(), "paid", 16);
             sim.sleep(Duration.ofSeconds(8));
-            ask.apply(Command.request(RequestCode.HEART_BEAT)
-                    .withBody(new HeartbeatData("member", List.of(), List.of(litePull)).toJson()));
-            ask.apply(Probe.pull(group, queue, 0));
+            ask(
+                    sim,
+                    member,
+                    queue,
+                    Command.request(RequestCode.HEART_BEAT)
+                            .withBody(new HeartbeatData("member", List.of(), List.of(litePull)).toJson()));
+            ask(sim, member, queue, Probe.pull(group, queue, 0));
             sim.sleep(Duration.ofSeconds(10));
             trial.send(queue.topic(), "paid", 16);
 
-            ask.apply(Command.request(RequestCode.QUERY_CONSUMER_OFFSET).with("consumerGroup", group));
-            Command end = ask.apply(Command.request(RequestCode.GET_MAX_OFFSET));
+            ask(
+                    sim,
+                    member,
+                    queue,
+                    Command.request(RequestCode.QUERY_CONSUMER_OFFSET).with("consumerGroup", group));
+            Command end = ask(sim, member, queue, Command.request(RequestCode.GET_MAX_OFFSET));
 
             assertEquals(4, end.fields().requiredLong("offset"));
         });
+    }
+
+    private static Command ask(Simulation sim, Probe client, MessageQueue queue, Command request) {
+        return sim.join(client.askLeader(queue, request)).orElseThrow();
     }
 
     private static Cluster start(Simulation sim, List<Integer> sizes, boolean young) {
@@ -161,8 +170,7 @@ final class SavedStartIT {
                     Command query = Command.request(RequestCode.QUERY_CONSUMER_OFFSET)
                             .with("consumerGroup", trial.subject.group)
                             .with("setZeroIfNotFound", "false");
-                    Command answer = sim.join(probe.askLeader(new MessageQueue(refunds, group.name, queue), query))
-                            .orElseThrow();
+                    Command answer = ask(sim, probe, new MessageQueue(refunds, group.name, queue), query);
                     offsets.add(
                             answer.code() == ResponseCode.QUERY_NOT_FOUND
                                     ? NONE

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -150,14 +151,25 @@ final class TwinTrial {
         for (Twin twin : incomplete) {
             oracle.report(
                     Kind.NOT_DELIVERED,
-                    "%s has handled %d of %d messages after %d s"
-                            .formatted(twin.group, twin.countOf(owed), owed.size(), ARRIVAL_TIMEOUT.toSeconds()));
+                    String.format(
+                            Locale.ROOT,
+                            "%s has handled %d of %d messages after %d s",
+                            twin.group,
+                            twin.countOf(owed),
+                            owed.size(),
+                            ARRIVAL_TIMEOUT.toSeconds()));
         }
         if (incomplete.isEmpty()) {
             long taken = subject.lastOf(owed) - began.applyAsLong(subject);
             long usual = control.lastOf(owed) - began.applyAsLong(control);
-            String result = "%s took %s for %d messages, and %s took %s"
-                    .formatted(subject.group, Oracle.seconds(taken), owed.size(), control.group, Oracle.seconds(usual));
+            String result = String.format(
+                    Locale.ROOT,
+                    "%s took %s for %d messages, and %s took %s",
+                    subject.group,
+                    Oracle.seconds(taken),
+                    owed.size(),
+                    control.group,
+                    Oracle.seconds(usual));
             cluster.output.append(result).append('\n');
             if (taken > usual + TOLERANCE.toNanos()) {
                 oracle.report(Kind.HELD_UP, result);
