@@ -432,6 +432,7 @@ final class NewAdminIT {
     private void listLayoutCalls() {
         call("Layouts.of", admin -> admin.layouts().of(TOPIC));
         call("Layouts.status", admin -> admin.layouts().status(TOPIC));
+        call("Layouts.uncommittedReaders", admin -> admin.layouts().uncommittedReaders(TOPIC));
         call("Layouts.isSupported", admin -> admin.layouts().isSupported(TOPIC));
         call("Layouts.isOrdered", admin -> admin.layouts().isOrdered(TOPIC));
         call("Layouts.resizeIfOrdered", admin -> admin.layouts().resizeIfOrdered(TOPIC, BROKERS, 1));
