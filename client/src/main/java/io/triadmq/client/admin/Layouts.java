@@ -113,9 +113,9 @@ public final class Layouts {
                     queues.brokerName(),
                     () -> Command.request(ClusterCode.GET_LAYOUT)
                             .with("topic", topic)
-                            .with(ClusterCode.UNCOMMITTED_READERS, "true"),
+                            .with(ClusterCode.LayoutField.UNCOMMITTED_READERS, "true"),
                     "the readers of " + topic);
-            String names = answer.fields().get(ClusterCode.UNCOMMITTED_READERS);
+            String names = answer.fields().get(ClusterCode.LayoutField.UNCOMMITTED_READERS);
             if (names != null && !names.isEmpty()) {
                 groups.addAll(List.of(names.split(",", -1)));
             }

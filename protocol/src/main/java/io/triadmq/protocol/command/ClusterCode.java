@@ -49,12 +49,6 @@ public final class ClusterCode {
     /** Field {@code topic}. Answer: {@code LayoutStatus}. */
     public static final int GET_LAYOUT = 21121;
 
-    /**
-     * A field of {@link #GET_LAYOUT}. If it is {@code true} in the request, the answer has it too, and lists the pull
-     * consumer groups that have never committed progress in the topic, separated by commas. Older brokers omit it.
-     */
-    public static final String UNCOMMITTED_READERS = "uncommittedReaders";
-
     /** Answer: a {@code TopicList} of the broker group's topics whose key order matters. */
     public static final int LIST_ORDERED_TOPICS = 21122;
 
@@ -107,4 +101,15 @@ public final class ClusterCode {
     public static final int PROMOTE_COPY = 21166;
 
     private ClusterCode() {}
+
+    /** Header fields of {@link #GET_LAYOUT}. */
+    public static final class LayoutField {
+        /**
+         * If it is {@code true} in the request, the answer has it too, and lists the pull consumer groups that have never
+         * committed progress in the topic, separated by commas. Older brokers omit it.
+         */
+        public static final String UNCOMMITTED_READERS = "uncommittedReaders";
+
+        private LayoutField() {}
+    }
 }

@@ -107,8 +107,8 @@ public final class LayoutHandlers {
         String topic = request.fields().required("topic");
         Command response = Command.response(request, ResponseCode.SUCCESS)
                 .withBody(reports.status(topic).toJson());
-        if (request.fields().booleanOr(ClusterCode.UNCOMMITTED_READERS, false)) {
-            response.with(ClusterCode.UNCOMMITTED_READERS, String.join(",", uncommitted.of(topic)));
+        if (request.fields().booleanOr(ClusterCode.LayoutField.UNCOMMITTED_READERS, false)) {
+            response.with(ClusterCode.LayoutField.UNCOMMITTED_READERS, String.join(",", uncommitted.of(topic)));
         }
         responder.respond(response);
     }
