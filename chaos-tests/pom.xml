@@ -20,13 +20,9 @@
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <!-- For the agent that plants bugs. JRaft brings this version, so it is among the libraries of ops. -->
         <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId></dependency>
-        <!-- For the pipeline workloads. The drivers of MariaDB (LGPL) and MySQL (GPL) must not enter the release archive. -->
+        <!-- For the pipeline workloads. PostgreSQL's driver comes with ops. -->
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId></dependency>
         <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId></dependency>
-        <dependency>
-            <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope>
-            <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
-        </dependency>
         <!-- Runs the loader in jepsen/, in the version that its deps.edn names. -->
         <dependency><groupId>org.clojure</groupId><artifactId>clojure</artifactId><version>1.12.7</version><scope>test</scope></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-test-support</artifactId><scope>test</scope></dependency>
@@ -56,7 +52,7 @@
                         <phase>package</phase>
                         <goals><goal>copy-dependencies</goal></goals>
                         <configuration>
-                            <includeArtifactIds>HikariCP,h2,postgresql</includeArtifactIds>
+                            <includeArtifactIds>h2</includeArtifactIds>
                             <stripVersion>true</stripVersion>
                             <overWriteReleases>true</overWriteReleases>
                             <outputDirectory>${project.build.directory}/jdbc</outputDirectory>

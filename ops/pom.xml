@@ -32,6 +32,12 @@
         <dependency><groupId>com.samskivert</groupId><artifactId>jmustache</artifactId></dependency>
         <!-- Issues certificates; the JDK has no API for that. Servers and clients never load it. -->
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+        <!-- For triad outbox. The drivers of MariaDB (LGPL) and MySQL (GPL) must not enter the release archive. -->
+        <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId></dependency>
+        <dependency>
+            <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope>
+            <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
+        </dependency>
         <dependency><groupId>org.webjars.npm</groupId><artifactId>picocss__pico</artifactId></dependency>
         <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId></dependency>
         <dependency><groupId>org.htmlunit</groupId><artifactId>htmlunit</artifactId><scope>test</scope></dependency>

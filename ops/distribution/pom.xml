@@ -96,7 +96,7 @@
                 <artifactId>maven-antrun-plugin</artifactId>
                 <version>3.1.0</version>
                 <executions>
-                    <!-- The archive has ops/deploy as deploy, and no sources: links to those become text. ArchiveIT checks the rest. -->
+                    <!-- The archive has ops/deploy as deploy, the SQL scripts in sql, and no sources: links to those become text. ArchiveIT checks the rest. -->
                     <execution>
                         <id>manual</id>
                         <phase>prepare-package</phase>
@@ -108,6 +108,7 @@
                                              includes="README*.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs/**/*.md"/>
                                     <filterchain>
                                         <replaceregex flags="g" replace="\1deploy/" pattern="(\]\([./]*)ops/deploy/"/>
+                                        <replaceregex flags="g" replace="\1sql/\2" pattern="(\]\([./]*)(?:client|ops)/src/main/resources/[^)]*/([\w-]+\.sql)"/>
                                         <replaceregex flags="g" replace="\1"
                                                       pattern="\[([^\[\]]+)\]\([./]*(bench|broker|chaos-tests|client|nameserver|ops|protocol|raft-log|testkit|tests)/[^)]*\)"/>
                                     </filterchain>

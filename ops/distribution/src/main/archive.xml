@@ -61,9 +61,7 @@
             <outputDirectory>lib/chaos</outputDirectory>
             <includes>
                 <include>triadmq-chaos-tests-${project.version}.jar</include>
-                <include>jdbc/HikariCP.jar</include>
                 <include>jdbc/h2.jar</include>
-                <include>jdbc/postgresql.jar</include>
             </includes>
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
@@ -102,6 +100,19 @@
         <fileSet>
             <directory>${project.basedir}/target/repository</directory>
             <outputDirectory>repository</outputDirectory>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
+        <fileSet>
+            <directory>${project.basedir}/../../client/src/main/resources/io/triadmq/client/jdbc</directory>
+            <outputDirectory>sql</outputDirectory>
+            <includes><include>*.sql</include></includes>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
+        <fileSet>
+            <directory>${project.basedir}/../src/main/resources/io/triadmq/ops/outbox</directory>
+            <outputDirectory>sql</outputDirectory>
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </fileSet>

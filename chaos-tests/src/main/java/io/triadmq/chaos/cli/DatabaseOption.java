@@ -2,8 +2,8 @@ package io.triadmq.chaos.cli;
 
 import io.triadmq.chaos.run.profile.Profile;
 import io.triadmq.chaos.workload.base.Workload;
-import io.triadmq.chaos.workload.pipeline.JdbcUrl;
 import io.triadmq.chaos.workload.pipeline.PipelineWorkload;
+import io.triadmq.ops.jdbc.JdbcUrl;
 import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

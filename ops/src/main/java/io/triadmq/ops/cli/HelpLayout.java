@@ -30,6 +30,7 @@ final class HelpLayout {
                             "group",
                             "dlq",
                             "transaction",
+                            "outbox",
                             "trash",
                             "broker",
                             "user",

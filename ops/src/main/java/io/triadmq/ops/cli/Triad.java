@@ -29,6 +29,7 @@ import io.triadmq.ops.cli.migrate.MigrationNotice;
 import io.triadmq.ops.cli.mqadmin.MqadminNames;
 import io.triadmq.ops.cli.node.NodeCommands;
 import io.triadmq.ops.cli.node.UpgradeCommand;
+import io.triadmq.ops.cli.outbox.OutboxCommand;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.OutputOption;
@@ -94,6 +95,7 @@ public final class Triad {
             MessageCommand.class,
             DeadLetterCommand.class,
             TransactionCommand.class,
+            OutboxCommand.class,
             TrashCommand.class,
             BrokerCommand.class,
             NodeCommands.class,
@@ -240,9 +242,10 @@ public final class Triad {
                 return ExitCode.USAGE;
             }
         }
+        // The parser quotes a misplaced argument, and a JDBC URL can hold a password.
+        String problem = String.valueOf(failure.getMessage()).replaceAll("(?s)(?<=['=])(jdbc:\\w+:).*'", "$1...'");
         printError(
-                command.getErr(),
-                failure.getMessage() + "; see " + command.getCommandSpec().qualifiedName() + " --help");
+                command.getErr(), problem + "; see " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;
     }
 

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.workload.pipeline;
 
+import io.triadmq.ops.jdbc.JdbcUrl;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.UUID;

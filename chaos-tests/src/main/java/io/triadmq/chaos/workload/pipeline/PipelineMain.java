@@ -2,6 +2,7 @@ package io.triadmq.chaos.workload.pipeline;
 
 import io.triadmq.chaos.nemesis.base.RelayProgram;
 import io.triadmq.chaos.program.OwnProgram;
+import io.triadmq.ops.jdbc.JdbcUrl;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -2,6 +2,7 @@ package io.triadmq.chaos.workload.pipeline;
 
 import io.triadmq.chaos.history.Values;
 import io.triadmq.client.internal.sql.Statements;
+import io.triadmq.ops.jdbc.JdbcUrl;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -15,6 +15,7 @@ import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.Target;
 import io.triadmq.chaos.workload.base.Workload;
+import io.triadmq.ops.jdbc.JdbcUrl;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

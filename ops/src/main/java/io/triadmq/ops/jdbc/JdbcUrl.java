@@ -1,4 +1,4 @@
-package io.triadmq.chaos.workload.pipeline;
+package io.triadmq.ops.jdbc;
 
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -32,10 +32,20 @@ public final class JdbcUrl implements DataSource {
         POSTGRES_LOG.setLevel(Level.OFF);
     }
 
+    /** Logs in through a driver. It may add to the properties, which hold the password from the environment. */
+    public interface Connector {
+        Connection connect(String url, Properties properties) throws SQLException;
+    }
+
     private final String text;
+    private final Connector connector;
 
     /** @throws IllegalArgumentException if the text is no JDBC URL, or has the user before the host */
     public JdbcUrl(String text) {
+        this(text, DriverManager::getConnection);
+    }
+
+    public JdbcUrl(String text, Connector connector) {
         if (!text.matches("jdbc:\\w+:.+")) {
             throw new IllegalArgumentException("expected a URL such as jdbc:postgresql://HOST/DATABASE?user=NAME");
         }
@@ -43,10 +53,15 @@ public final class JdbcUrl implements DataSource {
             throw new IllegalArgumentException("give the user and the password as parameters, not before the host");
         }
         this.text = text;
+        this.connector = connector;
+    }
+
+    public static boolean hasParameter(String url, String name) {
+        return url.matches("(?i).*[?&;]" + Pattern.quote(name) + "=.*");
     }
 
     /** The URL with its passwords. Pass it to a child process only through a pipe. */
-    String secretText() {
+    public String secretText() {
         return text;
     }
 
@@ -55,7 +70,7 @@ public final class JdbcUrl implements DataSource {
         return isH2() && !text.matches("(?i)jdbc:h2:(tcp:|ssl:|.*;AUTO_SERVER=TRUE).*");
     }
 
-    boolean isH2() {
+    public boolean isH2() {
         return text.startsWith("jdbc:h2:");
     }
 
@@ -63,14 +78,15 @@ public final class JdbcUrl implements DataSource {
     public Connection getConnection() throws SQLException {
         Properties login = new Properties();
         String password = System.getenv(PASSWORD_VARIABLE);
-        if (password != null && !text.matches("(?i).*[?&;]password=.*")) {
+        if (password != null && !hasParameter(text, "password")) {
             login.setProperty("password", password);
         }
         try {
-            return DriverManager.getConnection(text, login);
+            return connector.connect(text, login);
         } catch (SQLException | RuntimeException e) {
             // The causes can quote the URL too, so the new exception has none.
-            throw new SQLException(explain(String.valueOf(e.getMessage())), "08001");
+            throw new LoginException(
+                    explain(String.valueOf(e.getMessage())), e instanceof SQLException sql ? sql.getSQLState() : null);
         }
     }
 

@@ -1,0 +1,14 @@
+package io.triadmq.ops.cli.outbox;
+
+import picocli.CommandLine.Command;
+
+/** Implements {@code triad outbox}, which serves applications that send by an INSERT into the outbox table. */
+@Command(
+        name = "outbox",
+        description = "Send and inspect the rows of an outbox table.",
+        synopsisSubcommandLabel = "COMMAND",
+        mixinStandardHelpOptions = true,
+        subcommands = {
+            OutboxSchemaCommand.class,
+        })
+public final class OutboxCommand {}

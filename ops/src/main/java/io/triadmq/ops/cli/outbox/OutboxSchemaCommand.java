@@ -1,0 +1,80 @@
+package io.triadmq.ops.cli.outbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.triadmq.client.jdbc.internal.database.Schema;
+import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.cli.output.Terminal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code triad outbox schema}, which prints the scripts that a relay would run itself. */
+@Command(
+        name = "schema",
+        description = {"Print the DDL of the tables that a relay needs.", "The script can run again on existing tables."
+        },
+        footer = {"triad outbox schema postgresql --commit-order-trigger", "triad outbox schema mysql"},
+        mixinStandardHelpOptions = true)
+final class OutboxSchemaCommand implements Callable<Integer> {
+    private static final String CLIENT_SCRIPTS = "/io/triadmq/client/jdbc/";
+    private static final String TRIGGER_SCRIPT = "/io/triadmq/ops/outbox/outbox-commit-order-postgresql.sql";
+
+    @Spec
+    private CommandSpec command;
+
+    @Parameters(paramLabel = "DATABASE", description = "postgresql, mysql or mariadb.")
+    private String product = "";
+
+    @Option(
+            names = "--commit-order-trigger",
+            description =
+                    "For PostgreSQL: add a trigger that renumbers the rows at commit. A transaction may then insert its message before it locks its data.")
+    private boolean trigger;
+
+    @Mixin
+    private TablePrefixOption tables = new TablePrefixOption();
+
+    @Override
+    public Integer call() throws IOException {
+        String script =
+                switch (product.toLowerCase(Locale.ROOT)) {
+                    case "postgresql", "postgres" ->
+                        read(CLIENT_SCRIPTS + "schema.sql")
+                                + read(CLIENT_SCRIPTS + "outbox-postgresql.sql")
+                                + (trigger ? read(TRIGGER_SCRIPT) : "");
+                    case "mysql", "mariadb" -> {
+                        if (trigger) {
+                            throw new CommandFailure(
+                                    ExitCode.USAGE,
+                                    "--commit-order-trigger needs PostgreSQL; on MySQL and MariaDB, lock the key's row before the INSERT");
+                        }
+                        yield read(CLIENT_SCRIPTS + "schema-mysql.sql") + read(CLIENT_SCRIPTS + "outbox-mysql.sql");
+                    }
+                    default ->
+                        throw new CommandFailure(ExitCode.USAGE, "the database must be postgresql, mysql or mariadb");
+                };
+        Terminal.say(
+                command, script.replace(Schema.DEFAULT_PREFIX, tables.prefix()).strip());
+        if (command.commandLine().getOut().checkError()) {
+            throw new CommandFailure("cannot write to the standard output: the disk is full or the pipe is closed");
+        }
+        return ExitCode.OK;
+    }
+
+    private static String read(String resource) throws IOException {
+        try (InputStream in =
+                Objects.requireNonNull(OutboxSchemaCommand.class.getResourceAsStream(resource), resource)) {
+            return new String(in.readAllBytes(), UTF_8) + "\n";
+        }
+    }
+}
