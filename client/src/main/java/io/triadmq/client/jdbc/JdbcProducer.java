@@ -10,8 +10,9 @@ import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.jdbc.internal.cleanup.TableCleaner;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.jdbc.internal.database.TransactionOrigin;
+import io.triadmq.client.jdbc.internal.outbox.DefaultModeWatch;
 import io.triadmq.client.jdbc.internal.outbox.Outbox;
-import io.triadmq.client.jdbc.internal.outbox.OutboxTable;
+import io.triadmq.client.jdbc.internal.outbox.OutboxMonitor;
 import io.triadmq.client.jdbc.internal.outbox.RelayTransactions;
 import io.triadmq.client.jdbc.internal.outcome.AbandonedTransactions;
 import io.triadmq.client.jdbc.internal.outcome.ActiveTransactions;
@@ -107,6 +108,8 @@ public final class JdbcProducer implements AutoCloseable {
     private final AbandonedTransactions abandoned;
     private final TableCleaner cleaner;
     private final TransactionContext context;
+    private final OutboxMonitor outboxMonitor;
+    private final DefaultModeWatch defaultModeWatch;
 
     /** Null in the default mode. */
     private final @Nullable Outbox outbox;
@@ -114,7 +117,11 @@ public final class JdbcProducer implements AutoCloseable {
     private volatile long lastJoinMillis = ClientRuntime.monotonicMillis() - IDLE_MILLIS;
     private volatile boolean closed;
 
-    JdbcProducer(JdbcProducerBuilder config, OutcomeTable table, CheckConnection checkConnection) {
+    JdbcProducer(
+            JdbcProducerBuilder config,
+            OutcomeTable table,
+            CheckConnection checkConnection,
+            OutboxMonitor outboxMonitor) {
         this.database = config.database;
         this.schema = table.schema();
         this.group = schema.qualify(config.group);
@@ -132,11 +139,15 @@ public final class JdbcProducer implements AutoCloseable {
         this.abandoned = new AbandonedTransactions(halfProducer, group, this::checkAbandoned);
         this.cleaner = new TableCleaner(
                 config.database, config.group, config.retention, config.cleanedStores, schema, halfProducer.runtime());
+        this.outboxMonitor = outboxMonitor;
+        this.defaultModeWatch = new DefaultModeWatch(outboxMonitor, database, halfProducer.runtime());
         this.outbox = schema.hasOutbox()
                 ? new Outbox(
-                        config.outboxTable(schema),
+                        outboxMonitor,
                         database,
+                        table.serverInfoQuery(),
                         new RelayTransactions(halfProducer, ids, table, reader, active),
+                        config.outboxPollInterval,
                         config.tracing)
                 : null;
         this.context = new TransactionContext(
@@ -154,6 +165,8 @@ public final class JdbcProducer implements AutoCloseable {
         await(abandoned.resolveDue(), ClientRuntime.monotonicMillis() + START_WAIT_MILLIS);
         if (outbox != null) {
             outbox.start();
+        } else {
+            defaultModeWatch.start();
         }
     }
 
@@ -364,7 +377,8 @@ public final class JdbcProducer implements AutoCloseable {
     }
 
     /**
-     * Counts the producer group's rows in the outbox table now, unlike {@link #outboxStatus}. Returns 0 outside outbox mode.
+     * Counts the producer group's rows in the outbox table now and without a cap, unlike {@link #outboxStatus}. The cost grows
+     * with the table. Returns 0 outside outbox mode.
      *
      * @throws SQLException if a database operation fails
      */
@@ -379,15 +393,23 @@ public final class JdbcProducer implements AutoCloseable {
 
     /**
      * Returns the state of the outbox table; null unless the producer is in {@linkplain JdbcProducerBuilder#outbox outbox mode}.
-     * Never blocks: the producer counts the rows every second, and less often in a large table.
+     * Never blocks: the producer measures the table every 1 to 5 s.
      */
     public @Nullable OutboxStatus outboxStatus() {
-        if (outbox == null) {
+        return outbox == null ? null : outboxTableStatus();
+    }
+
+    /**
+     * As {@link #outboxStatus}, but also in the default mode, where the producer measures the table every 10 s. It thus shows rows
+     * that a trigger or an earlier deployment has left. Returns null in the default mode if the producer can read no such table.
+     */
+    public @Nullable OutboxStatus outboxTableStatus() {
+        if (!outboxMonitor.hasTable()) {
             return null;
         }
-        OutboxTable.Counts counts = outbox.counts();
+        OutboxMonitor.Status status = outboxMonitor.status();
         return new OutboxStatus(
-                counts.rows(), counts.heldRows(), Duration.ofMillis(counts.oldestAgeMillis()), outbox.error());
+                status.rows(), status.heldRows(), Duration.ofMillis(status.oldestAgeMillis()), status.error());
     }
 
     /** Runs the hourly clean-up now, and returns the number of deleted rows. It logs failures and keeps the rows concerned. */
@@ -421,6 +443,7 @@ public final class JdbcProducer implements AutoCloseable {
         if (ClientRuntime.monotonicMillis() < deadline && await(abandoned.resolveAll(deadline), deadline)) {
             await(cleaner.runIfDue(), deadline);
         }
+        defaultModeWatch.close();
         cleaner.close();
         reader.close();
         halfProducer.close();

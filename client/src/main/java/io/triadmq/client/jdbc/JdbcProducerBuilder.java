@@ -8,7 +8,7 @@ import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.jdbc.internal.database.DatabaseChecks;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.jdbc.internal.outbox.Outbox;
-import io.triadmq.client.jdbc.internal.outbox.OutboxMisuse;
+import io.triadmq.client.jdbc.internal.outbox.OutboxMonitor;
 import io.triadmq.client.jdbc.internal.outbox.OutboxRelayTracing;
 import io.triadmq.client.jdbc.internal.outbox.OutboxTable;
 import io.triadmq.client.jdbc.internal.outcome.CheckConnection;
@@ -56,6 +56,7 @@ public final class JdbcProducerBuilder {
     boolean compareContent = true;
     Duration retention = Duration.ofDays(7);
     Duration closeTimeout = Duration.ofSeconds(10);
+    Duration outboxPollInterval = Duration.ofMillis(250);
 
     @Nullable
     Duration firstCheckAfter;
@@ -125,6 +126,21 @@ public final class JdbcProducerBuilder {
         return this;
     }
 
+    /**
+     * How often an idle relay looks for rows that other programs have inserted; default 250 ms. The producer's own commits wake the
+     * relay at once.
+     *
+     * @throws IllegalArgumentException unless the value is between 1 ms and 10 s
+     */
+    public JdbcProducerBuilder outboxPollInterval(Duration interval) {
+        if (Settings.given("outboxPollInterval", interval).compareTo(Duration.ofMillis(1)) < 0
+                || interval.compareTo(Duration.ofSeconds(10)) > 0) {
+            throw new IllegalArgumentException("outboxPollInterval must be between 1 ms and 10 s, got " + interval);
+        }
+        outboxPollInterval = interval;
+        return this;
+    }
+
     /** Applies the settings to the underlying producer. */
     void configure(ProducerBuilder producer) {
         producerSettings.accept(producer);
@@ -133,7 +149,7 @@ public final class JdbcProducerBuilder {
         }
     }
 
-    OutboxTable outboxTable(Schema schema) {
+    private OutboxTable outboxTable(Schema schema) {
         return new OutboxTable(schema, namespace.onWire(group));
     }
 
@@ -275,16 +291,16 @@ public final class JdbcProducerBuilder {
      */
     public JdbcProducer build() throws SQLException {
         OutcomeTable table;
+        OutboxMonitor monitor;
         try (ConnectionLease connection = ConnectionLease.readCommitted(database)) {
             Schema schema = Schema.open(connection.get(), tablePrefix, createTables);
             if (outbox) {
                 schema = schema.withOutbox();
                 Outbox.prepareDatabase(connection.get(), outboxTable(schema), createTables);
-            } else {
-                OutboxMisuse.warnOfLeftRows(connection.get(), outboxTable(schema));
             }
             table = new OutcomeTable(connection.get(), schema, namespace.onWire(group));
             DatabaseChecks.warnOfDurabilityRisks(connection.get(), schema.dialect());
+            monitor = new OutboxMonitor(outboxTable(schema), connection.get());
         }
         CheckConnection checkConnection = new CheckConnection(Objects.requireNonNullElse(checkDataSource, database));
         try {
@@ -294,7 +310,7 @@ public final class JdbcProducerBuilder {
                 table.requireSameServer(checkConnection.get());
                 checkConnection.release();
             }
-            return new JdbcProducer(this, table, checkConnection);
+            return new JdbcProducer(this, table, checkConnection, monitor);
         } catch (SQLException | RuntimeException e) {
             checkConnection.close();
             throw e;

@@ -311,7 +311,11 @@ public final class JdbcTransaction implements AutoCloseable {
             return;
         }
         try {
-            outbox.write(connection, messages);
+            if (buffer.origin() != null) {
+                outbox.write(connection, messages); // The write of the outcome row has checked the tables.
+            } else {
+                context.reader().requireProducerTables(outbox.writeAndIdentify(connection, messages));
+            }
         } catch (SQLException e) {
             context.table().heartbeats().recordFailure(e);
             throw e;

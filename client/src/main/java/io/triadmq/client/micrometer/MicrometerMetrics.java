@@ -84,17 +84,19 @@ public final class MicrometerMetrics implements Tracing {
      * Registers the gauges {@code triadmq.outbox.rows}, {@code triadmq.outbox.held} and {@code triadmq.outbox.oldest.age}.
      *
      * @param group the value of the tag {@code group}
-     * @param status usually {@code producer::outboxStatus}; the gauges show NaN while it returns null
+     * @param status usually {@code producer::outboxTableStatus}; the gauges show NaN while it returns null, and for an unknown count
      */
     public void watchOutbox(String group, Supplier<@Nullable OutboxStatus> status) {
         Settings.given("status", status);
         Tags tags = Tags.of("group", Settings.given("group", group));
         Gauge.builder("triadmq.outbox.rows", () -> valueOf(status.get(), OutboxStatus::rows))
-                .description("Committed messages that the brokers have not stored yet")
+                .description(
+                        "Committed messages that the brokers have not stored yet, counted up to 10,000 per database")
                 .tags(tags)
                 .register(registry);
         Gauge.builder("triadmq.outbox.held", () -> valueOf(status.get(), OutboxStatus::heldRows))
-                .description("Rows that have failed, or wait for a failed row of their key")
+                .description(
+                        "Rows that have failed, or wait for a failed row of their key, counted up to 10,000 per database")
                 .tags(tags)
                 .register(registry);
         TimeGauge.builder(
@@ -107,7 +109,8 @@ public final class MicrometerMetrics implements Tracing {
     }
 
     private static double valueOf(@Nullable OutboxStatus status, ToLongFunction<OutboxStatus> figure) {
-        return status == null ? Double.NaN : (double) figure.applyAsLong(status);
+        long value = status == null ? OutboxStatus.UNKNOWN : figure.applyAsLong(status);
+        return value == OutboxStatus.UNKNOWN ? Double.NaN : (double) value;
     }
 
     private ProducerMeters producer(String group, Message message) {

@@ -5,6 +5,10 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Runs single SQL statements, binds their parameters in order, and closes them. No method commits. */
@@ -44,6 +48,20 @@ public final class Statements {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
+    }
+
+    /**
+     * Repeats a value until the size is a power of 4, for the parameters of an IN list. A statement then has few texts. Drivers and
+     * servers cache each text per connection, and MySQL limits their total.
+     */
+    public static <T> List<T> padded(Collection<T> values) {
+        List<T> padded = new ArrayList<>(values);
+        int size = 1;
+        while (size < values.size()) {
+            size *= 4;
+        }
+        padded.addAll(Collections.nCopies(size - values.size(), padded.get(0)));
+        return padded;
     }
 
     public static void bind(PreparedStatement statement, Object... values) throws SQLException {

@@ -2,9 +2,12 @@ package io.triadmq.client.jdbc.internal.outbox;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.Tracing;
+import io.triadmq.client.jdbc.internal.database.ServerInfo;
+import io.triadmq.client.jdbc.internal.database.ServerInfoQuery;
 import io.triadmq.client.route.ClientRuntime;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -13,23 +16,31 @@ import org.jspecify.annotations.Nullable;
 public final class Outbox {
     private final OutboxTable table;
     private final OutboxWriter writer;
-    private final OutboxMonitor monitor;
     private final RelayThreads threads;
 
-    public Outbox(OutboxTable table, DataSource database, RelayTransactions transactions, @Nullable Tracing tracing) {
+    public Outbox(
+            OutboxMonitor monitor,
+            DataSource database,
+            ServerInfoQuery serverInfo,
+            RelayTransactions transactions,
+            Duration pollInterval,
+            @Nullable Tracing tracing) {
+        this.table = monitor.table();
         ClientRuntime runtime = transactions.producer().runtime();
-        RowFormat format = new RowFormat(transactions.producer().maxMessageBytes());
+        RowFormat format = new RowFormat(
+                transactions.producer().maxMessageBytes(),
+                new TextColumns(table.schema().dialect()));
         Destinations destinations = new Destinations(runtime);
-        this.writer = new OutboxWriter(table, format, runtime, tracing);
-        this.table = table;
-        this.monitor = new OutboxMonitor(table);
+        RelayPermit permit = new RelayPermit() {};
+        this.writer = new OutboxWriter(table, format, serverInfo, runtime, tracing);
         this.threads = new RelayThreads(
-                table,
                 database,
-                new Relay(table, format, transactions, destinations, RowQueue.Kind.READY),
-                new Relay(table, format, transactions, destinations, RowQueue.Kind.HELD),
+                new Relay(table, format, transactions, destinations, permit, RowQueue.Kind.READY),
+                new Relay(table, format, transactions, destinations, permit, RowQueue.Kind.HELD),
                 destinations,
-                monitor);
+                permit,
+                monitor,
+                pollInterval);
     }
 
     /** Creates or checks the table, and the rows that the relays lock. Commits the connection. */
@@ -48,21 +59,18 @@ public final class Outbox {
         writer.write(connection, messages);
     }
 
+    /** As {@link #write}, and returns the server and the tables that got the rows. */
+    public ServerInfo writeAndIdentify(Connection connection, List<Message> messages) throws SQLException {
+        return writer.writeAndIdentify(connection, messages);
+    }
+
     /** Tells the relay that a transaction with messages may have committed. Never blocks. */
     public void wakeRelay() {
         threads.wake();
     }
 
     public long countRows(Connection connection) throws SQLException {
-        return table.count(connection).rows();
-    }
-
-    public OutboxTable.Counts counts() {
-        return monitor.counts();
-    }
-
-    public @Nullable String error() {
-        return monitor.error();
+        return table.count(connection);
     }
 
     /** Sends the remaining rows until the deadline on the monotonic clock, and stops the relay. */

@@ -1,86 +1,92 @@
 package io.triadmq.client.jdbc.internal.outbox;
 
-import io.triadmq.client.jdbc.internal.outcome.HeartbeatRows;
+import io.triadmq.client.route.ClientRuntime;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Detects mistakes that no round notices: mixed modes, and rows that no producer will send. Not thread-safe. */
-public final class OutboxMisuse {
-    private static final Logger LOG = LoggerFactory.getLogger(OutboxMisuse.class);
+/** Detects mistakes that no round notices: mixed modes, and rows that no relay sends. Not thread-safe. */
+final class OutboxMisuse {
+    /** A producer group has no live relay after this time without a heartbeat, which is 4 periods. */
+    private static final long SILENCE_MILLIS = 20_000;
 
-    private static final int MAX_GROUPS = 100;
     private static final int MAX_MARKED_ROWS = 100;
 
-    private final OutboxTable table;
+    /** @param oldestAgeMillis the age of the oldest row that waits because of the mistake; 0 if none does */
+    record Mistake(String error, long oldestAgeMillis) {}
 
-    /** The newest heartbeat of each producer in the default mode, at the last search; null before the first one. */
-    private @Nullable Set<String> lastHeartbeats;
+    private record Heartbeats(Map<String, Long> times, long unchangedSinceMillis) {}
+
+    private final OutboxTable table;
+    private final OutboxSurvey survey;
+
+    /** The heartbeats of the relays of the other producer groups that had rows at the last search. */
+    private final Map<String, Heartbeats> otherRelays = new HashMap<>();
+
+    /** The heartbeats of the producers in the default mode at the last search; null before the first one. */
+    private @Nullable Map<String, Long> defaultModeHeartbeats;
 
     OutboxMisuse(OutboxTable table) {
         this.table = table;
+        this.survey = new OutboxSurvey(table.schema());
     }
 
-    /** Warns a producer in the default mode of rows that the outbox mode has left. Ends the connection's transaction. */
-    public static void warnOfLeftRows(Connection connection, OutboxTable table) throws SQLException {
-        try {
-            if (Turn.existsFor(connection, table)
-                    && !table.list(connection, 0, Long.MAX_VALUE, 1).isEmpty()) {
-                LOG.warn(
-                        "{} has unsent rows of producer group {}, but this producer is not in outbox mode. It does not send those"
-                                + " rows, and its messages overtake them. See docs/develop/outbox.md#changing-the-mode",
-                        table.name(),
-                        table.group());
-            }
-        } catch (SQLException e) {
-            LOG.debug("{} was dropped, or cannot be read", table.name(), e);
-        }
-        connection.rollback();
-    }
-
-    /** Describes one mistake; null if there is none. Commits the connection. */
+    /** Returns the mistake that has kept rows waiting longest; null if there is no mistake. Commits the connection. */
     @Nullable
-    String find(Connection connection) throws SQLException {
-        String mixedModes = findMixedModes(connection);
-        String unknownGroup = markUnknownGroups(connection);
+    Mistake find(Connection connection) throws SQLException {
+        Mistake worst = table.schema().hasOutbox() ? findMixedModes(connection) : null;
+        List<String> groups = survey.groups(connection);
+        otherRelays.keySet().retainAll(groups);
+        for (String group : groups) {
+            Mistake mistake = table.isOwnGroup(group) ? null : findMissingRelay(connection, group);
+            if (mistake != null && (worst == null || mistake.oldestAgeMillis > worst.oldestAgeMillis)) {
+                worst = mistake;
+            }
+        }
         connection.commit();
-        return mixedModes != null ? mixedModes : unknownGroup;
+        return worst;
     }
 
     /** A producer is alive if its heartbeat changes between two searches. */
-    private @Nullable String findMixedModes(Connection connection) throws SQLException {
-        Set<String> heartbeats = OutboxTable.query(
-                        connection,
-                        "SELECT name, content FROM " + table.schema().metadataTable() + " WHERE name LIKE ?",
-                        row -> Map.entry(row.getString(1), row.getLong(2)),
-                        "%:" + table.group())
-                .stream()
-                .filter(row -> HeartbeatRows.isOfDefaultMode(row.getKey(), table.group()))
-                .map(Object::toString)
-                .collect(Collectors.toSet());
-        boolean alive = lastHeartbeats != null && !lastHeartbeats.containsAll(heartbeats);
-        lastHeartbeats = heartbeats;
-        return alive
-                ? "another producer of the producer group is not in outbox mode, so its messages can overtake the rows of their"
-                        + " keys. See docs/develop/outbox.md#changing-the-mode"
-                : null;
+    private @Nullable Mistake findMixedModes(Connection connection) throws SQLException {
+        Map<String, Long> before = defaultModeHeartbeats;
+        Map<String, Long> now = survey.heartbeats(connection, table.group(), /* ofDefaultMode= */ true);
+        defaultModeHeartbeats = now;
+        return before == null || before.entrySet().containsAll(now.entrySet())
+                ? null
+                : new Mistake(
+                        "another producer of the producer group is not in outbox mode, so its messages can overtake the rows of their"
+                                + " keys. See docs/develop/outbox.md#changing-the-mode",
+                        0);
     }
 
-    private @Nullable String markUnknownGroups(Connection connection) throws SQLException {
-        String error = null;
-        for (String group : table.groups(connection, MAX_GROUPS)) {
-            OutboxTable rows = new OutboxTable(table.schema(), group);
-            if (!group.equals(table.group()) && !Turn.existsFor(connection, rows)) {
-                error = OutboxTable.storable("rows have the producer_group '" + group
-                        + "', but no producer of that name has run in outbox mode");
-                rows.showError(connection, error, MAX_MARKED_ROWS);
-            }
+    private @Nullable Mistake findMissingRelay(Connection connection, String group) throws SQLException {
+        OutboxTable rows = new OutboxTable(table.schema(), group);
+        boolean hasEverRun = Turn.existsFor(connection, rows);
+        if (hasEverRun && mayHaveLiveRelay(connection, group)) {
+            return null;
         }
-        return error;
+        String error = OutboxTable.storable("rows have the producer_group '" + group
+                + "', but no producer of that name " + (hasEverRun ? "runs" : "has run")
+                + " in outbox mode. See docs/reference/outbox-table.md#rows-without-a-relay");
+        if (!hasEverRun && table.schema().hasOutbox()) {
+            rows.showError(connection, error, MAX_MARKED_ROWS);
+        }
+        return new Mistake(error, survey.backlog(connection, group).oldestAgeMillis());
+    }
+
+    /** Watches the heartbeats for a change, so that no two clocks need to agree. */
+    private boolean mayHaveLiveRelay(Connection connection, String group) throws SQLException {
+        long now = ClientRuntime.monotonicMillis();
+        Heartbeats known = otherRelays.get(group);
+        Map<String, Long> times = survey.relayHeartbeats(connection, group);
+        if (known == null || !known.times.entrySet().containsAll(times.entrySet())) {
+            known = new Heartbeats(times, now);
+            otherRelays.put(group, known);
+        }
+        return now - known.unchangedSinceMillis < SILENCE_MILLIS;
     }
 }

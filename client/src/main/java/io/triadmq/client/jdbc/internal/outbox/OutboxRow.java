@@ -19,4 +19,9 @@ record OutboxRow(
         String messageId,
         @Nullable Message message,
         @Nullable String problem,
-        @Nullable String lastError) {}
+        @Nullable String lastError) {
+    /** Whether an operator has changed the topic or the key of this held row. */
+    boolean isHeldUnderOldKey() {
+        return heldKey != 0 && heldKey != orderKey;
+    }
+}

@@ -24,20 +24,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the SQL on one producer group's rows of the outbox table. Thread-safe. Only {@link #ensureExists} ends a transaction.
  *
- * <p>No query takes a lock. InnoDB's locking reads use no snapshot, so they could return a key's second row without its first.
+ * <p>No query of a round takes a lock. InnoDB's locking reads use no snapshot, so they could return a key's second row without its first.
  */
 public final class OutboxTable {
-    /** A row in a listing, without its content. */
-    record Entry(long id, long heldKey, long bytes, boolean hasError) {}
+    /**
+     * A row in a listing, without its content.
+     *
+     * @param suspect see {@link SequenceRestart#suspectCondition}
+     */
+    record Entry(long id, long heldKey, long bytes, boolean hasError, boolean suspect) {}
 
     /** The rows of a round, and whether the producer group has any held row. One query gives both, which saves a round trip. */
     record ReadResult(List<OutboxRow> rows, boolean groupHasHeldRows) {}
 
     /** Holds a row. The error is null if the row only waits for an earlier one. */
     record Hold(OutboxRow row, @Nullable String error) {}
-
-    /** The number of rows, the number of held rows among them, and the age of the oldest row. */
-    public record Counts(long rows, long heldRows, long oldestAgeMillis) {}
 
     /** The select list of {@link #preferIndexes}. */
     static final String PREFER_INDEXES =
@@ -49,7 +50,10 @@ public final class OutboxTable {
     /** Bounds the cost of a search for held keys, each of which may have millions of rows. */
     private static final int HELD_ROWS_PER_QUERY = 100;
 
-    private static final String INDEX_ORDER = " ORDER BY producer_group, held_key, id LIMIT ";
+    /** Bounds the cost of the search for changed rows, which each round runs while any row is held. */
+    private static final int CHECKED_HELD_ROWS = 500;
+
+    static final String INDEX_ORDER = " ORDER BY producer_group, held_key, id LIMIT ";
 
     private final Schema schema;
     private final String group;
@@ -80,6 +84,15 @@ public final class OutboxTable {
         return name;
     }
 
+    String fromIndex() {
+        return fromIndex;
+    }
+
+    /** MySQL ignores trailing spaces when it compares, and some collations ignore case. A listing includes such rows. */
+    boolean isOwnGroup(String value) {
+        return postgres ? value.equals(group) : value.stripTrailing().equalsIgnoreCase(group);
+    }
+
     /** Creates the table if it is missing and may be created. Throws unless the relay can use the table. */
     void ensureExists(Connection connection, boolean mayCreate) throws SQLException {
         try {
@@ -99,10 +112,11 @@ public final class OutboxTable {
 
     /** Checks the columns, the rights and the sequence, and changes no row. */
     private void verify(Connection connection) throws SQLException {
+        preferIndexes(connection);
         String noRow = " WHERE id BETWEEN 1 AND 0";
         Statements.text(
                 connection,
-                "SELECT " + String.join(", ", RowFormat.WRITTEN_COLUMNS) + ", created_at" + fromIndex + noRow);
+                "SELECT " + String.join(", ", RowFormat.WRITTEN_COLUMNS) + ", created_at" + fromIndex + " WHERE 1 = 0");
         Statements.update(connection, "UPDATE " + name + " SET held_key = 0, last_error = NULL" + noRow);
         Statements.update(connection, "DELETE FROM " + name + noRow);
         Long cache = postgres
@@ -137,12 +151,24 @@ public final class OutboxTable {
                         .collect(Collectors.joining("", "CAST(octet_length(body) AS BIGINT)", ""));
         return query(
                 connection,
-                "SELECT id, held_key, " + bytes + ", octet_length(last_error)" + fromIndex
+                "SELECT id, held_key, " + bytes + ", octet_length(last_error), "
+                        + (postgres ? SequenceRestart.suspectCondition(name) : "FALSE") + fromIndex
                         + " WHERE producer_group = ? AND held_key BETWEEN ? AND ?" + INDEX_ORDER + limit,
-                row -> new Entry(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4) > 0),
+                row -> new Entry(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4) > 0, row.getBoolean(5)),
                 group,
                 fromKey,
                 toKey);
+    }
+
+    /** Returns the id of the first ready or held row; null if there is none. */
+    @Nullable
+    Long firstId(Connection connection, RowQueue.Kind kind) throws SQLException {
+        preferIndexes(connection);
+        String heldKey = kind == RowQueue.Kind.READY ? " BETWEEN 0 AND 0" : " > 0";
+        return Statements.number(
+                connection,
+                "SELECT id" + fromIndex + " WHERE producer_group = ? AND held_key" + heldKey + INDEX_ORDER + 1,
+                group);
     }
 
     /** Reads the listed rows in their order, except those that were deleted, held or given to another producer group since. */
@@ -158,8 +184,7 @@ public final class OutboxTable {
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
                     groupHasHeldRows |= rows.getLong("first_held_key") > 0;
-                    // MySQL ignores trailing spaces when it compares, so the listing includes such rows.
-                    if (rows.getString("producer_group").stripTrailing().equalsIgnoreCase(group)) {
+                    if (isOwnGroup(rows.getString("producer_group"))) {
                         OutboxRow row = format.read(rows);
                         found.put(row.id(), row);
                     }
@@ -194,6 +219,32 @@ public final class OutboxTable {
             }
         }
         return held;
+    }
+
+    /** Returns the ids of those among the first held rows whose topic or key an operator has changed. */
+    List<Long> heldUnderOldKeys(Connection connection, RowFormat format) throws SQLException {
+        return query(
+                        connection,
+                        "SELECT " + format.keySelectList() + fromIndex + " WHERE producer_group = ? AND held_key > 0"
+                                + INDEX_ORDER + CHECKED_HELD_ROWS,
+                        row -> Map.entry(row.getLong("id"), row.getLong("held_key") != RowFormat.orderKeyOf(row)),
+                        group)
+                .stream()
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Makes held rows ready again. The caller has both turns. */
+    void release(Connection connection, List<Long> ids) throws SQLException {
+        try (PreparedStatement update =
+                connection.prepareStatement("UPDATE " + name + " SET held_key = 0, last_error = NULL WHERE id = ?")) {
+            for (long id : ids) {
+                update.setLong(1, id);
+                update.addBatch();
+            }
+            update.executeBatch();
+        }
     }
 
     /** Deletes the rows, and throws if another transaction has deleted any of them. */
@@ -244,52 +295,28 @@ public final class OutboxTable {
         return error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)).replaceAll("[^ -~]", "?");
     }
 
-    Counts count(Connection connection) throws SQLException {
+    /** Reads all rows of the producer group, so only an application's own call may run it. */
+    long count(Connection connection) throws SQLException {
         return query(
                         connection,
-                        "SELECT count(*), count(nullif(held_key, 0)), min(created_at), " + nowMillis() + fromIndex
-                                + " WHERE producer_group = ?",
-                        row -> new Counts(
-                                row.getLong(1),
-                                row.getLong(2),
-                                row.getLong(1) == 0 ? 0 : Math.max(0, row.getLong(4) - row.getLong(3))),
+                        "SELECT count(*)" + fromIndex + " WHERE producer_group = ?",
+                        row -> row.getLong(1),
                         group)
                 .get(0);
     }
 
-    /** Returns the id and the error of one held row; null if no row has an error. */
-    @Nullable
-    String describeHeldRow(Connection connection) throws SQLException {
-        return Statements.text(
-                connection,
-                "SELECT concat('row ', id, ': ', last_error)" + fromIndex
-                        + " WHERE producer_group = ? AND held_key > 0 AND last_error IS NOT NULL" + INDEX_ORDER + 1,
-                group);
-    }
-
-    /** Returns the first producer groups that have rows, with one index lookup for each. */
-    List<String> groups(Connection connection, int limit) throws SQLException {
-        List<String> groups = new ArrayList<>();
-        String select = "SELECT producer_group" + fromIndex;
-        String next = Statements.text(connection, select + INDEX_ORDER + 1);
-        while (next != null && groups.size() < limit) {
-            groups.add(next);
-            next = Statements.text(connection, select + " WHERE producer_group > ?" + INDEX_ORDER + 1, next);
-        }
-        return groups;
-    }
-
-    /** Writes an error into the first rows that have none, without holding them. */
+    /** Writes an error into those of the first rows that have none, without holding them. Skips rows that another session locks. */
     void showError(Connection connection, String error, int limit) throws SQLException {
-        String select =
-                "SELECT id" + fromIndex + " WHERE producer_group = ? AND last_error IS NULL" + INDEX_ORDER + limit;
-        for (long id : query(connection, select, row -> row.getLong(1), group)) {
-            Statements.update(connection, "UPDATE " + name + " SET last_error = ? WHERE id = ?", error, id);
+        String lock = "SELECT id FROM " + name + " WHERE id = ? FOR UPDATE SKIP LOCKED";
+        for (Entry entry : list(connection, 0, 0, limit)) {
+            if (!entry.hasError && Statements.number(connection, lock, entry.id) != null) {
+                Statements.update(connection, "UPDATE " + name + " SET last_error = ? WHERE id = ?", error, entry.id);
+            }
         }
     }
 
     /** The database's clock, as in the default of {@code created_at}. */
-    private String nowMillis() {
+    String nowMillis() {
         return switch (schema.dialect()) {
             case POSTGRESQL -> "CAST(extract(epoch FROM clock_timestamp()) * 1000 AS BIGINT)";
             case MYSQL, MARIADB -> "timestampdiff(MICROSECOND, '1970-01-01', utc_timestamp(3)) DIV 1000";
@@ -300,13 +327,15 @@ public final class OutboxTable {
     }
 
     private String isAnyOf(Collection<Long> values) {
-        return postgres ? " = ANY(CAST(? AS bigint[]))" : " IN (?" + ", ?".repeat(values.size() - 1) + ")";
+        return postgres
+                ? " = ANY(CAST(? AS bigint[]))"
+                : " IN (?" + ", ?".repeat(Statements.padded(values).size() - 1) + ")";
     }
 
     private Object[] parameters(Connection connection, Collection<Long> values) throws SQLException {
         return postgres
                 ? new Object[] {connection.createArrayOf("int8", values.toArray(Long[]::new))}
-                : values.toArray();
+                : Statements.padded(values).toArray();
     }
 
     private Object[] groupAndParameters(Connection connection, Collection<Long> values) throws SQLException {

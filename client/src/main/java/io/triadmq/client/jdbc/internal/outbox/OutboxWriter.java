@@ -5,28 +5,39 @@ import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.Tracing;
 import io.triadmq.client.internal.batch.CallTraces;
+import io.triadmq.client.internal.sql.SqlDialect;
+import io.triadmq.client.jdbc.internal.database.ServerInfo;
+import io.triadmq.client.jdbc.internal.database.ServerInfoQuery;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.GuardedTracing;
 import io.triadmq.protocol.message.UniqueKeys;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Inserts a transaction's messages into the outbox table, with one round trip and without a broker. Thread-safe. */
+/** Inserts a transaction's messages into the outbox table, without a broker. Thread-safe. */
 final class OutboxWriter {
     private final OutboxTable table;
     private final RowFormat format;
     private final UniqueKeys ids;
     private final String clientId;
     private final @Nullable Tracing tracing;
+    private final ServerInfoQuery serverInfo;
     private final String insert;
+    private final String insertReturningServer;
 
-    OutboxWriter(OutboxTable table, RowFormat format, ClientRuntime runtime, @Nullable Tracing tracing) {
+    OutboxWriter(
+            OutboxTable table,
+            RowFormat format,
+            ServerInfoQuery serverInfo,
+            ClientRuntime runtime,
+            @Nullable Tracing tracing) {
         this.table = table;
         this.format = format;
         this.ids = new UniqueKeys(
@@ -36,8 +47,25 @@ final class OutboxWriter {
                 new SecureRandom());
         this.clientId = runtime.clientId();
         this.tracing = GuardedTracing.of(tracing);
-        this.insert = "INSERT INTO " + table.name() + " (" + String.join(", ", RowFormat.WRITTEN_COLUMNS)
-                + ") VALUES (?" + ", ?".repeat(RowFormat.WRITTEN_COLUMNS.size() - 1) + ")";
+        this.serverInfo = serverInfo;
+        this.insert = "INSERT INTO " + table.name() + format.insertedValues();
+        this.insertReturningServer = insert + " RETURNING " + serverInfo.columns();
+    }
+
+    /** As {@link #write}, and returns the server and the tables that got the rows. */
+    ServerInfo writeAndIdentify(Connection connection, List<Message> messages) throws SQLException {
+        if (messages.size() > 1 || table.schema().dialect() != SqlDialect.POSTGRESQL) {
+            write(connection, messages);
+            return serverInfo.read(connection);
+        }
+        // The transaction holds its row locks, so the usual case takes only one round trip.
+        try (PreparedStatement statement = connection.prepareStatement(insertReturningServer)) {
+            bind(statement, messages.get(0));
+            try (ResultSet row = statement.executeQuery()) {
+                // A trigger that redirects the row returns none.
+                return row.next() ? serverInfo.parse(connection, row) : serverInfo.read(connection);
+            }
+        }
     }
 
     /**
@@ -61,7 +89,7 @@ final class OutboxWriter {
 
     private void bind(PreparedStatement statement, Message message) throws SQLException {
         String id = CallTraces.inTraceOfSender(message, () -> accept(message));
-        RowFormat.bind(statement, table.group(), id, message);
+        format.bind(statement, table.group(), id, message);
     }
 
     /** Traces and validates the message, and returns its new id. */

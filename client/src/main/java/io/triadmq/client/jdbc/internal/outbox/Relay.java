@@ -7,8 +7,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,10 @@ final class Relay {
     /** How much longer than the send timeout a round may leave its database session idle. */
     private static final Duration IDLE_MARGIN = Duration.ofSeconds(5);
 
+    private static final String TURN_TAKEN =
+            "the relay's turn stays taken: another database session locks it, such as that of a frozen"
+                    + " instance. See docs/reference/outbox-table.md#a-turn-that-stays-taken";
+
     private final OutboxTable table;
     private final RowFormat format;
     private final RelayTransactions transactions;
@@ -35,6 +41,12 @@ final class Relay {
     private final RowQueue.Kind kind;
     private final RowQueue queue;
     private final Turn turn;
+    private final RelayPermit permit;
+    private final SequenceRestart sequenceRestart;
+    private final StallDetector stalls;
+
+    /** Why the last round did not run; null if it ran, or if the wait is still normal. */
+    private @Nullable String problem;
 
     /** The errors that have made the last rounds roll back, by row id. The next round holds those rows, and sends the others. */
     private final Map<Long, String> knownErrors = new HashMap<>();
@@ -44,26 +56,32 @@ final class Relay {
             RowFormat format,
             RelayTransactions transactions,
             Destinations destinations,
+            RelayPermit permit,
             RowQueue.Kind kind) {
         this.table = table;
         this.format = format;
         this.transactions = transactions;
         this.destinations = destinations;
+        this.permit = permit;
         this.kind = kind;
+        this.sequenceRestart = new SequenceRestart(table);
+        this.stalls = new StallDetector(table, kind);
         this.queue = new RowQueue(table, kind);
         this.turn = new Turn(table, kind, transactions.producer().sendTimeout().plus(IDLE_MARGIN));
     }
 
     /** Runs one round, and returns the number of sent rows, or {@link #BUSY}. Ends the connection's transaction. */
     int runRound(Connection connection) throws SQLException {
+        problem = null;
         if (!transactions.hasRoom()) {
-            return BUSY;
+            return waitBecause(connection, "the brokers have not confirmed the commits of earlier rounds");
         }
         int sent = BUSY;
         try {
-            if (turn.tryTake(connection)) {
-                List<OutboxTable.Entry> entries = queue.next(connection);
-                sent = entries.isEmpty() ? 0 : relay(connection, entries);
+            Long version = turn.tryTake(connection);
+            sent = version == null ? waitBecause(connection, TURN_TAKEN) : runWithTurn(connection, version);
+            if (sent != BUSY) {
+                stalls.roundRan();
             }
             return sent;
         } finally {
@@ -78,13 +96,58 @@ final class Relay {
         }
     }
 
-    private int relay(Connection connection, List<OutboxTable.Entry> entries) throws SQLException {
+    private int waitBecause(Connection connection, String cause) throws SQLException {
+        problem = stalls.roundMissed(connection) ? cause : null;
+        return BUSY;
+    }
+
+    private int runWithTurn(Connection connection, long version) throws SQLException {
+        OptionalLong suspect = queue.refill(connection, version);
+        List<OutboxTable.Entry> entries = queue.next();
+        if (entries.isEmpty()) {
+            return 0;
+        }
+        problem = permit.check(connection);
+        if (problem != null) {
+            return BUSY;
+        }
+        List<Long> older =
+                suspect.isPresent() ? sequenceRestart.findOlderRows(connection, suspect.getAsLong()) : List.of();
+        if (!older.isEmpty()) {
+            return repairOrder(connection, locked -> sequenceRestart.moveToFront(locked, older));
+        }
         OutboxTable.ReadResult read = table.read(connection, entries, format);
         boolean mayFollowHeldRows = kind == RowQueue.Kind.READY && read.groupHasHeldRows();
+        // A held row with a corrected topic or key does not hold back the later rows of its new key.
+        List<Long> corrected = mayFollowHeldRows
+                ? table.heldUnderOldKeys(connection, format)
+                : read.rows().stream()
+                        .filter(OutboxRow::isHeldUnderOldKey)
+                        .map(OutboxRow::id)
+                        .toList();
+        if (!corrected.isEmpty()) {
+            return repairOrder(connection, locked -> table.release(locked, corrected));
+        }
         Set<Long> heldKeys = mayFollowHeldRows ? table.heldKeysAmong(connection, read.rows()) : Set.of();
+        return send(connection, entries, read.rows(), heldKeys);
+    }
+
+    /** Runs a change of the rows' order instead of a round. */
+    private int repairOrder(Connection connection, RelayConnection.Action repair) throws SQLException {
+        if (!turn.tryTakeBoth(connection)) {
+            return waitBecause(connection, TURN_TAKEN);
+        }
+        repair.run(connection);
+        connection.commit();
+        stalls.roundRan();
+        return BUSY;
+    }
+
+    private int send(Connection connection, List<OutboxTable.Entry> entries, List<OutboxRow> rows, Set<Long> heldKeys)
+            throws SQLException {
         try (RelayTransactions.Open transaction = transactions.begin(connection)) {
             Round round = new Round(transaction, destinations, kind);
-            round.send(read.rows(), heldKeys, knownErrors);
+            round.send(rows, heldKeys, knownErrors);
             knownErrors.clear();
             queue.adaptRoundSize(round.timedOut());
             if (!round.mayCommit()) {
@@ -102,6 +165,11 @@ final class Relay {
             queue.remove(finished, round.failedKeys());
             return round.stored().size();
         }
+    }
+
+    @Nullable
+    String problem() {
+        return problem;
     }
 
     /** Whether the relay knows of further rows. */

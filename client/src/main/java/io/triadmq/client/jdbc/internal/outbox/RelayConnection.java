@@ -25,6 +25,18 @@ final class RelayConnection implements AutoCloseable {
         T run(Connection connection) throws SQLException;
     }
 
+    interface Action {
+        void run(Connection connection) throws SQLException;
+    }
+
+    /** As {@link #call}, without a result. */
+    void run(Action action) throws SQLException {
+        boolean unused = call(connection -> {
+            action.run(connection);
+            return true;
+        });
+    }
+
     /** Runs the step at READ COMMITTED, and rolls back the work that the step has not committed. */
     <T> T call(Step<T> step) throws SQLException {
         ConnectionLease lease = kept != null ? kept : ConnectionLease.readCommitted(source);

@@ -4,6 +4,7 @@ import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 final class RelayThreads {
     private static final Logger LOG = LoggerFactory.getLogger(RelayThreads.class);
 
-    private static final long POLL_MILLIS = 250;
+    private static final long OUTAGE_MILLIS = 250;
+    private static final long UPKEEP_MILLIS = 1_000;
     private static final long RETRY_MILLIS = 1_000;
     private static final long BUSY_MILLIS = 20;
 
@@ -40,7 +42,9 @@ final class RelayThreads {
     private final Relay ready;
     private final Relay held;
     private final Destinations destinations;
+    private final RelayPermit permit;
     private final OutboxMonitor monitor;
+    private final long shortestPollMillis;
     private final Thread relayThread = DaemonThreads.named("triad-outbox-relay").newThread(this::relay);
 
     /** Has a permit if the table may have rows that the relay has not listed. An interrupt would close an embedded database's file. */
@@ -50,17 +54,27 @@ final class RelayThreads {
     private volatile @Nullable Thread retryThread;
     private volatile boolean stopped;
 
-    /** Owned by the relay's thread. */
-    private long pollMillis = POLL_MILLIS;
+    /** The latest answer of {@link RelayPermit#refresh}. */
+    private volatile @Nullable String refusal;
+
+    private volatile boolean hasHeldRows;
+
+    // Owned by the relay's thread.
+    private long pollMillis;
+    private long upkeepDueMillis = Long.MIN_VALUE;
 
     RelayThreads(
-            OutboxTable table,
             DataSource database,
             Relay ready,
             Relay held,
             Destinations destinations,
-            OutboxMonitor monitor) {
-        this.table = table;
+            RelayPermit permit,
+            OutboxMonitor monitor,
+            Duration pollInterval) {
+        this.table = monitor.table();
+        this.permit = permit;
+        this.shortestPollMillis = pollInterval.toMillis();
+        this.pollMillis = shortestPollMillis;
         this.database = database;
         this.ready = ready;
         this.held = held;
@@ -97,7 +111,11 @@ final class RelayThreads {
 
     private void step(RelayConnection connection) throws SQLException, InterruptedException {
         if (monitor.isDue()) {
-            if (connection.call(monitor::measure).heldRows() > 0) {
+            monitor.measure(connection);
+        }
+        if (refusal != null || ClientRuntime.monotonicMillis() >= upkeepDueMillis) {
+            connection.run(this::upkeep);
+            if (hasHeldRows) {
                 startRetries();
             } else if (!ready.isInPass()) {
                 destinations.forgetTimeouts(); // Another process may have sent the held rows.
@@ -105,8 +123,13 @@ final class RelayThreads {
         }
         String outage = destinations.outage();
         if (outage != null) {
-            monitor.reportRelay(monitor.counts().rows() > 0 ? outage : null);
-            pause(POLL_MILLIS);
+            monitor.reportRelay(monitor.status().rows() != 0 ? outage : null);
+            pause(OUTAGE_MILLIS);
+            return;
+        }
+        if (refusal != null) {
+            monitor.reportRelay(refusal);
+            pause(OUTAGE_MILLIS);
             return;
         }
         if (ready.isInPass() || wakeUps.tryAcquire(pollMillis, TimeUnit.MILLISECONDS) || connection.call(this::poll)) {
@@ -118,15 +141,24 @@ final class RelayThreads {
                 pause(Math.min(sent, MAX_LINGER_MILLIS));
             }
         }
-        monitor.reportRelay(null);
+        monitor.reportRelay(ready.problem());
+    }
+
+    private void upkeep(Connection connection) throws SQLException {
+        refusal = permit.refresh(connection);
+        hasHeldRows = table.firstId(connection, RowQueue.Kind.HELD) != null;
+        upkeepDueMillis = ClientRuntime.monotonicMillis() + UPKEEP_MILLIS;
+    }
+
+    private boolean maySend() {
+        return destinations.outage() == null && refusal == null;
     }
 
     /** Returns whether the table has a ready row. It takes no lock, so an idle relay writes nothing. */
     private boolean poll(Connection connection) throws SQLException {
-        table.preferIndexes(connection);
         long start = ClientRuntime.monotonicMillis();
-        boolean found = !table.list(connection, 0, 0, 1).isEmpty();
-        pollMillis = pauseAfter(ClientRuntime.monotonicMillis() - start, POLL_MILLIS);
+        boolean found = table.firstId(connection, RowQueue.Kind.READY) != null;
+        pollMillis = pauseAfter(ClientRuntime.monotonicMillis() - start, shortestPollMillis);
         return found;
     }
 
@@ -151,14 +183,15 @@ final class RelayThreads {
                 boolean progress = false;
                 try {
                     progress = runPass(held, connection, /* awaitsTurn= */ false);
-                    monitor.reportRetry(null);
+                    monitor.reportRetry(held.problem());
                 } catch (SQLException | RuntimeException | Error e) {
                     monitor.reportRetry(describe(e));
                 }
                 if (!progress) {
                     pause(pauseAfter(ClientRuntime.monotonicMillis() - start, RETRY_MILLIS));
                 }
-            } while (closing.getCount() > 0 && monitor.counts().heldRows() > 0);
+            } while (closing.getCount() > 0 && hasHeldRows);
+            monitor.reportRetry(null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -168,12 +201,12 @@ final class RelayThreads {
     private boolean runPass(Relay relay, RelayConnection connection, boolean awaitsTurn)
             throws SQLException, InterruptedException {
         boolean progress = false;
-        while (!stopped && destinations.outage() == null) {
+        while (!stopped && maySend()) {
             int sent = connection.call(relay::runRound);
             progress |= sent > 0;
-            if (sent == Relay.BUSY && (awaitsTurn || relay.isInPass())) {
+            if (sent == Relay.BUSY && relay.problem() == null && (awaitsTurn || relay.isInPass())) {
                 TimeUnit.MILLISECONDS.sleep(BUSY_MILLIS);
-            } else if (!relay.isInPass()) {
+            } else if (sent == Relay.BUSY || !relay.isInPass()) {
                 break;
             }
         }
@@ -186,8 +219,10 @@ final class RelayThreads {
             long outageDeadline = ClientRuntime.monotonicMillis() + CLOSE_OUTAGE_MILLIS;
             // The first pass may use a listing from before the last commit.
             for (int pass = 0; pass < 2 && !stopped && connection.call(this::poll); pass++) {
-                while (!stopped && destinations.outage() != null && ClientRuntime.monotonicMillis() < outageDeadline) {
-                    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                connection.run(this::upkeep);
+                while (!stopped && !maySend() && ClientRuntime.monotonicMillis() < outageDeadline) {
+                    TimeUnit.MILLISECONDS.sleep(OUTAGE_MILLIS);
+                    connection.run(this::upkeep);
                 }
                 runPass(ready, connection, /* awaitsTurn= */ true);
             }
@@ -195,10 +230,13 @@ final class RelayThreads {
             if (retrying != null) {
                 retrying.join();
             }
-            if (!stopped
-                    && connection.call(monitor::measure).heldRows() > 0
-                    && runPass(held, connection, /* awaitsTurn= */ false)) {
-                connection.call(monitor::measure);
+            if (!stopped) {
+                connection.run(this::upkeep);
+                if (hasHeldRows) {
+                    runPass(held, connection, /* awaitsTurn= */ false);
+                }
+                connection.run(permit::close);
+                monitor.measure(connection);
             }
         } catch (SQLException | RuntimeException e) {
             monitor.reportRelay(describe(e));
@@ -224,7 +262,7 @@ final class RelayThreads {
             Thread.currentThread().interrupt();
         }
         stopped = true;
-        if (relayThread.isAlive() || monitor.counts().rows() > 0) {
+        if (relayThread.isAlive() || monitor.status().rows() != 0) {
             LOG.warn(
                     "a producer of group {} closes before {} is empty; another producer in outbox mode will send the rows",
                     table.group(),

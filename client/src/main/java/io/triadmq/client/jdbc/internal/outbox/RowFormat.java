@@ -20,8 +20,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,10 @@ final class RowFormat {
             "cancels",
             "properties");
 
+    /** The written columns that can hold any character. */
+    private static final Set<String> FREE_TEXTS =
+            Set.of("sharding_key", "tag", "index_keys", "message_name", "properties");
+
     /** The relay's transaction and the brokers add properties, which need the remaining bytes. */
     private static final int MAX_PROPERTY_BYTES = MessageRecord.MAX_PROPERTIES_BYTES - 1_024;
 
@@ -57,8 +63,10 @@ final class RowFormat {
     private static final long FNV_PRIME = 0x100000001b3L;
 
     private final int maxMessageBytes;
+    private final TextColumns texts;
 
-    RowFormat(int maxMessageBytes) {
+    RowFormat(int maxMessageBytes, TextColumns texts) {
+        this.texts = texts;
         this.maxMessageBytes = maxMessageBytes;
     }
 
@@ -90,7 +98,15 @@ final class RowFormat {
         return "the properties have more than " + MAX_PROPERTY_BYTES + " bytes, with the tag and the keys";
     }
 
-    static void bind(PreparedStatement insert, String group, String messageId, Message message) throws SQLException {
+    /** Returns the columns and the VALUES clause of the INSERT for {@link #bind}. */
+    String insertedValues() {
+        return " (" + String.join(", ", WRITTEN_COLUMNS) + ") VALUES "
+                + WRITTEN_COLUMNS.stream()
+                        .map(column -> FREE_TEXTS.contains(column) ? texts.placeholder() : "?")
+                        .collect(Collectors.joining(", ", "(", ")"));
+    }
+
+    void bind(PreparedStatement insert, String group, String messageId, Message message) throws SQLException {
         Map<String, String> rest = new LinkedHashMap<>(message.properties());
         int column = 1;
         insert.setString(column++, group);
@@ -103,7 +119,8 @@ final class RowFormat {
             String text = rest.get(name);
             // PostgreSQL cannot store U+0000 in a text. Such a value stays among the properties, where JSON escapes it.
             boolean hasNul = text != null && text.indexOf(0) >= 0;
-            insert.setString(column++, text != null && hasNul ? text.replace('\0', '?') : rest.remove(name));
+            insert.setString(
+                    column++, texts.parameter(text != null && hasNul ? text.replace('\0', '?') : rest.remove(name)));
         }
         for (String name : List.of(
                 PropertyName.PRIORITY,
@@ -114,7 +131,7 @@ final class RowFormat {
             insert.setObject(column++, number == null ? null : Long.valueOf(number), Types.BIGINT);
         }
         insert.setBoolean(column++, rest.remove(PropertyName.CANCELS_NAME) != null);
-        insert.setString(column, rest.isEmpty() ? null : toJson(rest));
+        insert.setString(column, rest.isEmpty() ? null : texts.parameter(toJson(rest)));
     }
 
     private static String toJson(Map<String, String> properties) {
@@ -138,16 +155,28 @@ final class RowFormat {
 
     /** Returns the select list for {@link #read}. It leaves out values that are too large, so that no row can fill the heap. */
     String selectList(String nowMillis) {
-        return "id, producer_group, held_key, last_error, message_id, topic, flag, sharding_key, tag, index_keys, message_name,"
+        return keySelectList() + ", producer_group, last_error, flag, " + selectTexts("message_id", "tag", "index_keys")
+                + ","
                 + " priority, delay_millis, deliver_at, delay_level, cancels, created_at, octet_length(body) AS body_bytes,"
                 + " CASE WHEN octet_length(body) <= " + maxMessageBytes + " THEN body END AS small_body,"
-                + " substr(properties, 1, " + (MAX_JSON_CHARS + 1) + ") AS properties_start,"
+                + " " + texts.select("substr(properties, 1, " + (MAX_JSON_CHARS + 1) + ")") + " AS properties,"
                 + " CASE WHEN delay_millis IS NOT NULL THEN " + nowMillis + " END AS now_millis";
+    }
+
+    /** Returns the select list for {@link #orderKeyOf}, and the held key. */
+    String keySelectList() {
+        return "id, held_key, " + selectTexts("topic", "sharding_key", "message_name");
+    }
+
+    private String selectTexts(String... columns) {
+        return Stream.of(columns)
+                .map(column -> texts.select(column) + " AS " + column)
+                .collect(Collectors.joining(", "));
     }
 
     OutboxRow read(ResultSet row) throws SQLException {
         long heldKey = row.getLong("held_key");
-        String messageId = text(row, "message_id");
+        String messageId = TextColumns.read(row, "message_id");
         Message message = null;
         String problem;
         try {
@@ -163,7 +192,7 @@ final class RowFormat {
         return new OutboxRow(
                 row.getLong("id"),
                 heldKey,
-                heldKey != 0 ? heldKey : orderKeyOf(row),
+                orderKeyOf(row),
                 messageId,
                 problem == null ? message : null,
                 problem,
@@ -171,10 +200,10 @@ final class RowFormat {
     }
 
     /** Held rows store this hash, so it must never change. A row without a name or a sharding key has an order key of its own. */
-    private static long orderKeyOf(ResultSet row) throws SQLException {
-        String name = text(row, "message_name");
-        String key = name.isEmpty() ? text(row, "sharding_key") : name;
-        String identity = key.isEmpty() ? Long.toString(row.getLong("id")) : text(row, "topic") + " " + key;
+    static long orderKeyOf(ResultSet row) throws SQLException {
+        String name = TextColumns.read(row, "message_name");
+        String key = name.isEmpty() ? TextColumns.read(row, "sharding_key") : name;
+        String identity = key.isEmpty() ? Long.toString(row.getLong("id")) : TextColumns.read(row, "topic") + " " + key;
         long hash = FNV_OFFSET;
         for (byte each : identity.getBytes(UTF_8)) {
             hash = (hash ^ Byte.toUnsignedInt(each)) * FNV_PRIME;
@@ -187,7 +216,7 @@ final class RowFormat {
         if (body == null) {
             throw new IllegalArgumentException(bodyTooLarge(row.getLong("body_bytes")));
         }
-        Map<String, String> properties = parseProperties(text(row, "properties_start"));
+        Map<String, String> properties = parseProperties(text(row, "properties"));
         String keys = Objects.requireNonNullElse(properties.remove(PropertyName.KEYS), text(row, "index_keys"));
         String name = text(row, "message_name");
         Message message;
@@ -262,7 +291,7 @@ final class RowFormat {
     }
 
     private static String text(ResultSet row, String column) throws SQLException {
-        return Objects.requireNonNullElse(row.getString(column), "");
+        return TextColumns.readValid(row, column);
     }
 
     private static @Nullable Long number(ResultSet row, String column) throws SQLException {

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -38,16 +39,36 @@ final class RowQueue {
     /** The pass has finished with all held keys up to this one. */
     private long passedKey;
 
+    /** The turn's version when the rows were listed. */
+    private long listedVersion;
+
     RowQueue(OutboxTable table, Kind kind) {
         this.table = table;
         this.kind = kind;
     }
 
-    /** Returns the rows for the next round. The caller has the turn. */
-    List<OutboxTable.Entry> next(Connection connection) throws SQLException {
-        if (listed.isEmpty()) {
-            list(connection);
+    /**
+     * Lists rows, unless the last listing is still valid and has some left. The caller has the turn, with this version.
+     *
+     * @return the lowest id in a new listing that hints at a {@link SequenceRestart}
+     */
+    OptionalLong refill(Connection connection, long version) throws SQLException {
+        if (version != listedVersion) {
+            listedVersion = version;
+            reset();
         }
+        if (!listed.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        list(connection);
+        return listed.stream()
+                .filter(OutboxTable.Entry::suspect)
+                .mapToLong(OutboxTable.Entry::id)
+                .min();
+    }
+
+    /** Returns the rows for the next round. */
+    List<OutboxTable.Entry> next() {
         List<OutboxTable.Entry> round = new ArrayList<>();
         Set<Long> retriedKeys = new HashSet<>();
         long bytes = 0;

@@ -5,6 +5,8 @@ import io.triadmq.client.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,12 +14,16 @@ import org.jspecify.annotations.Nullable;
  * lock, so the brokers deliver the rounds in commit order. The lock ends with the transaction, and so works behind PgBouncer.
  *
  * <p>A frozen process would keep the lock. The database therefore ends a session that has the turn and stays idle for too long.
- * Its round then rolls back. Not thread-safe.
+ * Its round then rolls back.
+ *
+ * <p>The row's content is the <i>version</i> of the rows' order. An operator or a relay that changes the order takes both turns and
+ * raises their versions. Each relay then drops its listing. Not thread-safe.
  */
 final class Turn {
     private final SqlDialect dialect;
     private final String table;
     private final String rowName;
+    private final List<String> bothRowNames;
     private final Duration idleTimeout;
 
     /** The session's own {@code wait_timeout} on MySQL and MariaDB, while this class has replaced it. */
@@ -27,11 +33,33 @@ final class Turn {
         this.dialect = outbox.schema().dialect();
         this.table = outbox.schema().metadataTable();
         this.rowName = rowName(kind, outbox.group());
+        this.bothRowNames = rowNames(outbox);
         this.idleTimeout = idleTimeout;
     }
 
     private static String rowName(RowQueue.Kind kind, String group) {
         return (kind == RowQueue.Kind.READY ? "outbox:" : "outbox-held:") + group;
+    }
+
+    private static List<String> rowNames(OutboxTable outbox) {
+        return Stream.of(RowQueue.Kind.values())
+                .map(kind -> rowName(kind, outbox.group()))
+                .toList();
+    }
+
+    private static String lockQuery(String table) {
+        return "SELECT content FROM " + table + " WHERE name = ? FOR UPDATE SKIP LOCKED";
+    }
+
+    /** Whether another session has one of the two turns. Ends the connection's transaction. */
+    static boolean isAnyTaken(Connection connection, OutboxTable outbox) throws SQLException {
+        String table = outbox.schema().metadataTable();
+        boolean taken = false;
+        for (String name : rowNames(outbox)) {
+            taken |= exists(connection, table, name) && Statements.number(connection, lockQuery(table), name) == null;
+        }
+        connection.rollback();
+        return taken;
     }
 
     /** Whether a producer of the table's producer group has ever run in outbox mode. */
@@ -46,18 +74,33 @@ final class Turn {
     /**
      * Takes the turn unless another process has it. The transaction then {@linkplain OutboxTable#preferIndexes prefers indexes}. The
      * caller must call {@link #release} in any case.
+     *
+     * @return the version, or null without the turn
      */
-    boolean tryTake(Connection connection) throws SQLException {
-        if (configureAndLock(connection)) {
-            return true;
+    @Nullable
+    Long tryTake(Connection connection) throws SQLException {
+        Long version = configureAndLock(connection);
+        if (version == null) {
+            createIfMissing(connection, table, rowName); // A test may have emptied the table.
         }
-        createIfMissing(connection, table, rowName); // A test may have emptied the table.
-        return false;
+        return version;
+    }
+
+    /** Adds the other turn to this one, and raises both versions. Returns false if another session has the other turn. */
+    boolean tryTakeBoth(Connection connection) throws SQLException {
+        for (String name : bothRowNames) {
+            if (Statements.number(connection, lockQuery(table), name) == null) {
+                createIfMissing(connection, table, name);
+                return false;
+            }
+            Statements.update(connection, "UPDATE " + table + " SET content = content + 1 WHERE name = ?", name);
+        }
+        return true;
     }
 
     static void createRows(Connection connection, OutboxTable outbox) throws SQLException {
-        for (RowQueue.Kind kind : RowQueue.Kind.values()) {
-            createIfMissing(connection, outbox.schema().metadataTable(), rowName(kind, outbox.group()));
+        for (String name : rowNames(outbox)) {
+            createIfMissing(connection, outbox.schema().metadataTable(), name);
             connection.rollback();
         }
     }
@@ -78,21 +121,22 @@ final class Turn {
     }
 
     /** On PostgreSQL, this takes one statement, because each round trip delays the round's messages. */
-    private boolean configureAndLock(Connection connection) throws SQLException {
-        String lock = "SELECT content FROM " + table + " WHERE name = ? FOR UPDATE SKIP LOCKED";
+    private @Nullable Long configureAndLock(Connection connection) throws SQLException {
+        String lock = lockQuery(table);
         if (dialect == SqlDialect.POSTGRESQL) {
             // A session is not idle while it writes a large result to a frozen client.
             // The TCP timeout covers that time.
             String select = "SELECT (" + lock + "), set_config('idle_in_transaction_session_timeout', ?, true),"
                     + " set_config('tcp_user_timeout', ?, true), " + OutboxTable.PREFER_INDEXES;
             String millis = Long.toString(Math.min(Integer.MAX_VALUE, idleTimeout.toMillis()));
-            return Statements.text(connection, select, rowName, millis, millis) != null;
+            String version = Statements.text(connection, select, rowName, millis, millis);
+            return version == null ? null : Long.valueOf(version);
         }
         if (dialect.isMySqlFamily()) {
             originalWaitTimeout = Statements.number(connection, "SELECT @@session.wait_timeout");
             Statements.execute(connection, "SET SESSION wait_timeout = " + idleTimeout.toSeconds());
         }
-        return Statements.number(connection, lock, rowName) != null;
+        return Statements.number(connection, lock, rowName);
     }
 
     /** Rolls back any open transaction, and restores the session before its connection returns to the pool. */

@@ -98,6 +98,10 @@ public final class OutcomeTable {
         return schema;
     }
 
+    public ServerInfoQuery serverInfoQuery() {
+        return serverInfoQuery;
+    }
+
     public HeartbeatRows heartbeats() {
         return heartbeats;
     }
@@ -175,10 +179,11 @@ public final class OutcomeTable {
      */
     Map<String, Resolution> read(Connection connection, List<String> ids) throws SQLException {
         Map<String, Resolution> found = new HashMap<>();
+        List<String> padded = Statements.padded(ids);
         try (PreparedStatement select = connection.prepareStatement("SELECT transaction_id, outcome FROM " + table
-                + " WHERE producer_group = ? AND transaction_id IN (?" + ", ?".repeat(ids.size() - 1) + ")")) {
+                + " WHERE producer_group = ? AND transaction_id IN (?" + ", ?".repeat(padded.size() - 1) + ")")) {
             Statements.bind(
-                    select, Stream.concat(Stream.of(group), ids.stream()).toArray());
+                    select, Stream.concat(Stream.of(group), padded.stream()).toArray());
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
                     found.put(
