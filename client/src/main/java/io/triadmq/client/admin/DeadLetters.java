@@ -3,6 +3,7 @@ package io.triadmq.client.admin;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.internal.SendStamps;
 import io.triadmq.protocol.audit.AuditCode;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ClientConnection;
@@ -40,6 +41,7 @@ public final class DeadLetters {
 
     private final Admin admin;
     private final AdminCalls calls;
+    private final SendStamps stamps = new SendStamps();
 
     DeadLetters(Admin admin, AdminCalls calls) {
         this.admin = admin;
@@ -175,7 +177,8 @@ public final class DeadLetters {
 
     /**
      * Redelivers a dead letter to its consumer group only, with a retry count of 0. It stays among the dead letters, as
-     * resent. If the response is lost, the message may be stored while the letter stays open, so a retry can deliver it twice.
+     * resent. One call stores the message at most once. If the call fails, the message may be stored while the letter stays open, so
+     * a second call can deliver it twice.
      *
      * @throws RequestFailedException also when {@link #checkResend} refuses
      */
@@ -210,26 +213,28 @@ public final class DeadLetters {
         PropertyName.DELAYS.forEach(properties::remove); // the original delay has already passed
         properties.remove(PropertyName.DLQ_REASON);
         properties.putIfAbsent(PropertyName.RETRY_TOPIC, letter.topic());
-        calls.call(
-                queue.brokerName(),
-                () -> Command.request(RequestCode.SEND_MESSAGE)
-                        .with("producerGroup", SENDER)
-                        .with("topic", topic)
-                        .with("defaultTopic", SystemTopic.TEMPLATE)
-                        .with("defaultTopicQueueNums", 1)
-                        .with("queueId", queue.queueId())
-                        .with("sysFlag", letter.sysFlag() & SysFlag.KEPT_IN_COPY)
-                        .with("bornTimestamp", letter.bornTimestamp())
-                        .with("flag", letter.flag())
-                        .with("properties", MessageProperties.format(properties))
-                        .with("reconsumeTimes", 0)
-                        .with(
-                                AuditCode.DEAD_LETTER,
-                                letter.queue().brokerName() + ":"
-                                        + letter.queue().queueId() + ":" + letter.queueOffset())
-                        .with("unitMode", "false")
-                        .withBody(letter.storedBody()),
-                "resending " + letter.msgId());
+        Command request = Command.request(RequestCode.SEND_MESSAGE)
+                .with("producerGroup", SENDER)
+                .with("topic", topic)
+                .with("defaultTopic", SystemTopic.TEMPLATE)
+                .with("defaultTopicQueueNums", 1)
+                .with("queueId", queue.queueId())
+                .with("sysFlag", letter.sysFlag() & SysFlag.KEPT_IN_COPY)
+                .with("bornTimestamp", letter.bornTimestamp())
+                .with("flag", letter.flag())
+                .with("properties", MessageProperties.format(properties))
+                .with("reconsumeTimes", 0)
+                .with(
+                        AuditCode.DEAD_LETTER,
+                        letter.queue().brokerName() + ":" + letter.queue().queueId() + ":" + letter.queueOffset())
+                .with("unitMode", "false")
+                .withBody(letter.storedBody());
+        SendStamps.Stamp stamp = stamps.acquire();
+        try {
+            calls.call(queue.brokerName(), () -> stamp.addTo(request.copy()), "resending " + letter.msgId());
+        } finally {
+            stamps.release(stamp);
+        }
     }
 
     /**

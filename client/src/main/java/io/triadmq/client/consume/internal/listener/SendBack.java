@@ -3,21 +3,16 @@ package io.triadmq.client.consume.internal.listener;
 import io.triadmq.client.Fate;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.internal.SendStamps;
 import io.triadmq.client.route.BrokerGroup;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
-import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.SendBackField;
-import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.explain.FailureReport;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +36,7 @@ public final class SendBack {
     private final ClientRuntime runtime;
     private final String consumerGroup;
     private final ListenerErrors errors;
-
-    /** The producer ids that no copy in flight uses. They are reused, because a broker keeps a row for each. */
-    private final Queue<Long> idleProducerIds = new ConcurrentLinkedQueue<>();
-
-    private final AtomicInteger epochs = new AtomicInteger();
+    private final SendStamps stamps = new SendStamps();
 
     /** Null uses the consumer group's setting. */
     private final @Nullable String maxReconsumeTimes;
@@ -117,22 +108,15 @@ public final class SendBack {
                 });
     }
 
-    /** Sends the whole message. Each copy is the first message of a new producer epoch, so the broker deduplicates its retries. */
+    /** Sends the whole message. */
     private CompletableFuture<Command> sendCopy(ReceivedMessage message, Fate fate) {
-        long producerId = Objects.requireNonNullElseGet(
-                idleProducerIds.poll(),
-                () -> Environment.current().secureRandom().nextLong() | 1);
-        int epoch = epochs.incrementAndGet();
+        SendStamps.Stamp stamp = stamps.acquire();
         BrokerGroup group = runtime.routes().group(message.queue().brokerName());
         Supplier<Command> copy =
                 () -> ResentMessage.request(message, fate, consumerGroup, maxReconsumeTimes, runtime.namespace());
-        Supplier<Command> numbered = () -> copy.get()
-                .with(TriadCode.SendField.PRODUCER_ID, producerId)
-                .with(TriadCode.SendField.PRODUCER_EPOCH, epoch)
-                .with(TriadCode.SendField.SEQUENCE, 0);
         return runtime.calls()
-                .call(group, numbered, TIMEOUT)
-                .whenComplete((answer, failure) -> idleProducerIds.add(producerId))
+                .call(group, () -> stamp.addTo(copy.get()), TIMEOUT)
+                .whenComplete((answer, failure) -> stamps.release(stamp))
                 // Brokers before 0.6.0 refuse a numbered copy that becomes a dead letter.
                 .thenCompose(answer -> answer.code() == ResponseCode.INVALID_PARAMETER
                         ? runtime.calls().call(group, copy, TIMEOUT)
