@@ -6,6 +6,7 @@ import io.triadmq.broker.cluster.peer.FollowerConnection;
 import io.triadmq.broker.cluster.peer.FollowerKeys;
 import io.triadmq.broker.cluster.upkeep.groups.NamespaceSwitch;
 import io.triadmq.broker.config.AccessConfig;
+import io.triadmq.broker.config.DevelopmentMode;
 import io.triadmq.broker.config.GrpcConfig;
 import io.triadmq.broker.config.LiveConfig;
 import io.triadmq.broker.config.NameServerList;
@@ -190,7 +191,14 @@ final class RemotingLayer implements ConnectionListener {
                 SubscriptionHandlers.TYPES,
                 new SubscriptionHandlers(
                         services.consuming.offsetServices.passedOver, services.consuming.offsetServices.removal));
-        on.register(router, OldestMessageHandlers.TYPES, new OldestMessageHandlers(oldest, node.clock()));
+        on.register(
+                router,
+                OldestMessageHandlers.TYPES,
+                new OldestMessageHandlers(
+                        oldest,
+                        node.clock(),
+                        () -> cluster.clusterIdentity.describe(
+                                DevelopmentMode.isOn(node.config()), state.featureLevel())));
         on.register(
                 router,
                 NameServerHandlers.TYPES,
@@ -236,10 +244,16 @@ final class RemotingLayer implements ConnectionListener {
         ReplyHandler replies = new ReplyHandler(
                 clients, consumers.membership(), cluster.requestForwarder, relay, node.storeHost(), node.clock());
         SendHandlers sends = new SendHandlers(
-                sending.produce, sending.restrictions, in.retries, in.recalls, in.transactions, replies, leadership);
+                sending.produce,
+                sending.restrictions,
+                in.retries,
+                in.recalls,
+                in.transactions,
+                replies,
+                leadership,
+                cluster.clusterIdentity::idForClients);
         on.register(router, SendHandlers.TYPES, sends);
-        on.register(
-                router, NamedHandlers.TYPES, new NamedHandlers(sends, sending.produce, sending.movedNames, in.named));
+        on.register(router, NamedHandlers.TYPES, new NamedHandlers(sends, sending.movedNames, in.named));
         on.register(router, ScheduledHandlers.TYPES, new ScheduledHandlers(in.scheduled));
         on.register(router, DeadLetterHandlers.TYPES, out.badMessages.handlers);
         on.register(router, TransactionHandlers.TYPES, new TransactionHandlers(in.operations, in.abandoned));

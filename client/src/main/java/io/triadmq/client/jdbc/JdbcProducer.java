@@ -7,6 +7,8 @@ import io.triadmq.client.consume.dedup.DedupStore;
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
 import io.triadmq.client.consume.dedup.OnceListener;
 import io.triadmq.client.internal.sql.ConnectionLease;
+import io.triadmq.client.jdbc.internal.binding.BindingRow;
+import io.triadmq.client.jdbc.internal.binding.RelayPermit;
 import io.triadmq.client.jdbc.internal.cleanup.TableCleaner;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.jdbc.internal.database.TransactionOrigin;
@@ -137,16 +139,26 @@ public final class JdbcProducer implements AutoCloseable {
                 () -> table.originOn(table.heartbeats().server()).encode(),
                 config.connections);
         this.abandoned = new AbandonedTransactions(halfProducer, group, this::checkAbandoned);
+        RelayPermit permit = schema.hasOutbox()
+                ? new RelayPermit(
+                        new BindingRow(schema, config.namespace.onWire(config.group)), table.heartbeats(), halfProducer)
+                : null;
         this.cleaner = new TableCleaner(
-                config.database, config.group, config.retention, config.cleanedStores, schema, halfProducer.runtime());
+                config.database,
+                config.group,
+                config.retention,
+                config.cleanedStores,
+                schema,
+                halfProducer.runtime(),
+                permit);
         this.outboxMonitor = outboxMonitor;
         this.defaultModeWatch = new DefaultModeWatch(outboxMonitor, database, halfProducer.runtime());
-        this.outbox = schema.hasOutbox()
+        this.outbox = permit != null
                 ? new Outbox(
                         outboxMonitor,
                         database,
                         table.serverInfoQuery(),
-                        new RelayTransactions(halfProducer, ids, table, reader, active),
+                        new RelayTransactions(halfProducer, ids, table, reader, active, permit),
                         config.outboxPollInterval,
                         config.tracing)
                 : null;

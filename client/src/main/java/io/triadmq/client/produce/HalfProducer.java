@@ -332,6 +332,23 @@ public final class HalfProducer implements AutoCloseable {
         });
     }
 
+    /**
+     * Makes the brokers of all other clusters refuse this producer's messages. The producer must be idempotent.
+     *
+     * @param clusterId null to accept any cluster
+     */
+    public void requireCluster(@Nullable String clusterId) {
+        producer.requiredCluster().set(clusterId);
+    }
+
+    /**
+     * Counts the responses that have not come from the {@linkplain #requireCluster required cluster}. Roll a transaction back if the
+     * count has grown during its sends, because an older broker stores a half message for any cluster.
+     */
+    public long foreignResponses() {
+        return producer.requiredCluster().foreignResponses();
+    }
+
     /** The connections and routes of this producer. */
     public ClientRuntime runtime() {
         return producer.runtime();

@@ -20,6 +20,7 @@ import io.triadmq.client.produce.internal.dispatch.SendDispatcher.Address;
 import io.triadmq.client.produce.internal.pipeline.PipelineRunner;
 import io.triadmq.client.produce.internal.pipeline.PipelineSet;
 import io.triadmq.client.produce.internal.pipeline.PlainSender;
+import io.triadmq.client.produce.internal.pipeline.RequiredCluster;
 import io.triadmq.client.produce.internal.pipeline.SendCommands;
 import io.triadmq.client.produce.internal.reply.Replies;
 import io.triadmq.client.produce.internal.reply.Requests;
@@ -77,6 +78,7 @@ public final class Producer implements AutoCloseable {
     private final BatchSender batches;
     private final Requests requests;
     private final Replies replies;
+    private final RequiredCluster requiredCluster = new RequiredCluster();
     private final List<RouteListener> routeListeners = new ArrayList<>();
 
     /** Null if the producer borrows its connections from a {@code HalfConnections}, which then sends the heartbeats. */
@@ -103,8 +105,8 @@ public final class Producer implements AutoCloseable {
                 chooser,
                 budget,
                 callbacks,
-                sink(new SendCommands(config.group(), config.transactional())),
-                sink(new SendCommands(config.group(), /* apart= */ true)));
+                sink(new SendCommands(config.group(), config.transactional(), requiredCluster)),
+                sink(new SendCommands(config.group(), /* apart= */ true, requiredCluster)));
         this.batches = new BatchSender(dispatcher, config);
         this.requests = new Requests(
                 runtime,
@@ -117,6 +119,10 @@ public final class Producer implements AutoCloseable {
         if (heartbeats != null) {
             heartbeats.start();
         }
+    }
+
+    RequiredCluster requiredCluster() {
+        return requiredCluster;
     }
 
     private HeartbeatData heartbeat() {
@@ -308,7 +314,7 @@ public final class Producer implements AutoCloseable {
         runtime.requests()
                 .oneWayToLeader(
                         runtime.routes().group(once.queue().brokerName()),
-                        new SendCommands(config.group(), config.transactional())
+                        new SendCommands(config.group(), config.transactional(), requiredCluster)
                                 .encodePlain(once)
                                 .withFlag(io.triadmq.protocol.command.Command.FLAG_ONE_WAY));
         once.complete(null); // ends the trace, because no response will come

@@ -284,7 +284,7 @@ public final class TriadCode {
     /**
      * Client to leader. Field {@code producerGroup} or {@code consumerGroup}. Answer: fields {@code now} and {@code oldest}, the time
      * of the oldest message that can still be checked with that producer group or delivered to that consumer group. Field
-     * {@code known} is false if the consumer group has no offset there.
+     * {@code known} is false if the consumer group has no offset there. The answer also has the fields of {@code ClusterDescription}.
      */
     public static final int GET_OLDEST_MESSAGE_TIME = 21140;
 

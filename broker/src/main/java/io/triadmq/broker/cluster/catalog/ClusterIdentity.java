@@ -5,9 +5,12 @@ import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Cluster;
 import io.triadmq.broker.store.catalog.LocalRecord;
+import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.state.TermHistory;
 import io.triadmq.protocol.cluster.ClusterClaim;
 import io.triadmq.protocol.identity.GroupIdentity;
+import io.triadmq.protocol.internal.ClusterDescription;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -77,6 +80,29 @@ public final class ClusterIdentity implements ClaimCommands.Cluster {
         return cluster.name().equals(identity.cluster())
                 ? cluster.id()
                 : ClusterIds.renamed(cluster.id(), identity.cluster());
+    }
+
+    /**
+     * The cluster id that clients are told; empty if there is none yet. A store that was restored as a separate cluster never tells
+     * its original's id. A mere edit of one node's cluster name does not change the result.
+     */
+    public String idForClients() {
+        if (!catalog.hasOwner()) {
+            return "";
+        }
+        LocalRecord.Home home = catalog.local(LocalRecord.Home.class);
+        if (home == null || !home.group().equals(identity.group())) {
+            return "";
+        }
+        return isUnregisteredRestore() ? clusterId() : catalog.cluster().id();
+    }
+
+    public ClusterDescription describe(boolean developmentMode, FeatureLevel level) {
+        // Read this first: the id of an unused cluster can change, but the id of a used one stays.
+        boolean used = catalog.hasOwner() && catalog.cluster().used();
+        String id = idForClients();
+        return new ClusterDescription(
+                id, identity.cluster(), used && !id.isEmpty(), developmentMode, level.allows(Feature.OUTBOX_BINDING));
     }
 
     /**

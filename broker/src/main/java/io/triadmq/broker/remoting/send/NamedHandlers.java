@@ -8,7 +8,6 @@ import io.triadmq.broker.remoting.base.Placement;
 import io.triadmq.broker.remoting.base.RequestType;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.catalog.layout.MovedNames;
-import io.triadmq.broker.service.messaging.produce.ProduceService;
 import io.triadmq.broker.service.messaging.timer.NamedMessages;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.protocol.command.Command;
@@ -50,9 +49,9 @@ public final class NamedHandlers {
     private final MovedNames moved;
     private final NamedMessages messages;
 
-    public NamedHandlers(SendHandlers sends, ProduceService produce, MovedNames moved, NamedMessages messages) {
+    public NamedHandlers(SendHandlers sends, MovedNames moved, NamedMessages messages) {
         this.sends = sends;
-        this.store = new SendHandler(produce);
+        this.store = sends.newSendHandler();
         this.moved = moved;
         this.messages = messages;
     }

@@ -26,6 +26,7 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.transport.RequestHandler;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Declares the requests for sends, replies, send-backs, recalls, transaction ends and producer fencing.
@@ -38,17 +39,17 @@ public final class SendHandlers {
                     .requires(Rights.topic("topic", PUB))
                     .retry(RetrySafety.SEND)
                     .runs(LEADER)
-                    .handledBy(SendHandlers::notingHalfSenders, it -> new SendHandler(it.produce)),
+                    .handledBy(SendHandlers::notingHalfSenders, SendHandlers::newSendHandler),
             traffic(RequestCode.SEND_MESSAGE_V2, TriadCode.SEND_HALF_MESSAGES, TriadCode.SEND_DELAYED_HALF_MESSAGE)
                     .requires(Rights.topic("b", PUB))
                     .retry(RetrySafety.SEND)
                     .runs(LEADER)
-                    .handledBy(SendHandlers::notingHalfSenders, it -> new SendHandler(it.produce)),
+                    .handledBy(SendHandlers::notingHalfSenders, SendHandlers::newSendHandler),
             traffic(RequestCode.SEND_BATCH_MESSAGE)
                     .requires(Rights.topic("b", PUB))
                     .retry(RetrySafety.SEND)
                     .runs(LEADER)
-                    .handledBy(SendHandlers::restricted, it -> new SendHandler(it.produce)),
+                    .handledBy(SendHandlers::restricted, SendHandlers::newSendHandler),
             // A reply is not stored. It needs a correlation id, which only the consumers of the request see.
             traffic(RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2)
                     .requires(Rights.NONE)
@@ -76,7 +77,7 @@ public final class SendHandlers {
                     .requires(Rights.topic("topic", PUB))
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
-                    .handledBy(it -> new FenceProducerHandler(it.produce)));
+                    .handledBy(it -> new ClusterGate(it.clusterId, new FenceProducerHandler(it.produce))));
 
     private final ProduceService produce;
     private final SendRestrictions restrictions;
@@ -85,6 +86,7 @@ public final class SendHandlers {
     private final TransactionService transactions;
     private final ReplyHandler reply;
     private final Leadership leadership;
+    private final Supplier<String> clusterId;
 
     public SendHandlers(
             ProduceService produce,
@@ -93,7 +95,8 @@ public final class SendHandlers {
             RecallService recalls,
             TransactionService transactions,
             ReplyHandler reply,
-            Leadership leadership) {
+            Leadership leadership,
+            Supplier<String> clusterId) {
         this.produce = produce;
         this.restrictions = restrictions;
         this.retries = retries;
@@ -101,6 +104,11 @@ public final class SendHandlers {
         this.transactions = transactions;
         this.reply = reply;
         this.leadership = leadership;
+        this.clusterId = clusterId;
+    }
+
+    RequestHandler newSendHandler() {
+        return new ClusterGate(clusterId, new SendHandler(produce));
     }
 
     RequestHandler notingHalfSenders(RequestHandler next) {

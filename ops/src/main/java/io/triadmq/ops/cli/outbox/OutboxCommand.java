@@ -10,5 +10,6 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         subcommands = {
             OutboxSchemaCommand.class,
+            OutboxBindCommand.class,
         })
 public final class OutboxCommand {}

@@ -1,6 +1,7 @@
 package io.triadmq.client.jdbc.internal.cleanup;
 
 import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.jdbc.internal.binding.ClusterView;
 import io.triadmq.client.jdbc.internal.outcome.TransactionIds;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.RetryingCalls;
@@ -9,9 +10,13 @@ import io.triadmq.protocol.body.KVTable;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.internal.ClusterDescription;
 import io.triadmq.protocol.message.SystemTopic;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -22,16 +27,23 @@ final class OldestMessageQuery {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final ClientRuntime runtime;
+    private final ClusterCheck clusterCheck;
 
-    OldestMessageQuery(ClientRuntime runtime) {
+    /** Throws if the database's rows belong to another cluster than the one that has answered. */
+    interface ClusterCheck {
+        void require(ClusterView answered) throws SQLException;
+    }
+
+    OldestMessageQuery(ClientRuntime runtime, ClusterCheck clusterCheck) {
         this.runtime = runtime;
+        this.clusterCheck = clusterCheck;
     }
 
     /**
      * Returns the start of the oldest transaction with an unresolved half message, or the current time if there is
      * none.
      */
-    long ofProducerGroup(String group) {
+    long ofProducerGroup(String group) throws SQLException {
         return ask("producerGroup", group, /* mustBeKnown= */ true);
     }
 
@@ -39,7 +51,7 @@ final class OldestMessageQuery {
      * Returns the time of the oldest message that a retry, a resent dead letter or an offset reset could deliver.
      * Throws if no broker group knows the consumer group.
      */
-    long ofConsumerGroup(String group) {
+    long ofConsumerGroup(String group) throws SQLException {
         return ask("consumerGroup", group, /* mustBeKnown= */ true);
     }
 
@@ -47,7 +59,7 @@ final class OldestMessageQuery {
      * As {@link #ofConsumerGroup}, for a consumer group that these brokers once knew. Returns the current time if the
      * consumer group was deleted since.
      */
-    long ofRetiredConsumerGroup(String group) {
+    long ofRetiredConsumerGroup(String group) throws SQLException {
         return ask("consumerGroup", group, /* mustBeKnown= */ false);
     }
 
@@ -57,10 +69,11 @@ final class OldestMessageQuery {
      *
      * @param mustBeKnown whether to throw also if no broker group knows the group
      */
-    private long ask(String field, String group, boolean mustBeKnown) {
+    private long ask(String field, String group, boolean mustBeKnown) throws SQLException {
         long start = System.currentTimeMillis();
         long oldest = start;
         boolean known = !mustBeKnown;
+        SortedMap<String, ClusterDescription> clusters = new TreeMap<>();
         for (String brokerName : brokerGroups()) {
             Command answer = requireSuccess(
                     "broker group " + brokerName,
@@ -70,6 +83,7 @@ final class OldestMessageQuery {
                                     () -> Command.request(TriadCode.GET_OLDEST_MESSAGE_TIME)
                                             .with(field, group),
                                     TIMEOUT));
+            clusters.put(brokerName, ClusterDescription.of(answer));
             known |= answer.fields().booleanOr("known", true);
             long time = answer.fields().requiredLong("oldest");
             long age = answer.fields().requiredLong("now") - time;
@@ -81,6 +95,7 @@ final class OldestMessageQuery {
                 oldest = Math.min(oldest, TransactionIds.millisOf(lowestId));
             }
         }
+        clusterCheck.require(new ClusterView(clusters, /* complete= */ true));
         if (!known || oldest <= 0) {
             throw new RequestFailedException(
                     RequestFailedException.NO_ANSWER,

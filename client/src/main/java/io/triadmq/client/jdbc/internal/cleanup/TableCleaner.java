@@ -2,6 +2,8 @@ package io.triadmq.client.jdbc.internal.cleanup;
 
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
 import io.triadmq.client.internal.sql.ConnectionLease;
+import io.triadmq.client.jdbc.internal.binding.ClusterView;
+import io.triadmq.client.jdbc.internal.binding.RelayPermit;
 import io.triadmq.client.jdbc.internal.cleanup.CleanUpRecords.LastCleanUp;
 import io.triadmq.client.jdbc.internal.cleanup.CleanUpRecords.RowKind;
 import io.triadmq.client.jdbc.internal.database.Schema;
@@ -72,19 +74,21 @@ public final class TableCleaner implements AutoCloseable {
     private volatile boolean hasRun;
     private volatile boolean closed;
 
+    /** @param permit null in the default mode, which has no binding to a cluster */
     public TableCleaner(
             DataSource database,
             String producerGroup,
             Duration retention,
             Map<JdbcDedupStore, Set<String>> cleanedStores,
             Schema schema,
-            ClientRuntime runtime) {
+            ClientRuntime runtime,
+            @Nullable RelayPermit permit) {
         this.database = database;
         this.schema = schema;
         this.producerGroup = producerGroup;
         this.runtime = runtime;
         this.namespace = runtime.namespace();
-        this.oldestMessages = new OldestMessageQuery(runtime);
+        this.oldestMessages = new OldestMessageQuery(runtime, answered -> requireBoundCluster(permit, answered));
         this.records = new CleanUpRecords(
                 schema,
                 namespace.onWire("cluster")
@@ -223,9 +227,24 @@ public final class TableCleaner implements AutoCloseable {
     }
 
     private int deleteMarks(JdbcDedupStore store, Set<String> groups) throws SQLException {
-        long oldestMillis =
-                groups.stream().mapToLong(oldestMessages::ofConsumerGroup).min().orElseThrow();
+        long oldestMillis = System.currentTimeMillis();
+        for (String group : groups) {
+            oldestMillis = Math.min(oldestMillis, oldestMessages.ofConsumerGroup(group));
+        }
         return store.forget(Instant.ofEpochMilli(oldestMillis - retentionMillis));
+    }
+
+    /** Another cluster does not know which outcomes and marks the bound cluster's messages still need. */
+    private void requireBoundCluster(@Nullable RelayPermit permit, ClusterView answered) throws SQLException {
+        if (permit == null) {
+            return;
+        }
+        try (ConnectionLease connection = ConnectionLease.readCommitted(database)) {
+            String refusal = permit.refusalOf(connection.get(), answered);
+            if (refusal != null) {
+                throw new IllegalStateException(refusal);
+            }
+        }
     }
 
     private static String describe(RowKind kind, String group) {

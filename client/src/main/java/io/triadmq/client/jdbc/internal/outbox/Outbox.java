@@ -2,6 +2,7 @@ package io.triadmq.client.jdbc.internal.outbox;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.Tracing;
+import io.triadmq.client.jdbc.internal.binding.RelayPermit;
 import io.triadmq.client.jdbc.internal.database.ServerInfo;
 import io.triadmq.client.jdbc.internal.database.ServerInfoQuery;
 import io.triadmq.client.route.ClientRuntime;
@@ -31,7 +32,7 @@ public final class Outbox {
                 transactions.producer().maxMessageBytes(),
                 new TextColumns(table.schema().dialect()));
         Destinations destinations = new Destinations(runtime);
-        RelayPermit permit = new RelayPermit() {};
+        RelayPermit permit = transactions.permit();
         this.writer = new OutboxWriter(table, format, serverInfo, runtime, tracing);
         this.threads = new RelayThreads(
                 database,

@@ -1,5 +1,6 @@
 package io.triadmq.client.jdbc.internal.outbox;
 
+import io.triadmq.client.jdbc.internal.binding.RelayPermit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

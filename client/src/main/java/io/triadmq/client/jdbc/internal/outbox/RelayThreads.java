@@ -1,5 +1,6 @@
 package io.triadmq.client.jdbc.internal.outbox;
 
+import io.triadmq.client.jdbc.internal.binding.RelayPermit;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.DaemonThreads;
 import java.sql.Connection;
@@ -113,7 +114,7 @@ final class RelayThreads {
         if (monitor.isDue()) {
             monitor.measure(connection);
         }
-        if (refusal != null || ClientRuntime.monotonicMillis() >= upkeepDueMillis) {
+        if (refusal != null || permit.isOutdated() || ClientRuntime.monotonicMillis() >= upkeepDueMillis) {
             connection.run(this::upkeep);
             if (hasHeldRows) {
                 startRetries();
@@ -141,7 +142,9 @@ final class RelayThreads {
                 pause(Math.min(sent, MAX_LINGER_MILLIS));
             }
         }
-        monitor.reportRelay(ready.problem());
+        if (!permit.isOutdated()) { // Otherwise the next step finds out whether the new binding is a problem.
+            monitor.reportRelay(ready.problem());
+        }
     }
 
     private void upkeep(Connection connection) throws SQLException {
@@ -235,9 +238,9 @@ final class RelayThreads {
                 if (hasHeldRows) {
                     runPass(held, connection, /* awaitsTurn= */ false);
                 }
-                connection.run(permit::close);
                 monitor.measure(connection);
             }
+            connection.run(permit::close);
         } catch (SQLException | RuntimeException e) {
             monitor.reportRelay(describe(e));
         }

@@ -3,6 +3,7 @@ package io.triadmq.client.jdbc.internal.outbox;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendException;
+import io.triadmq.client.jdbc.internal.binding.RelayPermit;
 import io.triadmq.client.jdbc.internal.database.ServerInfo;
 import io.triadmq.client.jdbc.internal.database.TransactionOrigin;
 import io.triadmq.client.jdbc.internal.outcome.ActiveTransactions;
@@ -36,6 +37,7 @@ public final class RelayTransactions {
     private final OutcomeTable outcomes;
     private final OutcomeReader reader;
     private final ActiveTransactions active;
+    private final RelayPermit permit;
     private final AtomicLong unresolvedBytes = new AtomicLong();
 
     public RelayTransactions(
@@ -43,12 +45,18 @@ public final class RelayTransactions {
             TransactionIds ids,
             OutcomeTable outcomes,
             OutcomeReader reader,
-            ActiveTransactions active) {
+            ActiveTransactions active,
+            RelayPermit permit) {
         this.producer = producer;
         this.ids = ids;
         this.outcomes = outcomes;
         this.reader = reader;
         this.active = active;
+        this.permit = permit;
+    }
+
+    RelayPermit permit() {
+        return permit;
     }
 
     HalfProducer producer() {
@@ -68,6 +76,7 @@ public final class RelayTransactions {
         private final Connection connection;
         private final String id = ids.next();
         private final HalfProducer.Batch halfMessages = producer.newBatch(id);
+        private final long foreignResponsesAtStart = producer.foreignResponses();
         private @Nullable TransactionOrigin origin;
         private String encodedOrigin = "";
         private long bytes;
@@ -90,13 +99,23 @@ public final class RelayTransactions {
                 origin = outcomes.originOn(server);
                 encodedOrigin = origin.encode();
             }
-            MessageQueue queue = halfMessages.start(message, messageId, encodedOrigin, queueCheck);
+            MessageQueue queue = halfMessages.start(
+                    message,
+                    messageId,
+                    encodedOrigin,
+                    queueCheck.andThen(chosen -> permit.requireMember(chosen.brokerName())));
             bytes += (long) message.body().length + MESSAGE_OVERHEAD_BYTES;
             return queue;
         }
 
+        /** Throws if another cluster has answered. Its responses say nothing about the rows, so the round must roll back. */
         Map<Integer, SendException> awaitFailures() {
-            return halfMessages.awaitFailures();
+            Map<Integer, SendException> failures = halfMessages.awaitFailures();
+            if (producer.foreignResponses() != foreignResponsesAtStart) {
+                throw new IllegalStateException(
+                        "a broker outside the producer group's cluster has answered, so the round is rolled back");
+            }
+            return failures;
         }
 
         void commit() throws SQLException {

@@ -53,6 +53,9 @@ public final class HeartbeatRows {
     /** The upper 24 bits of the row ids of producers in outbox mode. They reveal mixed modes without a further write. */
     private static final long OUTBOX_MARK = 0x70b0c5;
 
+    /** The start of the names of the outbox mode's heartbeat rows. */
+    public static final String OUTBOX_PREFIX = PREFIX + Long.toHexString(OUTBOX_MARK);
+
     private record LastHeartbeat(ServerInfo server, Heartbeat heartbeat) {}
 
     private final Schema schema;
@@ -137,6 +140,19 @@ public final class HeartbeatRows {
         return last.server;
     }
 
+    /** Returns the name of the row that received the last heartbeat. */
+    public String currentRow() {
+        return nameOf(last.heartbeat);
+    }
+
+    /**
+     * Returns the name of the row in which a producer in outbox mode tells its cluster. That row is inserted with the heartbeat's
+     * row, so a heartbeat without it is from an older release.
+     */
+    public static String relayRowOf(String heartbeatRow) {
+        return "relay:" + heartbeatRow.substring(PREFIX.length());
+    }
+
     /** Commits the next heartbeat, and puts the database's id back if a test has emptied the tables. */
     void write(Connection connection) throws SQLException {
         ServerInfo server = query.read(connection);
@@ -164,6 +180,9 @@ public final class HeartbeatRows {
             registerIncarnation(connection, server);
             next = new Heartbeat(newRowId(), System.currentTimeMillis());
             insertIfAbsent(connection, nameOf(next), next.millis());
+            if (schema.hasOutbox()) {
+                insertIfAbsent(connection, relayRowOf(nameOf(next)), 0);
+            }
         }
         connection.commit();
         if (previous == null && lastByIncarnation.size() >= MAX_INCARNATIONS) {
@@ -257,9 +276,7 @@ public final class HeartbeatRows {
 
     /** Whether a metadata row is the heartbeat of a producer of the group that is not in outbox mode. */
     public static boolean isOfDefaultMode(String rowName, String group) {
-        return rowName.startsWith(PREFIX)
-                && rowName.endsWith(":" + group)
-                && !rowName.startsWith(PREFIX + Long.toHexString(OUTBOX_MARK));
+        return rowName.startsWith(PREFIX) && rowName.endsWith(":" + group) && !rowName.startsWith(OUTBOX_PREFIX);
     }
 
     private int insertIfAbsent(Connection connection, String name, long content) throws SQLException {

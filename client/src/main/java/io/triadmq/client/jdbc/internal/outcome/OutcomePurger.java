@@ -78,6 +78,12 @@ public record OutcomePurger(Schema schema, String group) {
             boolean heartbeat = name.startsWith(HeartbeatRows.PREFIX) || name.startsWith(LegacyHeartbeats.PREFIX);
             if (heartbeat && name.endsWith(":" + group)) {
                 Statements.update(connection, "DELETE FROM " + schema.metadataTable() + " WHERE name = ?", name);
+                if (name.startsWith(HeartbeatRows.OUTBOX_PREFIX)) {
+                    Statements.update(
+                            connection,
+                            "DELETE FROM " + schema.metadataTable() + " WHERE name = ?",
+                            HeartbeatRows.relayRowOf(name));
+                }
             }
         }
         connection.commit();

@@ -230,6 +230,7 @@ public final class PipelineRunner implements PipelineOutlet {
 
     private void transmit(PipelineRequest request, int attempt) {
         Command command = shared.commands().encode(request, producerId);
+        String cluster = shared.commands().cluster().addTo(command);
         long given = adaptiveTimeout.millis();
         long sent = shared.clock().getAsLong();
         long latency = shared.requests().latencyMillis(group, command.code());
@@ -238,6 +239,7 @@ public final class PipelineRunner implements PipelineOutlet {
         int messages = attempt == 1 ? request.messages().size() : 0; // new sends need not wait for retries
         long generation = gatherer.transmitted(messages);
         sentTo(shared.requests().toLeader(group, command, timeout, (answer, failure) -> {
+            shared.commands().cluster().checkResponse(cluster, answer);
             AttemptResult read = readAnswer(answer, failure);
             post((Event) (l, now) -> {
                 openAttempts--;
@@ -268,9 +270,11 @@ public final class PipelineRunner implements PipelineOutlet {
 
     private void transmitFence(int newEpoch, int attempt, long offsetsFrom) {
         Command command = shared.commands().encodeFence(queue, producerId, newEpoch, offsetsFrom);
+        String cluster = shared.commands().cluster().addTo(command);
         long given = adaptiveTimeout.millis();
         long sent = shared.clock().getAsLong();
         sentTo(shared.requests().toLeader(group, command, Duration.ofMillis(given), (answer, failure) -> {
+            shared.commands().cluster().checkResponse(cluster, answer);
             FenceAnswer read = readFenceAnswer(answer, failure);
             post((Event) (l, now) -> {
                 adaptiveTimeout.ended(given, now - sent, answer != null);

@@ -39,11 +39,17 @@ public final class SendCommands {
 
     private final String producerGroup;
     private final boolean apart;
+    private final RequiredCluster cluster;
 
     /** @param apart true for half or delayed messages, for which the brokers keep separate sequence numbers */
-    public SendCommands(String producerGroup, boolean apart) {
+    public SendCommands(String producerGroup, boolean apart, RequiredCluster cluster) {
         this.producerGroup = producerGroup;
         this.apart = apart;
+        this.cluster = cluster;
+    }
+
+    RequiredCluster cluster() {
+        return cluster;
     }
 
     /** A fresh command for one attempt; the body is encoded once and shared by all attempts. */

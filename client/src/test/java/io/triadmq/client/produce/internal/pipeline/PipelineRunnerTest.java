@@ -43,7 +43,7 @@ final class PipelineRunnerTest {
                     PipelineLimits.DEFAULT,
                     new PipelineRunner.Shared(
                             runtime.requests(),
-                            new SendCommands("p", false),
+                            new SendCommands("p", false, new RequiredCluster()),
                             Duration.ofSeconds(20),
                             new SendBudget(1 << 20),
                             Runnable::run,

@@ -1,0 +1,63 @@
+package io.triadmq.client.jdbc.internal.binding;
+
+import io.triadmq.client.internal.sql.Statements;
+import io.triadmq.client.jdbc.internal.database.Schema;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes a producer group's binding, the metadata row {@code cluster:GROUP}. A missing row means {@link Binding#NONE}.
+ *
+ * @param group the producer group as the outbox table names it
+ */
+public record BindingRow(Schema schema, String group) {
+    public Binding read(Connection connection) throws SQLException {
+        Long content = content(connection);
+        return content == null ? Binding.NONE : new Binding(content);
+    }
+
+    /**
+     * Commits the next binding, unless another process has changed the expected one. Returns whether the next binding is stored
+     * now. The connection must be at READ COMMITTED.
+     */
+    public boolean replace(Connection connection, Binding expected, Binding next) throws SQLException {
+        String table = schema.metadataTable();
+        try {
+            if (content(connection) == null) {
+                Statements.update(
+                        connection, "INSERT INTO " + table + " (name, content) VALUES (?, ?)", name(), next.content());
+            } else {
+                Statements.update(
+                        connection,
+                        "UPDATE " + table + " SET content = ? WHERE name = ? AND content = ?",
+                        next.content(),
+                        name(),
+                        expected.content());
+            }
+            connection.commit();
+        } catch (SQLException e) {
+            boolean writtenByAnother = String.valueOf(e.getSQLState()).matches("(23|40)...|90131");
+            if (!writtenByAnother) {
+                throw e;
+            }
+            connection.rollback();
+        }
+        return read(connection).equals(next);
+    }
+
+    /** Returns the statement with which an operator replaces a binding. */
+    String statementFor(Binding binding) {
+        return "UPDATE " + schema.metadataTable() + " SET content = " + binding.content() + " WHERE name = '"
+                + name().replace("'", "''") + "'";
+    }
+
+    private @Nullable Long content(Connection connection) throws SQLException {
+        return Statements.number(
+                connection, "SELECT content FROM " + schema.metadataTable() + " WHERE name = ?", name());
+    }
+
+    private String name() {
+        return "cluster:" + group;
+    }
+}

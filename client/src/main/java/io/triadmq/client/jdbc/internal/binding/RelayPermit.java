@@ -1,0 +1,146 @@
+package io.triadmq.client.jdbc.internal.binding;
+
+import io.triadmq.client.SendRefusedException;
+import io.triadmq.client.jdbc.internal.outcome.HeartbeatRows;
+import io.triadmq.client.produce.HalfProducer;
+import io.triadmq.protocol.internal.ClusterDescription;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the {@link BindingRules} to one instance. It records the binding, tells the relay whether it may send, and makes each send
+ * name the bound cluster. A refusal is a text for operators.
+ *
+ * <p>The relay's thread calls {@link #refresh} and {@link #close}. Any thread may call the other methods.
+ */
+public final class RelayPermit {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayPermit.class);
+
+    private static final String CHANGED = "the producer group's binding to a cluster has just changed";
+
+    private final BindingRow row;
+    private final HalfProducer producer;
+    private final ClusterProbes probes;
+    private final InstanceRows instances;
+    private final BindingMessages messages;
+
+    /** The binding under which the relay may send; null while it may not. */
+    private volatile @Nullable Binding permitted;
+
+    private volatile boolean outdated;
+
+    // Owned by the relay's thread.
+    private long foreignResponses;
+    private @Nullable String lastWarning;
+
+    public RelayPermit(BindingRow row, HeartbeatRows heartbeats, HalfProducer producer) {
+        this.row = row;
+        this.producer = producer;
+        this.probes = new ClusterProbes(producer.runtime());
+        this.instances = new InstanceRows(row, heartbeats);
+        this.messages =
+                new BindingMessages(row, producer.runtime().nameServers().addresses());
+    }
+
+    /** Returns why the relay must take no turn; null if it may. Call it outside any round, because it may commit the connection. */
+    public @Nullable String refresh(Connection connection) throws SQLException {
+        outdated = false;
+        ClusterView view = askBrokers();
+        if (view == null) {
+            return refuse(probes.describeSilence());
+        }
+        instances.publish(connection, InstanceRows.stateOf(view));
+        Binding stored = row.read(connection);
+        BindingRules.Decision decision = decide(connection, stored, view);
+        if (!(decision instanceof BindingRules.Send send)) {
+            return refuse(messages.refusal((BindingRules.Refusal) decision, stored, view));
+        }
+        Binding binding = send.binding();
+        if (!binding.equals(stored)) {
+            if (!row.replace(connection, stored, binding)) {
+                return refuse(CHANGED);
+            }
+            LOG.info(
+                    "producer group {} was bound to {}, and is now bound to {}",
+                    row.group(),
+                    stored.describe(),
+                    binding.describe());
+        }
+        producer.requireCluster(view.find(binding).map(ClusterDescription::id).orElse(null));
+        permitted = binding;
+        warnOnce(messages.warning(binding, view));
+        return null;
+    }
+
+    private @Nullable ClusterView askBrokers() {
+        long before = foreignResponses;
+        foreignResponses = producer.foreignResponses();
+        Binding trusted = permitted;
+        probes.askDue(trusted == null || foreignResponses != before ? Binding.NONE : trusted);
+        return probes.view();
+    }
+
+    private BindingRules.Decision decide(Connection connection, Binding stored, ClusterView view) throws SQLException {
+        return BindingRules.decide(
+                stored, view, BindingRules.isPermanent(stored) ? Set.of() : instances.statesOfOthers(connection));
+    }
+
+    private String refuse(String why) {
+        permitted = null;
+        return why;
+    }
+
+    private void warnOnce(@Nullable String warning) {
+        if (warning != null && !warning.equals(lastWarning)) {
+            LOG.warn("{}", warning);
+            lastWarning = warning;
+        }
+    }
+
+    /**
+     * Returns why a round must send nothing; null if it may send. Call it after the round has chosen its rows. A row that commits
+     * after a move then never goes to the former cluster.
+     */
+    public @Nullable String check(Connection connection) throws SQLException {
+        if (row.read(connection).equals(permitted)) {
+            return null;
+        }
+        outdated = true;
+        return CHANGED;
+    }
+
+    /** Whether a round has found another binding since the last {@link #refresh}. */
+    public boolean isOutdated() {
+        return outdated;
+    }
+
+    /** Throws a {@link SendRefusedException} if the broker group is known to be outside the bound cluster. */
+    public void requireMember(String brokerGroup) {
+        Binding binding = permitted;
+        ClusterDescription cluster = probes.answerOf(brokerGroup);
+        if (binding != null && binding.namesOneCluster() && cluster != null && !binding.names(cluster)) {
+            throw new SendRefusedException(
+                    SendRefusedException.Reason.REJECTED,
+                    SendRefusedException.NO_CODE,
+                    messages.foreignBrokerGroup(brokerGroup, cluster, binding));
+        }
+    }
+
+    /** Returns why these brokers may not get the rows; null if they may. It changes nothing. */
+    public @Nullable String refusalOf(Connection connection, ClusterView view) throws SQLException {
+        Binding stored = row.read(connection);
+        return decide(connection, stored, view) instanceof BindingRules.Refusal refusal
+                ? messages.refusal(refusal, stored, view)
+                : null;
+    }
+
+    /** Lets the next development cluster take over at once. Call it after the relay's last round. Commits the connection. */
+    public void close(Connection connection) throws SQLException {
+        permitted = null;
+        instances.publish(connection, InstanceRows.NO_CLUSTER);
+    }
+}

@@ -1,0 +1,122 @@
+package io.triadmq.ops.cli.outbox;
+
+import io.triadmq.client.internal.sql.Statements;
+import io.triadmq.client.jdbc.internal.binding.Binding;
+import io.triadmq.client.jdbc.internal.binding.BindingRow;
+import io.triadmq.client.jdbc.internal.binding.ClusterProbes;
+import io.triadmq.client.jdbc.internal.binding.ClusterView;
+import io.triadmq.client.route.ClientRuntime;
+import io.triadmq.ops.cli.input.NameServerOption;
+import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.cli.output.Terminal;
+import io.triadmq.protocol.message.SystemTopic;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code triad outbox bind}, which records in the database which cluster gets a producer group's rows. */
+@Command(
+        name = "bind",
+        description = {
+            "Move a producer group's rows to another cluster.",
+            "The waiting rows and all later rows go to the cluster of -n. Running relays follow without a restart."
+        },
+        footer = "triad outbox bind --url jdbc:postgresql://db/shop --group shop -n host:9876",
+        mixinStandardHelpOptions = true)
+final class OutboxBindCommand implements Callable<Integer> {
+    private static final long ROUTE_TIMEOUT_MILLIS = 10_000;
+
+    @Spec
+    private CommandSpec command;
+
+    @Mixin
+    private DatabaseOptions database;
+
+    @Mixin
+    private ProducerGroupOptions group;
+
+    @Mixin
+    private NameServerOption nameServers;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "ID|any",
+            description = "If clusters share the NameServers: the id of one, or any to allow all.")
+    private @Nullable String cluster;
+
+    @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String name = group.inTable();
+        Binding next = "any".equals(cluster) ? Binding.ANY : choose(askBrokers());
+        Binding former = database.call((connection, schema) -> bind(connection, new BindingRow(schema, name), next));
+        if (former.equals(next)) {
+            Terminal.say(command, "producer group " + name + " is already bound to " + next.describe());
+        } else {
+            Terminal.say(
+                    command,
+                    (dryRun ? "would move" : "moved") + " producer group " + name + " from " + former.describe()
+                            + " to " + next.describe());
+        }
+        if (next.equals(Binding.NONE)) {
+            nameServers.warn(
+                    "this cluster cannot be bound before it has a topic and its upgrade is finalized. Stop the instances"
+                            + " of all other clusters, or they bind the producer group again.");
+        } else if (next.isDevelopment()) {
+            nameServers.warn("a development cluster loses the binding to any running instance of a regular cluster.");
+        }
+        return ExitCode.OK;
+    }
+
+    private ClusterView askBrokers() {
+        String addresses = nameServers.addresses();
+        try (ClientRuntime runtime = new ClientRuntime(addresses)) {
+            // Every broker group has this topic.
+            if (runtime.routes().find(SystemTopic.SELF_TEST, ROUTE_TIMEOUT_MILLIS) == null) {
+                throw new CommandFailure("no broker has registered at " + addresses + "; start the brokers first");
+            }
+            return new ClusterProbes(runtime).askAll();
+        }
+    }
+
+    private Binding choose(ClusterView view) {
+        String id = cluster;
+        if (id == null) {
+            if (view.regularClusters().size() > 1) {
+                throw new CommandFailure(
+                        ExitCode.USAGE, "the NameServers list " + view.describe() + "; choose with --cluster");
+            }
+            return view.binding();
+        }
+        return view.only(id)
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.USAGE,
+                        "--cluster: the NameServers list " + view.describe() + ", and not '" + id + "'"))
+                .binding();
+    }
+
+    /** Returns the former binding. */
+    private Binding bind(Connection connection, BindingRow row, Binding next) throws SQLException {
+        String turn = "SELECT content FROM " + row.schema().metadataTable() + " WHERE name = ?";
+        if (Statements.number(connection, turn, "outbox:" + row.group()) == null) {
+            throw new CommandFailure("no relay of producer group " + row.group()
+                    + " has run on this database; check --group, --namespace and --url");
+        }
+        Binding former = row.read(connection);
+        if (!dryRun && !former.equals(next) && !row.replace(connection, former, next)) {
+            throw new CommandFailure("another process has bound the producer group to "
+                    + row.read(connection).describe()
+                    + " meanwhile; stop the instances of that cluster, and try again");
+        }
+        return former;
+    }
+}

@@ -1,0 +1,3 @@
+package io.triadmq.testkit;
+
+final class BindingOnH2IT extends BindingContract {}
