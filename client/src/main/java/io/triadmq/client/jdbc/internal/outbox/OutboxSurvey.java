@@ -97,7 +97,7 @@ public final class OutboxSurvey {
 
     private static String firstRows(OutboxTable table, int lowestHeldKey) {
         return "(SELECT id, held_key, created_at, last_error" + table.fromIndex()
-                + " WHERE producer_group = ? AND held_key >= " + lowestHeldKey + OutboxTable.INDEX_ORDER + MAX_COUNT
+                + " WHERE producer_group = ? AND held_key >= " + lowestHeldKey + table.firstInOrder(MAX_COUNT)
                 + ") first_rows";
     }
 

@@ -88,6 +88,18 @@ public final class OutboxTable {
         return fromIndex;
     }
 
+    /** Ends a query on one producer group. MariaDB would sort all rows if the clause named the producer group too. */
+    String firstInOrder(int limit) {
+        return (schema.dialect().isMySqlFamily() ? " ORDER BY held_key, id LIMIT " : INDEX_ORDER) + limit;
+    }
+
+    /** Continues a condition on one producer group, and selects its first ready rows. MariaDB would sort for a range from 0 to 0. */
+    private String firstReady(int limit) {
+        return schema.dialect().isMySqlFamily()
+                ? " AND held_key = 0 ORDER BY id LIMIT " + limit
+                : " AND held_key BETWEEN 0 AND 0" + firstInOrder(limit);
+    }
+
     /** MySQL ignores trailing spaces when it compares, and some collations ignore case. A listing includes such rows. */
     boolean isOwnGroup(String value) {
         return postgres ? value.equals(group) : value.stripTrailing().equalsIgnoreCase(group);
@@ -142,8 +154,17 @@ public final class OutboxTable {
         }
     }
 
-    /** Lists the first rows whose held key is in the range, by held key and id, from one snapshot. */
-    List<Entry> list(Connection connection, long fromKey, long toKey, int limit) throws SQLException {
+    /** Lists the first ready rows by id, from one snapshot. */
+    List<Entry> listReady(Connection connection, int limit) throws SQLException {
+        return list(connection, firstReady(limit), group);
+    }
+
+    /** Lists the first rows with a held key above the given one, by held key and id, from one snapshot. */
+    List<Entry> listHeld(Connection connection, long afterKey, int limit) throws SQLException {
+        return list(connection, " AND held_key > ?" + firstInOrder(limit), group, afterKey);
+    }
+
+    private List<Entry> list(Connection connection, String selection, Object... values) throws SQLException {
         String bytes = schema.dialect().isMySqlFamily()
                 ? "size_bytes"
                 : Stream.of("sharding_key", "tag", "index_keys", "properties")
@@ -153,22 +174,17 @@ public final class OutboxTable {
                 connection,
                 "SELECT id, held_key, " + bytes + ", octet_length(last_error), "
                         + (postgres ? SequenceRestart.suspectCondition(name) : "FALSE") + fromIndex
-                        + " WHERE producer_group = ? AND held_key BETWEEN ? AND ?" + INDEX_ORDER + limit,
+                        + " WHERE producer_group = ?" + selection,
                 row -> new Entry(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4) > 0, row.getBoolean(5)),
-                group,
-                fromKey,
-                toKey);
+                values);
     }
 
     /** Returns the id of the first ready or held row; null if there is none. */
     @Nullable
     Long firstId(Connection connection, RowQueue.Kind kind) throws SQLException {
         preferIndexes(connection);
-        String heldKey = kind == RowQueue.Kind.READY ? " BETWEEN 0 AND 0" : " > 0";
-        return Statements.number(
-                connection,
-                "SELECT id" + fromIndex + " WHERE producer_group = ? AND held_key" + heldKey + INDEX_ORDER + 1,
-                group);
+        String selection = kind == RowQueue.Kind.READY ? firstReady(1) : " AND held_key > 0" + firstInOrder(1);
+        return Statements.number(connection, "SELECT id" + fromIndex + " WHERE producer_group = ?" + selection, group);
     }
 
     /** Reads the listed rows in their order, except those that were deleted, held or given to another producer group since. */
@@ -177,7 +193,7 @@ public final class OutboxTable {
         Map<Long, OutboxRow> found = new HashMap<>();
         boolean groupHasHeldRows = false;
         String firstHeldKey =
-                "SELECT held_key" + fromIndex + " WHERE producer_group = ? AND held_key > 0" + INDEX_ORDER + 1;
+                "SELECT held_key" + fromIndex + " WHERE producer_group = ? AND held_key > 0" + firstInOrder(1);
         try (PreparedStatement select = connection.prepareStatement("SELECT " + format.selectList(nowMillis()) + ", ("
                 + firstHeldKey + ") AS first_held_key FROM " + name + " WHERE id" + isAnyOf(ids))) {
             Statements.bind(select, groupAndParameters(connection, ids));
@@ -226,7 +242,7 @@ public final class OutboxTable {
         return query(
                         connection,
                         "SELECT " + format.keySelectList() + fromIndex + " WHERE producer_group = ? AND held_key > 0"
-                                + INDEX_ORDER + CHECKED_HELD_ROWS,
+                                + firstInOrder(CHECKED_HELD_ROWS),
                         row -> Map.entry(row.getLong("id"), row.getLong("held_key") != RowFormat.orderKeyOf(row)),
                         group)
                 .stream()
@@ -308,7 +324,7 @@ public final class OutboxTable {
     /** Writes an error into those of the first rows that have none, without holding them. Skips rows that another session locks. */
     void showError(Connection connection, String error, int limit) throws SQLException {
         String lock = "SELECT id FROM " + name + " WHERE id = ? FOR UPDATE SKIP LOCKED";
-        for (Entry entry : list(connection, 0, 0, limit)) {
+        for (Entry entry : listReady(connection, limit)) {
             if (!entry.hasError && Statements.number(connection, lock, entry.id) != null) {
                 Statements.update(connection, "UPDATE " + name + " SET last_error = ? WHERE id = ?", error, entry.id);
             }

@@ -92,9 +92,7 @@ final class RowQueue {
 
     private void list(Connection connection) throws SQLException {
         listed.addAll(
-                kind == Kind.READY
-                        ? table.list(connection, 0, 0, limit)
-                        : table.list(connection, passedKey + 1, Long.MAX_VALUE, limit));
+                kind == Kind.READY ? table.listReady(connection, limit) : table.listHeld(connection, passedKey, limit));
         listingWasFull = listed.size() == limit;
         limit = listingWasFull ? Math.min(MAX_LISTED_ROWS, 4 * limit) : MAX_ROUND_ROWS;
         // The last key of a full listing may have further rows.
