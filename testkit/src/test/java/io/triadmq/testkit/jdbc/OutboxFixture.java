@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.ConnectionPool;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -66,6 +68,33 @@ abstract class OutboxFixture extends JdbcFixture {
     void awaitError(String key, String part) throws Exception {
         String select = "SELECT count(*) FROM triad_outbox WHERE sharding_key = ? AND last_error LIKE ?";
         await("the error '" + part + "'", () -> number(select, key, "%" + part + "%") > 0);
+    }
+
+    static void awaitStatus(JdbcProducer instance, String part) throws Exception {
+        await("the status '" + part + "'", () -> String.valueOf(instance.outboxTableStatus())
+                .contains(part));
+    }
+
+    interface StatementHook {
+        void before(String sql) throws SQLException;
+    }
+
+    /** Returns the pool, with a hook before each prepared statement. */
+    DataSource beforeStatements(StatementHook hook) {
+        return intercept(DataSource.class, pool, "getConnection", () -> {
+            Connection real = pool.getConnection();
+            return Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("prepareStatement")) {
+                            hook.before((String) arguments[0]);
+                        }
+                        try {
+                            return method.invoke(real, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    });
+        });
     }
 
     void awaitBodies(String... expected) throws Exception {

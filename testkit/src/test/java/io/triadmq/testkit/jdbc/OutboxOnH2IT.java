@@ -3,7 +3,7 @@ package io.triadmq.testkit.jdbc;
 import org.junit.jupiter.api.Tag;
 
 @Tag("release")
-final class OutboxOnH2IT extends OutboxContract {
+final class OutboxOnH2IT extends OutboxMistakesContract {
     @Override
     String createDatabase(String name) {
         return "jdbc:h2:mem:outbox_" + name + ";LOCK_TIMEOUT=60000;TIME ZONE=Asia/Shanghai";

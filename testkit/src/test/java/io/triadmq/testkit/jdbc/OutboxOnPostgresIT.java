@@ -9,6 +9,8 @@ import io.triadmq.database.DatabaseServer;
 import io.triadmq.database.PgBouncer;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +29,9 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
         if (!PgBouncer.isInstalled()) {
             return direct;
         }
-        bouncer = PgBouncer.start(server);
+        if (bouncer == null) {
+            bouncer = PgBouncer.start(server);
+        }
         return bouncer.inFrontOf(direct);
     }
 
@@ -47,6 +51,75 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
 
         JdbcContract.expectError(
                 "SET CACHE 1", () -> builder(topic, pool).tablePrefix("cached_").build());
+    }
+
+    @Test
+    void runInATenantsSchema_withACopyOfTheTables_fails() throws Exception {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            Sql.execute(connection, "CREATE SCHEMA tenant");
+            for (String table : List.of("triad_outbox", "triad_outcomes", "triad_metadata")) {
+                Sql.execute(connection, "CREATE TABLE tenant." + table + " (LIKE " + table + " INCLUDING ALL)");
+            }
+            Sql.execute(connection, "INSERT INTO tenant.triad_metadata SELECT * FROM triad_metadata");
+        }
+
+        JdbcContract.expectError(
+                "another database",
+                () -> producer.run(tx -> {
+                    Sql.text(tx.connection(), "SELECT set_config('search_path', 'tenant', true)");
+                    tx.send(message("a"));
+                }));
+        assertEquals(0, number("SELECT count(*) FROM tenant.triad_outbox"));
+    }
+
+    @Test
+    void keyThatIsNotUtf8_holdsOnlyItsRow() throws Exception {
+        server.execute("CREATE DATABASE ascii ENCODING 'SQL_ASCII' LOCALE 'C' TEMPLATE template0");
+        try (HikariDataSource ascii = pool(server.url().replace("/postgres?", "/ascii?"), 5);
+                JdbcProducer relay = builder(topic, ascii).build();
+                Connection connection = ascii.getConnection()) {
+            Sql.update(
+                    connection,
+                    "INSERT INTO triad_outbox (producer_group, topic, sharding_key, body) VALUES (?, ?, E'caf\\xe9', 'bad')",
+                    topic,
+                    topic);
+            insertOn(connection, "订单", "good");
+
+            awaitBodies("good");
+            assertEquals("订单", messages(topic).get(0).property("__SHARDINGKEY"));
+            awaitStatus(relay, "sharding_key is not valid UTF-8");
+        }
+    }
+
+    @Test
+    void sequenceThatRestartsBelowWaitingRows_reordersNoKey() throws Exception {
+        long next = number("SELECT nextval('triad_outbox_id_seq')");
+        number("SELECT setval('triad_outbox_id_seq', ?)", next + 100_000);
+        List<String> expected = new ArrayList<>();
+        try (Connection connection = begin()) {
+            for (int i = 0; i < 520; i++) {
+                expected.add("old" + i);
+                insertOn(connection, "key", "old" + i, "created_at", i);
+            }
+            connection.commit();
+        }
+        number("SELECT setval('triad_outbox_id_seq', ?)", next);
+        insert("key", "new");
+        expected.add("new");
+
+        try (JdbcProducer relay = relay()) {
+            awaitBodies(expected.toArray(String[]::new));
+        }
+    }
+
+    @Test
+    void clockThatStepsBack_isNoRestartOfTheSequence() throws Exception {
+        insert("key", "a");
+        insert("key", "b", "created_at", 1);
+        try (JdbcProducer relay = relay()) {
+            awaitBodies("a", "b");
+        }
+        assertEquals(0, rows());
     }
 
     /** The planner takes the table for empty, and an old snapshot keeps the deleted rows. */

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.jdbc.JdbcProducer;
+import io.triadmq.client.jdbc.OutboxStatus;
 import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.DatabaseServer;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The outbox mode's promises that need a database server. The tests run behind Druid's filters, which must refuse no statement. */
-abstract class OutboxServerContract extends OutboxContract {
+abstract class OutboxServerContract extends OutboxMistakesContract {
     private final DatabaseServer.Kind kind;
     DatabaseServer server;
 
@@ -28,7 +30,9 @@ abstract class OutboxServerContract extends OutboxContract {
     @Override
     String createDatabase(String name) {
         assumeTrue(kind.isInstalled(), kind + " is not installed");
-        server = DatabaseServer.start(kind);
+        if (server == null) {
+            server = DatabaseServer.start(kind);
+        }
         return server.createDatabase(name);
     }
 
@@ -61,6 +65,43 @@ abstract class OutboxServerContract extends OutboxContract {
             }
             first.run(tx -> tx.send(message("c")));
             awaitBodies("a", "b", "c");
+        }
+    }
+
+    /** Half of the rows are held. {@code -Doutbox.rows=N} sets the table's least size. */
+    @Test
+    @Tag("release")
+    void startRoundsAndStatus_readABoundedPartOfALargeTable() throws Exception {
+        String heldTopic = newTopic();
+        try (HikariDataSource large = pool(server.createDatabase("large"), 6);
+                Connection connection = large.getConnection()) {
+            try (JdbcProducer relay = builder(topic, large).build()) {
+                insertOn(connection, "key", "held", "topic", heldTopic, "priority", -1);
+                awaitStatus(relay, "negative");
+            }
+            Sql.update(connection, "UPDATE triad_outbox SET priority = NULL, last_error = NULL");
+            insertOn(connection, "key", "ready");
+            String columns = "producer_group, topic, sharding_key, body, held_key";
+            for (int rows = 2; rows < Integer.getInteger("outbox.rows", 130_000); rows *= 2) {
+                Sql.update(
+                        connection,
+                        "INSERT INTO triad_outbox (" + columns + ") SELECT " + columns + " FROM triad_outbox");
+            }
+
+            ReadCounter reads = new ReadCounter(kind);
+            try (JdbcProducer relay = builder(topic, reads.around(large))
+                    .closeTimeout(Duration.ofMillis(1))
+                    .build()) {
+                assertTrue(relay.outboxStatus().rows() >= OutboxStatus.MAX_COUNT);
+                for (String name : List.of(topic, heldTopic)) {
+                    await(
+                            "several rounds",
+                            () -> cluster.admin().content(name).get(0).endOffset() >= 3_000);
+                }
+            }
+            System.out.println(reads);
+            // The largest listing has 32,000 rows.
+            assertTrue(reads.most() >= OutboxStatus.MAX_COUNT && reads.most() < 50_000, reads::toString);
         }
     }
 
