@@ -49,6 +49,7 @@ final class PrometheusIT {
     void rules_passPromtool() throws Exception {
         promtool("check", "rules", SHIPPED.resolve("alerts.yml").toString());
         promtool("test", "rules", "src/test/resources/monitoring/alerts-test.yml");
+        promtool("test", "rules", "src/test/resources/monitoring/outbox-alert-test.yml");
     }
 
     @Test
