@@ -41,6 +41,7 @@
         <dependency><groupId>org.webjars.npm</groupId><artifactId>picocss__pico</artifactId></dependency>
         <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId></dependency>
         <dependency><groupId>org.htmlunit</groupId><artifactId>htmlunit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-test-support</artifactId><scope>test</scope></dependency>
     </dependencies>
 

@@ -8,6 +8,7 @@
     <logger name="io.triadmq.client.jdbc" level="${triad.log.level:-INFO}"/>
     <!-- The relay reports their errors itself, and the driver's trace holds the login. -->
     <logger name="com.zaxxer.hikari" level="OFF"/>
+    <logger name="io.triadmq.metrics.MetricsServer" level="OFF"/>
     <logger name="org.mariadb" level="OFF"/>
     <root level="${triad.log.level:-WARN}"><appender-ref ref="STDERR"/></root>
 </configuration>

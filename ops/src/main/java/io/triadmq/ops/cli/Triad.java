@@ -243,7 +243,8 @@ public final class Triad {
             }
         }
         // The parser quotes a misplaced argument, and a JDBC URL can hold a password.
-        String problem = String.valueOf(failure.getMessage()).replaceAll("(?s)(?<=['=])(jdbc:\\w+:).*'", "$1...'");
+        String problem = String.valueOf(failure.getMessage())
+                .replaceAll("(?s)(?<=['=])(jdbc:\\w+:|\\w+://(?=\\S*@)).*'", "$1...'");
         printError(
                 command.getErr(), problem + "; see " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;

@@ -24,6 +24,7 @@ public record Metric(Area area, Type type, String name, String help, List<String
         BUDGETS,
         TLS,
         GRPC,
+        OUTBOX,
         /** A copy of another metric under RocketMQ's name. */
         ROCKETMQ
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Generates the tables of metrics from the {@link Metric} constants of the servers' classes. */
 final class MetricsPageTest {
-    private static final List<String> MODULES = List.of("broker", "nameserver", "protocol/metrics");
+    private static final List<String> MODULES = List.of("broker", "nameserver", "protocol/metrics", "ops");
     private static final String HEADER = GeneratedTables.header("metric", "type", "labels", "meaning");
 
     @Test

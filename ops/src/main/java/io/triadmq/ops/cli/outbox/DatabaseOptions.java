@@ -1,14 +1,13 @@
 package io.triadmq.ops.cli.outbox;
 
 import io.triadmq.client.internal.sql.ConnectionLease;
-import io.triadmq.client.internal.sql.SqlDialect;
-import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.jdbc.DriverConnector;
 import io.triadmq.ops.jdbc.JdbcUrl;
+import io.triadmq.ops.outbox.OutboxDatabase;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,12 +79,7 @@ final class DatabaseOptions {
     <T> T call(Work<T> work) throws InterruptedException {
         String prefix = tablePrefix();
         try (ConnectionLease lease = ConnectionLease.readCommitted(dataSource())) {
-            Connection connection = lease.get();
-            Long id =
-                    Statements.number(connection, "SELECT content FROM " + prefix + "metadata WHERE name = 'database'");
-            return work.run(
-                    connection,
-                    new Schema(prefix, SqlDialect.of(connection), id == null ? 0 : id, /* hasOutbox= */ true));
+            return work.run(lease.get(), OutboxDatabase.schemaOf(lease.get(), prefix));
         } catch (SQLException e) {
             throw failure(e);
         }

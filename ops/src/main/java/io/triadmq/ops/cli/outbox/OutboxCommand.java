@@ -9,6 +9,8 @@ import picocli.CommandLine.Command;
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
         subcommands = {
+            OutboxRelayCommand.class,
+            OutboxStatusCommand.class,
             OutboxSchemaCommand.class,
             OutboxBindCommand.class,
         })

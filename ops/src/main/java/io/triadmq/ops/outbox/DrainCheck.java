@@ -1,0 +1,125 @@
+package io.triadmq.ops.outbox;
+
+import io.triadmq.client.Credentials;
+import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.TriadClientException;
+import io.triadmq.client.internal.sql.ConnectionLease;
+import io.triadmq.client.jdbc.JdbcProducer;
+import io.triadmq.client.jdbc.OutboxStatus;
+import io.triadmq.client.jdbc.internal.binding.Binding;
+import io.triadmq.client.jdbc.internal.binding.BindingRow;
+import io.triadmq.client.jdbc.internal.database.Schema;
+import io.triadmq.client.route.BrokerGroup;
+import io.triadmq.client.route.ClientRuntime;
+import io.triadmq.client.route.Namespace;
+import io.triadmq.client.route.RetryingCalls;
+import io.triadmq.protocol.body.BodyCodec;
+import io.triadmq.protocol.body.KVTable;
+import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.internal.ClusterDescription;
+import io.triadmq.protocol.message.SystemTopic;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a producer group's last relay may stop. An empty table is not enough: a relay that was killed after its commit has
+ * left half messages, which only another relay can resolve. The requests need only a producer's rights. Blocks.
+ */
+public final class DrainCheck implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final DataSource database;
+    private final String tablePrefix;
+    private final String group;
+    private final ClientRuntime runtime;
+
+    /** @param group the producer group as the table names it */
+    public DrainCheck(DataSource database, String tablePrefix, String group, String nameServers, Namespace namespace) {
+        this.database = database;
+        this.tablePrefix = tablePrefix;
+        this.group = group;
+        this.runtime = new ClientRuntime(nameServers, Credentials.fromEnvironment(), namespace);
+    }
+
+    /** Describes the remaining work; null if every row that was committed before this call is sent and resolved. */
+    public @Nullable String remaining(JdbcProducer producer) {
+        Binding binding;
+        // The table comes first, because a relay stores a row's half message before it deletes the row.
+        try (ConnectionLease connection = ConnectionLease.readCommitted(database)) {
+            Schema schema = OutboxDatabase.schemaOf(connection.get(), tablePrefix);
+            if (!new UnsentRows(connection.get(), schema, group).isEmpty()) {
+                OutboxStatus status = Objects.requireNonNull(producer.outboxStatus());
+                return status.rows() == 0 ? "new rows keep arriving" : RelayMetrics.describe(status);
+            }
+            binding = new BindingRow(schema, group).read(connection.get());
+        } catch (SQLException e) {
+            return "cannot read the table: " + e.getMessage();
+        }
+        try {
+            return unresolved(producer.producerGroup(), binding);
+        } catch (TriadClientException e) {
+            return "the table is empty, but the brokers do not confirm that its messages are resolved: "
+                    + e.getMessage();
+        }
+    }
+
+    private @Nullable String unresolved(String producerGroup, Binding binding) {
+        boolean askedBoundCluster = binding.clusterId() == null;
+        for (String brokerGroup : brokerGroups()) {
+            Command answer = requireSuccess(runtime.calls()
+                    .callAndWait(
+                            runtime.routes().group(brokerGroup),
+                            () -> Command.request(TriadCode.GET_OLDEST_MESSAGE_TIME)
+                                    .with("producerGroup", producerGroup),
+                            TIMEOUT));
+            if (answer.fields().get("lowestId") != null
+                    || answer.fields().requiredLong("oldest") < answer.fields().requiredLong("now")) {
+                return "the table is empty, but broker group " + brokerGroup + " has unresolved messages of "
+                        + producerGroup + "; see triad transaction list";
+            }
+            askedBoundCluster |= Objects.equals(
+                    binding.clusterId(),
+                    Binding.to(ClusterDescription.of(answer)).clusterId());
+        }
+        return askedBoundCluster
+                ? null
+                : "the table is empty, but the producer group is bound to " + binding.describe()
+                        + ", and the NameServers lead to another cluster";
+    }
+
+    /** Includes the broker groups that are down. */
+    private Set<String> brokerGroups() {
+        if (RetryingCalls.await(runtime.routes().lookUp(SystemTopic.SELF_TEST, TIMEOUT), TIMEOUT)
+                .isEmpty()) {
+            throw new RequestFailedException(RequestFailedException.NO_ANSWER, "no broker group has registered");
+        }
+        Command expected = requireSuccess(RetryingCalls.await(
+                runtime.nameServers().ask(() -> Command.request(TriadCode.EXPECTED_GROUPS), TIMEOUT), TIMEOUT));
+        Set<String> names = new TreeSet<>(
+                BodyCodec.decode(expected.body(), KVTable.class).table().keySet());
+        runtime.routes().groups().stream()
+                .filter(group -> !group.members().isEmpty())
+                .map(BrokerGroup::name)
+                .forEach(names::add);
+        return names;
+    }
+
+    private static Command requireSuccess(Command answer) {
+        if (answer.code() != ResponseCode.SUCCESS) {
+            throw new RequestFailedException(answer.code(), "code " + answer.code() + ", " + answer.remark());
+        }
+        return answer;
+    }
+
+    @Override
+    public void close() {
+        runtime.close();
+    }
+}

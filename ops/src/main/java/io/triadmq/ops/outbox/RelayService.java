@@ -1,0 +1,117 @@
+package io.triadmq.ops.outbox;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.triadmq.client.jdbc.JdbcProducer;
+import io.triadmq.client.jdbc.JdbcProducerBuilder;
+import io.triadmq.client.jdbc.OutboxStatus;
+import io.triadmq.client.route.ClientRuntime;
+import io.triadmq.ops.jdbc.LoginException;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the connection pool and the producer of a standalone relay. The producer's threads send the rows, and outlast outages. This
+ * class covers the time before the producer has started. One thread starts and closes it, and any thread may read its status.
+ */
+public final class RelayService implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayService.class);
+
+    /** One each for the rounds, the retries, the brokers' checks, the clean-up and a drain's queries. */
+    private static final int MAX_CONNECTIONS = 5;
+
+    private static final long BORROW_TIMEOUT_MILLIS = 10_000;
+
+    private final DataSource database;
+    private final HikariDataSource pool = new HikariDataSource();
+    private final JdbcProducerBuilder builder;
+    private final long createdMillis = ClientRuntime.monotonicMillis();
+    private volatile @Nullable JdbcProducer producer;
+    private volatile String startProblem = "the relay is starting";
+
+    /** @param settings configures a producer on the pool */
+    public RelayService(DataSource database, Function<DataSource, JdbcProducerBuilder> settings) {
+        this.database = database;
+        pool.setPoolName("triad-outbox");
+        pool.setDataSource(database);
+        pool.setMaximumPoolSize(MAX_CONNECTIONS);
+        pool.setMinimumIdle(2);
+        pool.setConnectionTimeout(BORROW_TIMEOUT_MILLIS);
+        pool.setInitializationFailTimeout(-1);
+        // On MySQL, each switch of auto-commit would cost a poll one more round trip.
+        pool.setAutoCommit(false);
+        this.builder = settings.apply(pool).outbox(true);
+    }
+
+    /**
+     * Starts the producer unless it runs. The brokers may be down.
+     *
+     * @return null while the database is unavailable
+     * @throws SQLException if the failure needs an operator, as a wrong password or a missing table does
+     */
+    public @Nullable JdbcProducer tryStart() throws SQLException {
+        if (producer != null) {
+            return producer;
+        }
+        try {
+            database.getConnection().close(); // The pool would hide the cause behind its timeout.
+            JdbcProducer started = builder.build();
+            producer = started;
+            LOG.info("the relay has started as producer group {}", started.producerGroup());
+        } catch (SQLException e) {
+            if (!isTemporary(e)) {
+                throw e;
+            }
+            String problem = "the database is unavailable: " + e.getMessage();
+            if (!problem.equals(startProblem)) {
+                LOG.warn("{}; the relay keeps trying", problem);
+            }
+            startProblem = problem;
+        }
+        return producer;
+    }
+
+    /**
+     * The SQLSTATE classes are: a broken connection, a rollback, exhausted resources, and a server that starts or stops. 25006 is a
+     * read-only server during a failover. 08004 is a rejected login, unless MySQL has too many connections.
+     */
+    private static boolean isTemporary(SQLException failure) {
+        String state =
+                String.valueOf(failure instanceof LoginException login ? login.driverState() : failure.getSQLState());
+        return state.matches("(?!08004)(08|40|53|57)...|25006")
+                || failure instanceof SQLTransientException
+                || String.valueOf(failure.getMessage()).contains("Too many connections");
+    }
+
+    public DataSource pool() {
+        return pool;
+    }
+
+    /** Never blocks. Before the start, the counts are unknown and the age is the time that the start has taken. */
+    public OutboxStatus status() {
+        JdbcProducer running = producer;
+        if (running != null) {
+            return Objects.requireNonNull(running.outboxStatus());
+        }
+        Duration waited = Duration.ofMillis(ClientRuntime.monotonicMillis() - createdMillis);
+        return new OutboxStatus(OutboxStatus.UNKNOWN, OutboxStatus.UNKNOWN, waited, startProblem);
+    }
+
+    /** Sends the remaining rows and resolves their transactions, within the producer's close timeout. */
+    @Override
+    public void close() {
+        try (pool) {
+            JdbcProducer running = producer;
+            if (running != null) {
+                running.close();
+                LOG.info("the relay has stopped");
+            }
+        }
+    }
+}
