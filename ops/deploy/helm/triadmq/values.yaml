@@ -153,6 +153,12 @@ console:
     limits:
       memory: 768Mi
 
+# A Deployment of "triad outbox relay" for each entry. docs/reference/outbox-relay.md lists all values. For example:
+#   shop:
+#     url: jdbc:postgresql://db/shop?user=relay
+#     existingSecret: shop-relay  # has TRIAD_JDBC_PASSWORD
+outboxRelays: {}
+
 # Needs the Prometheus Operator. The pods also carry prometheus.io annotations.
 podMonitor:
   enabled: false

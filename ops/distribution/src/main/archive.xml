@@ -90,6 +90,8 @@
             </includes>
             <excludes>
                 <exclude>**/node_modules/**</exclude>
+                <exclude>**/.venv/**</exclude>
+                <exclude>**/__pycache__/**</exclude>
                 <exclude>**/target/**</exclude>
                 <exclude>starter-project/build/**</exclude>
                 <exclude>starter-project/.gradle/**</exclude>

@@ -69,9 +69,9 @@ app.kubernetes.io/managed-by: {{ .root.Release.Service }}
 {{- end }}
 {{- end -}}
 
-{{/* A pod's labels and annotations. Takes the dict of triadmq.selector, and for servers metricsPort. */}}
+{{/* A pod's labels and annotations. Takes the dict of triadmq.selector, for servers metricsPort, and for a relay its values as own. */}}
 {{- define "triadmq.podMetadata" -}}
-{{- $own := get .root.Values .component | default dict -}}
+{{- $own := .own | default (get .root.Values .component) | default dict -}}
 {{- $labels := include "triadmq.labels" . | fromYaml -}}
 {{- range $key, $value := $own.podLabels -}}
 {{- if hasKey $labels $key -}}
@@ -144,7 +144,7 @@ volumeMounts:
 {{- if eq .mode "preferred" -}}
 {{- $term = dict "weight" 100 "podAffinityTerm" $term -}}
 {{- end -}}
-{{- $affinity := (get .root.Values .component).affinity | default dict | deepCopy -}}
+{{- $affinity := (.own | default (get .root.Values .component)).affinity | default dict | deepCopy -}}
 {{- $apart := $affinity.podAntiAffinity | default dict -}}
 {{- $key := printf "%sDuringSchedulingIgnoredDuringExecution" .mode -}}
 {{- $_ := set $apart $key (prepend (get $apart $key | default list) $term) -}}

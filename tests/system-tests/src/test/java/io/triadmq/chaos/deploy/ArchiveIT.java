@@ -55,6 +55,12 @@ final class ArchiveIT {
                 "repository/pom.xml",
                 "repository/io/triadmq/triadmq-bom/%1$s/triadmq-bom-%1$s.pom".formatted(release.version()),
                 "repository/io/triadmq/triadmq-testkit/%1$s/triadmq-testkit-%1$s.jar".formatted(release.version()),
+                "deploy/systemd/triadmq-outbox-relay@.service",
+                "examples/grpc/python/outbox/billing.py",
+                "sql/schema.sql",
+                "sql/outbox-mysql.sql",
+                "sql/outbox-postgresql.sql",
+                "sql/outbox-commit-order-postgresql.sql",
                 "lib/chaos/jdbc/h2.jar",
                 "lib/chaos/triadmq-chaos-tests-" + release.version() + ".jar")) {
             assertTrue(Files.isRegularFile(release.resolve(file)), file);

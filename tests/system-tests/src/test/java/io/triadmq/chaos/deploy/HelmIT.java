@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.triadmq.ops.cli.Triad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,46 @@ final class HelmIT {
                     set.at("/template/spec/containers/0/image").asText());
         }
         assertTrue(objects.containsKey("PodMonitor/mq-triadmq"));
+    }
+
+    @Test
+    void outboxRelay_isOptional_andGetsACommandThatParses() throws Exception {
+        assertFalse(render().toString().contains("outbox"));
+        Path values = Files.writeString(directory.resolve("relays.yaml"), """
+                outboxRelays:
+                  shop:
+                    url: jdbc:mariadb://db/shop?user=relay&sslMode=verify-full
+                    existingSecret: shop-relay
+                    securitySecret: shop-tls
+                    args: [--driver=/drivers/mariadb.jar, --poll-millis, 100]
+                    env: {TRIAD_CLI_OPTS: -Xmx300m}
+                    podLabels: {team: shop}
+                    volumes: [{name: drivers, persistentVolumeClaim: {claimName: drivers}}]
+                    volumeMounts: [{name: drivers, mountPath: /drivers}]
+                  paused: {url: "jdbc:postgresql://db/other", group: Other_Shop, replicas: 0}
+                """);
+        Map<String, JsonNode> objects = render("--values", values.toString());
+
+        JsonNode shop = objects.get("Deployment/mq-triadmq-outbox-shop");
+        String[] words = arguments(container(shop)).stream().skip(1).toArray(String[]::new);
+        assertEquals(
+                "shop",
+                Triad.commandLineFor(words)
+                        .parseArgs(words)
+                        .subcommand()
+                        .subcommand()
+                        .matchedOptionValue("--group", ""));
+        assertEquals(
+                "jdbc:mariadb://db/shop?user=relay&sslMode=verify-full",
+                environment(objects, shop, "pod").get("TRIAD_JDBC_URL"));
+        assertEquals(
+                List.of("logs", "tmp", "security", "drivers"),
+                container(shop).get("volumeMounts").findValuesAsText("name"));
+        assertEquals("shop", shop.at("/spec/template/metadata/labels/team").asText());
+        assertEquals(2, shop.at("/spec/replicas").asInt());
+        JsonNode paused = objects.get("Deployment/mq-triadmq-outbox-paused");
+        assertEquals("0", paused.at("/spec/replicas").asText());
+        assertTrue(arguments(container(paused)).contains("--group=Other_Shop"));
     }
 
     @Test

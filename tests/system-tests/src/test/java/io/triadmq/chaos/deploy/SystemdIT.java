@@ -35,6 +35,27 @@ final class SystemdIT {
         release = UnpackedRelease.unpack(unpacked);
     }
 
+    /** The machine has neither a database nor brokers, and the user has no home directory. */
+    @Test
+    @Tag("release")
+    void outboxRelayUnit_isValid_andItsRelayWaitsUntilItIsStopped() throws Exception {
+        try (Lan lan = Lan.create(directory, release)) {
+            Machine server = lan.add("relay");
+            String file = "/opt/triadmq/deploy/systemd/triadmq-outbox-relay@.service";
+            assertEquals("", server.shell("systemd-analyze verify " + file));
+            String unit =
+                    server.shell("cat " + file).replace("%i", "shop").replace("$RELAY_OPTIONS", "--metrics-port 5559");
+            Map<String, String> environment =
+                    Map.of("NAMESRV_ADDR", "127.0.0.1:9876", "TRIAD_JDBC_URL", "jdbc:postgresql://127.0.0.1/shop");
+
+            Program relay = server.start("61234:61234", "/", environment, words(unit, "ExecStart"));
+
+            relay.awaitOutput("the relay keeps trying");
+            assertEquals(503, server.httpStatus("http://127.0.0.1:5559/readyz"));
+            relay.stop();
+        }
+    }
+
     @Test
     @Tag("release")
     void threeHosts_formAHealthyGroup_andTheLastNodeIsAliveButNotReady() throws Exception {

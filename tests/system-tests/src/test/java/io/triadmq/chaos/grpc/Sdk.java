@@ -134,7 +134,7 @@ enum Sdk {
         return List.of("env", "HOME=" + directory, "NODE_PATH=" + NODE_MODULES, "node", script.toString());
     }
 
-    private static List<String> python(Path directory, String grpcEndpoints, Path script) {
+    static List<String> python(Path directory, String grpcEndpoints, Path script) {
         return List.of(
                 "env",
                 "HOME=" + directory,

@@ -15,17 +15,22 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMember;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.consume.PushConsumer;
+import io.triadmq.client.internal.sql.Statements;
+import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cluster.LocalCluster;
+import io.triadmq.ops.jdbc.JdbcUrl;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -124,6 +129,35 @@ abstract class SdkContract {
                 got.values().keySet().stream()
                         .filter(name -> name.startsWith("p."))
                         .toList());
+    }
+
+    /** An inbox relies on this id. */
+    @Feature("send: an outbox row, with its message id")
+    void outboxRow_arrivesWithItsMessageId(Sdk sdk) throws Exception {
+        Scene scene = fixture.scene(sdk, "NORMAL");
+        JdbcUrl database = new JdbcUrl("jdbc:h2:mem:" + UUID.randomUUID());
+        try (Connection connection = database.getConnection();
+                JdbcProducer relay = JdbcProducer.builder("shop", database)
+                        .outbox(true)
+                        .nameServers(cluster.nameServerAddresses())
+                        .credentials(SdkFixture.USER)
+                        .build()) {
+            connection.setAutoCommit(false);
+            String insert =
+                    "INSERT INTO triad_outbox (producer_group, topic, body, message_id) VALUES ('shop', ?, X'2a', ";
+            Statements.update(connection, insert + "DEFAULT)", scene.name);
+            String generated = Statements.text(connection, "SELECT message_id FROM triad_outbox");
+            Statements.update(connection, insert + "'order-17:Paid.v_1')", scene.name);
+            connection.commit();
+            Operator.await("the relay", () -> relay.countOutboxRows() == 0);
+
+            assertEquals(
+                    List.of(generated, "order-17:Paid.v_1"),
+                    scene.simple(Fields.NONE).receive(2).stream()
+                            .map(Fields::id)
+                            .sorted()
+                            .toList());
+        }
     }
 
     @Feature("send: a body of 4 MB")
