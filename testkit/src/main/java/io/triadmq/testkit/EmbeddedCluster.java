@@ -163,6 +163,8 @@ public final class EmbeddedCluster implements AutoCloseable {
      * Lets time pass for all delayed messages and retries that the brokers hold, and returns when those that are then due have
      * entered their queues. A message of a transaction that is not resolved yet follows after its commit.
      *
+     * <p>It first waits up to 60 s for each producer of this JVM that is in outbox mode to send its committed rows.
+     *
      * <p>No clock moves. So leases, locks, transaction checks and retention keep real time, and a later message gets its full
      * delay.
      *
@@ -172,6 +174,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     public synchronized void advanceTime(Duration time) {
         Objects.requireNonNull(time, "time");
         try {
+            EmbeddedNode unused = leader(); // Without a leader, no relay can send.
+            OutboxRelays.await(nameServer.port(), TIMEOUT);
             leader().advanceTimers(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -187,6 +187,25 @@ final class OutboxOutagesIT {
         }
     }
 
+    @Test
+    void advanceTime_coversTheTimersAndCancelsThatAreStillRows() throws Exception {
+        Duration hour = Duration.ofHours(1);
+        try (JdbcProducer producer = builder(cluster).build()) {
+            producer.run(tx ->
+                    tx.send(message(topic, "paid", "paid").withName("paid").withDelay(hour)));
+            await(() -> producer.countOutboxRows() == 0);
+            producer.run(tx -> {
+                tx.send(message("Missing", "key", "held for ever"));
+                tx.cancel(topic, "paid");
+                tx.send(message(topic, "unpaid", "unpaid").withName("unpaid").withDelay(hour));
+            });
+
+            cluster.advanceTime(hour);
+
+            awaitBodies(cluster, topic, List.of("unpaid"));
+        }
+    }
+
     /** The manual states both limits. */
     @Test
     void unsentRows_stopNeitherATimerNorAPlainSend() throws Exception {
@@ -196,14 +215,15 @@ final class OutboxOutagesIT {
                         .build();
                 JdbcProducer producer = builder(cluster).build();
                 Connection turn = pool.getConnection()) {
-            plain.send(message(topic, "name", "timeout").withName("name").withDelay(Duration.ofHours(1)));
+
             turn.setAutoCommit(false);
             Sql.number(turn, "SELECT content FROM triad_metadata WHERE name = 'outbox:shop' FOR UPDATE");
             producer.run(tx -> tx.cancel(topic, "name"));
             send(producer, topic, "key", "row");
 
             plain.send(message(topic, "key", "plain"));
-            cluster.advanceTime(Duration.ofHours(2));
+            // The timer runs in real time, because advanceTime would wait for the rows.
+            plain.send(message(topic, "name", "timeout").withName("name").withDelay(Duration.ofMillis(1)));
             awaitBodies(cluster, topic, List.of("plain", "timeout"));
             turn.rollback();
             awaitBodies(cluster, topic, List.of("plain", "timeout", "row"));

@@ -18,6 +18,7 @@ public final class Outbox {
     private final OutboxTable table;
     private final OutboxWriter writer;
     private final RelayThreads threads;
+    private final LocalRelay local;
 
     public Outbox(
             OutboxMonitor monitor,
@@ -42,6 +43,8 @@ public final class Outbox {
                 permit,
                 monitor,
                 pollInterval);
+        this.local =
+                new LocalRelay(table, database, runtime, () -> monitor.status().error());
     }
 
     /** Creates or checks the table, and the rows that the relays lock. Commits the connection. */
@@ -53,6 +56,7 @@ public final class Outbox {
 
     public void start() {
         threads.start();
+        local.register();
     }
 
     /** Inserts the messages in the connection's transaction. Call it after the transaction has taken its row locks. */
@@ -76,6 +80,7 @@ public final class Outbox {
 
     /** Sends the remaining rows until the deadline on the monotonic clock, and stops the relay. */
     public void close(long deadline) {
+        local.unregister();
         threads.close(deadline);
     }
 }
