@@ -1,10 +1,18 @@
 package io.triadmq.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.client.Message;
+import io.triadmq.client.SendInterceptor;
+import io.triadmq.client.internal.intercept.SendInterceptors;
+import io.triadmq.database.DatabaseServer.Kind;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,6 +124,30 @@ final class DocSnippetsTest {
                         .map(error -> error.substring(0, error.indexOf(": ")))
                         .sorted()
                         .toList());
+    }
+
+    @Test
+    void sendInterceptorOfTheManual_worksWithAndWithoutATenant() throws Exception {
+        List<JavaBlock> blocks = JavaBlock.allOf(ROOT.resolve("docs/reference/spring-boot.md")).stream()
+                .filter(block -> block.code().contains("tenantHeader()"))
+                .toList();
+        assertEquals(List.of(), errors(blocks));
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
+            Method bean = loader.loadClass("block0.Fragment").getDeclaredMethod("tenantHeader");
+            bean.setAccessible(true);
+            List<SendInterceptor> interceptors = List.of((SendInterceptor) bean.invoke(null));
+            Message message = new Message("Orders", new byte[1]);
+
+            assertNull(
+                    SendInterceptors.apply(interceptors, message).properties().get("tenant"));
+            SnippetContext.TENANT.set("a");
+            assertEquals(
+                    "a",
+                    SendInterceptors.apply(interceptors, message).properties().get("tenant"));
+        } finally {
+            SnippetContext.TENANT.remove();
+        }
     }
 
     private List<String> errors(List<JavaBlock> blocks) {

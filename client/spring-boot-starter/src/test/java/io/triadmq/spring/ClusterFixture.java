@@ -39,6 +39,10 @@ abstract class ClusterFixture {
         return Map.of();
     }
 
+    boolean outbox() {
+        return SendMode.OUTBOX;
+    }
+
     @AfterAll
     void stopCluster() {
         cluster.close();
@@ -50,6 +54,7 @@ abstract class ClusterFixture {
                 "triadmq.name-servers", cluster.nameServers(),
                 "triadmq.producer.send-timeout", "60s",
                 "triadmq.listener.suspend-time", "10ms"));
+        all.put(SendMode.PROPERTY, outbox());
         all.putAll(properties);
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", all));

@@ -7,7 +7,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.Tracing;
+import io.triadmq.client.Tracing.Consuming;
 import io.triadmq.database.ConnectionPool;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -168,6 +171,20 @@ final class OutboxModeIT extends ClusterFixture {
                         List.of(next(received), next(received), next(received)));
             } finally {
                 factory.destroy();
+            }
+        }
+    }
+
+    /** Spring's test framework keeps the contexts of earlier test classes open. */
+    @Test
+    void twoContextsOnOneDatabaseAndCluster_bothPassTheirTimersToAdvanceTime() throws Exception {
+        DataSource source = new DriverManagerDataSource(TestApplication.newH2Url());
+        try (var first = application(new JdbcTransactionManager(source));
+                var second = application(new JdbcTransactionManager(source))) {
+            for (var context : List.of(first, second)) {
+                context.getBean(TriadTemplate.class).schedule(name, context.getId(), Duration.ofHours(1), "due");
+                cluster.advanceTime(Duration.ofHours(1));
+                assertEquals("null due", next(received));
             }
         }
     }

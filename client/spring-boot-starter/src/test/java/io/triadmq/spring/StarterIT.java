@@ -69,6 +69,10 @@ class StarterIT {
         return TestApplication.newH2Url();
     }
 
+    boolean outbox() {
+        return SendMode.OUTBOX;
+    }
+
     @BeforeAll
     void start() throws Exception {
         String url = databaseUrl();
@@ -76,14 +80,24 @@ class StarterIT {
         List.of("Events", "Commands", "Jobs", "Slow").forEach(topic -> cluster.createTopic(topic, 1));
         context = TestApplication.start(
                 Map.of(
-                        "spring.application.name", "the shop",
-                        "triadmq.name-servers", cluster.nameServers(),
-                        "triadmq.producer.send-timeout", "60s",
-                        "triadmq.producer.max-message-size", "1KB",
-                        "triadmq.listener.suspend-time", "10ms",
-                        "triadmq.transaction.managers", "jpa,secondDatabase,idle",
-                        "events.topic", "Events",
-                        "database.url", url),
+                        "spring.application.name",
+                        "the shop",
+                        "triadmq.name-servers",
+                        cluster.nameServers(),
+                        "triadmq.producer.send-timeout",
+                        "60s",
+                        "triadmq.producer.max-message-size",
+                        "1KB",
+                        "triadmq.listener.suspend-time",
+                        "10ms",
+                        "triadmq.transaction.managers",
+                        "jpa,secondDatabase,idle",
+                        "triadmq.transaction.outbox",
+                        outbox(),
+                        "events.topic",
+                        "Events",
+                        "database.url",
+                        url),
                 TestApplication.class);
         triad = context.getBean(TriadTemplate.class);
         listeners = context.getBean(TestApplication.Listeners.class);
@@ -107,6 +121,10 @@ class StarterIT {
             send("rolled back");
             triad.sendNow(triad.message("Events", new Event("now")));
             in(manager, Propagation.NOT_SUPPORTED, none -> send("outside"));
+            if (outbox() && manager.equals("secondDatabase")) {
+                // That row is in the default database, and each database has its own relay.
+                context.getBean(TriadListeners.class).awaitIdle(Duration.ofMinutes(1));
+            }
             in(manager, Propagation.REQUIRES_NEW, inner -> send("inner"));
             send("rolled back too");
             outer.setRollbackOnly();

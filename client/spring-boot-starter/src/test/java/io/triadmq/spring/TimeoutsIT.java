@@ -25,7 +25,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.backoff.FixedBackOff;
 
 /** Named delayed messages of {@link TriadTemplate}, with the testkit's time. */
-final class TimeoutsIT extends ClusterFixture {
+class TimeoutsIT extends ClusterFixture {
     private static final String TOPIC = "Timeouts";
     private static final Duration HALF_HOUR = Duration.ofMinutes(30);
 

@@ -140,7 +140,7 @@ public final class DatabaseServer implements AutoCloseable {
                 FLUSH PRIVILEGES;
                 CREATE DATABASE test;
                 CREATE USER admin@'127.0.0.1', test@'127.0.0.1';
-                GRANT ALL ON *.* TO admin@'127.0.0.1';
+                GRANT ALL ON *.* TO admin@'127.0.0.1' WITH GRANT OPTION;
                 GRANT %s ON *.* TO test@'127.0.0.1';
                 """.formatted(rights));
         List<String> command = new ArrayList<>(innoDbCommand());

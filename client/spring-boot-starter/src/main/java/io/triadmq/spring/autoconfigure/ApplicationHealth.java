@@ -37,19 +37,28 @@ final class ApplicationHealth {
     }
 
     ClusterHealth get() {
-        if (!databases.usesOutbox()) {
-            return ClusterHealth.probe(admin).withListeners(listeners.refusals());
+        ClusterHealth cluster = databases.usesOutbox()
+                ? probeInBackground()
+                : ClusterHealth.probe(admin).withListeners(listeners.refusals());
+        Map<String, Object> details = new TreeMap<>(cluster.details());
+        Map<String, Object> outboxes = new TreeMap<>();
+        databases.outboxes().forEach((database, status) -> outboxes.put(database, detailsOf(status)));
+        if (databases.usesOutbox() || !outboxes.isEmpty()) {
+            details.put("outbox", outboxes);
         }
+        Map<String, String> withoutProducer = databases.withoutProducer();
+        if (!withoutProducer.isEmpty()) {
+            details.put("databases", withoutProducer);
+        }
+        return new ClusterHealth(cluster.up() && !databases.isMisconfigured(), details);
+    }
+
+    private ClusterHealth probeInBackground() {
         startProbe()
                 .copy()
                 .completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
-        ClusterHealth cluster = last;
-        Map<String, Object> outboxes = new TreeMap<>();
-        databases.outboxes().forEach((database, status) -> outboxes.put(database, detailsOf(status)));
-        Map<String, Object> details = new TreeMap<>(cluster.details());
-        details.put("outbox", outboxes);
-        return new ClusterHealth(cluster.up(), details);
+        return last;
     }
 
     private synchronized CompletableFuture<Void> startProbe() {
@@ -65,8 +74,15 @@ final class ApplicationHealth {
 
     private static Map<String, Object> detailsOf(OutboxStatus status) {
         Map<String, Object> details = new LinkedHashMap<>();
-        details.put("rows", status.rows());
-        details.put("heldRows", status.heldRows());
+        if (status.isKnown()) {
+            details.put("rows", status.rows());
+            details.put("heldRows", status.heldRows());
+        } else {
+            details.put("countsUnknown", true);
+        }
+        if (status.isCapped()) {
+            details.put("countsCappedAt", OutboxStatus.MAX_COUNT);
+        }
         details.put("oldestAgeSeconds", status.oldestAge().toSeconds());
         String error = status.error();
         if (error != null) {

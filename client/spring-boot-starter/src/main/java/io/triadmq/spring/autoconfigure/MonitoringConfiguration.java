@@ -9,8 +9,6 @@ import io.triadmq.spring.listener.ListenerContainer;
 import io.triadmq.spring.observe.ClusterHealth;
 import io.triadmq.spring.observe.ObservationTracing;
 import io.triadmq.spring.transaction.Databases;
-import java.util.Collections;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -52,21 +50,14 @@ final class MonitoringConfiguration {
         @Lazy(false)
         SmartInitializingSingleton triadOutboxMetrics(
                 ObjectProvider<MicrometerMetrics> metrics, Databases databases, ClientBuilders builders) {
-            return () -> {
-                if (databases.usesOutbox()) {
-                    metrics.ifUnique(meters -> meters.watchOutbox(builders.producerGroup(), () -> total(databases)));
-                }
-            };
+            return () -> metrics.ifUnique(meters -> databases.whenOutboxExists(
+                    () -> meters.watchOutbox(builders.producerGroup(), () -> total(databases))));
         }
 
         /** One set of gauges covers all databases, because tenants come and go. The health details name each database. */
         private static @Nullable OutboxStatus total(Databases databases) {
             return databases.outboxes().values().stream()
-                    .reduce((one, other) -> new OutboxStatus(
-                            one.rows() + other.rows(),
-                            one.heldRows() + other.heldRows(),
-                            Collections.max(List.of(one.oldestAge(), other.oldestAge())),
-                            null))
+                    .reduce(OutboxStatus::plus)
                     .orElse(null);
         }
     }

@@ -9,6 +9,7 @@ import io.triadmq.client.produce.ProducerBuilder;
 import io.triadmq.spring.PayloadConverter;
 import io.triadmq.spring.TriadTemplate;
 import io.triadmq.spring.internal.IdleProbe;
+import io.triadmq.spring.internal.ProducerTables;
 import io.triadmq.spring.json.JsonConverter;
 import io.triadmq.spring.listener.BroadcastOffsets;
 import io.triadmq.spring.listener.ConsumerFactory;
@@ -136,7 +137,10 @@ public final class TriadAutoConfiguration {
                 builders::jdbcProducer,
                 checkDataSources,
                 properties.producer().sendTimeout(),
-                options.extensions().outbox());
+                new ProducerTables(
+                        options.tablePrefix(),
+                        builders.namespace().onWire(builders.producerGroup()),
+                        options.extensions().outbox()));
     }
 
     @Bean

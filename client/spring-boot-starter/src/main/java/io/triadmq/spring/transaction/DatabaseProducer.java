@@ -1,20 +1,16 @@
 package io.triadmq.spring.transaction;
 
-import io.triadmq.client.internal.sql.ConnectionLease;
-import io.triadmq.client.internal.sql.SqlDialect;
-import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
 import io.triadmq.client.jdbc.OutboxStatus;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +27,7 @@ final class DatabaseProducer {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
 
     private final String name;
-    private final DataSource source;
+    private final ReplicaGuard guard;
     private final JdbcProducerBuilder builder;
     private final Executor executor;
     private volatile @Nullable JdbcProducer producer;
@@ -42,15 +38,30 @@ final class DatabaseProducer {
     // Guarded by this.
     private CompletableFuture<Void> attempt = CompletableFuture.completedFuture(null);
     private long nextAttemptNanos = System.nanoTime();
+    private long waitingSinceNanos = System.nanoTime();
     private int failures;
     private @Nullable Exception failure;
     private boolean closed;
 
-    DatabaseProducer(String name, DataSource source, JdbcProducerBuilder builder, Executor executor) {
+    DatabaseProducer(String name, ReplicaGuard guard, JdbcProducerBuilder builder, Executor executor) {
         this.name = name;
-        this.source = source;
+        this.guard = guard;
         this.builder = builder;
         this.executor = executor;
+    }
+
+    String name() {
+        return name;
+    }
+
+    ReplicaGuard guard() {
+        return guard;
+    }
+
+    /** Null until the producer has started. */
+    @Nullable
+    JdbcProducer running() {
+        return producer;
     }
 
     synchronized void startIfDue() {
@@ -72,25 +83,18 @@ final class DatabaseProducer {
 
     private void build() {
         try {
-            refuseReplica();
+            if (!guard.allowsStart()) {
+                postpone(null);
+                return;
+            }
             JdbcProducer built = builder.build();
-            if (!accept(built)) {
+            if (accept(built)) {
+                guard.warnIfCopy(built);
+            } else {
                 built.close();
             }
         } catch (SQLException | RuntimeException e) {
             failed(e);
-        }
-    }
-
-    /** A router's targets may be replicas. MySQL lets a privileged user write there, which can break the replication. */
-    private void refuseReplica() throws SQLException {
-        try (ConnectionLease connection = ConnectionLease.from(source)) {
-            if (SqlDialect.of(connection.get()).isMySqlFamily()
-                    && Statements.number(
-                                    connection.get(), "SELECT 1 FROM DUAL WHERE concat(@@read_only) IN ('0', 'OFF')")
-                            == null) {
-                throw new SQLException("the server is read-only");
-            }
         }
     }
 
@@ -104,8 +108,15 @@ final class DatabaseProducer {
 
     private synchronized void failed(Exception cause) {
         // The texts of a pool's timeouts differ in their numbers.
-        if (failure == null || failure.getClass() != cause.getClass()) {
+        if (guard.replica() == null && (failure == null || failure.getClass() != cause.getClass())) {
             LOG.warn("{}. It keeps trying; until then, sends in that database's transactions fail", describe(cause));
+        }
+        postpone(cause);
+    }
+
+    private synchronized void postpone(@Nullable Exception cause) {
+        if (guard.replica() != null) {
+            waitingSinceNanos = System.nanoTime();
         }
         failure = cause;
         nextAttemptNanos = System.nanoTime() + Math.min(TimeUnit.SECONDS.toNanos(failures++), LONGEST_PAUSE.toNanos());
@@ -120,17 +131,66 @@ final class DatabaseProducer {
         }
     }
 
-    void addOutboxStatus(Map<String, OutboxStatus> byDatabase) {
+    /**
+     * Returns the state of the outbox table; null if there is nothing to report. Rows may wait for as long as the producer cannot start,
+     * so that time stands for their age.
+     */
+    synchronized @Nullable OutboxStatus outboxStatus(boolean outboxMode) {
         JdbcProducer running = producer;
-        OutboxStatus status = running == null ? null : running.outboxStatus();
-        // Two routers may use the same lookup key.
-        if (status != null && byDatabase.putIfAbsent(name, status) != null) {
-            byDatabase.put(name + "#" + byDatabase.size(), status);
+        if (running != null) {
+            return running.outboxTableStatus();
         }
+        Replica replica = guard.replica();
+        if (replica != null) {
+            return guard.primaries().isEmpty() ? replica.backlog() : null;
+        }
+        Duration waited = Duration.ofNanos(System.nanoTime() - waitingSinceNanos);
+        return outboxMode
+                ? new OutboxStatus(OutboxStatus.UNKNOWN, OutboxStatus.UNKNOWN, waited, whyNotRunning())
+                : null;
     }
 
-    /** Waits for a start if the producer does not run yet. */
+    /** Null if the producer runs. */
+    synchronized @Nullable String whyNotRunning() {
+        if (producer != null) {
+            return null;
+        }
+        if (guard.replica() != null) {
+            return Replica.LEFT_ALONE;
+        }
+        return failure != null ? describe(failure) : "TriadMQ is still waiting for database '" + name + "'";
+    }
+
+    synchronized boolean lacksTableOrRight() {
+        return producer == null && SetupErrors.isMissingTableOrRight(failure);
+    }
+
+    /** Returns the producer for a transaction of the application. Waits for a start if the producer does not run yet. */
     JdbcProducer get(Duration timeout) {
+        if (producer == null) {
+            guard.noteApplicationWrite();
+            awaitStart(timeout);
+        }
+        return started();
+    }
+
+    /**
+     * Returns the database that gets the row of a send outside a transaction. Such a send does not show that the application writes
+     * here. So for a replica, the result is its primary, or null if that is unknown.
+     */
+    @Nullable
+    DatabaseProducer forSingleSend(Duration timeout) {
+        if (guard.replica() == null) {
+            awaitStart(timeout);
+        }
+        if (guard.replica() == null) {
+            return this;
+        }
+        List<DatabaseProducer> primaries = guard.primaries();
+        return primaries.size() == 1 ? primaries.get(0) : null;
+    }
+
+    private void awaitStart(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         // The first attempt may have begun before the database returned.
         for (int i = 0; i < 2 && producer == null; i++) {
@@ -140,6 +200,10 @@ final class DatabaseProducer {
                 break;
             }
         }
+    }
+
+    /** Throws the cause if the producer does not run. */
+    JdbcProducer started() {
         JdbcProducer started = producer;
         if (started == null) {
             throw unusable();

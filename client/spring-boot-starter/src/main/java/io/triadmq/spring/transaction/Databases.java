@@ -6,12 +6,16 @@ import io.triadmq.client.internal.intercept.SendInterceptors;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
 import io.triadmq.client.jdbc.OutboxStatus;
+import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.route.DaemonThreads;
 import io.triadmq.spring.TenantDataSources;
+import io.triadmq.spring.internal.ProducerTables;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -48,9 +52,10 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
     private final Function<DataSource, JdbcProducerBuilder> builders;
     private final Map<String, String> checkDataSources;
     private final Duration timeout;
-    private final boolean outbox;
+    private final ProducerTables tables;
     private final List<SendInterceptor> sendInterceptors;
-    private final DatabaseProducers producers = new DatabaseProducers(this::builder);
+    private final DatabaseProducers producers;
+    private final CompletableFuture<Void> outboxFound = new CompletableFuture<>();
     private final PoolShares poolShares = new PoolShares();
     private final AtomicBoolean warnedAfterCommit = new AtomicBoolean();
 
@@ -61,9 +66,14 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
     private volatile Selection selection = new Selection(Map.of(), null, Map.of());
     private String beanName = "";
 
+    /** Null while the tenants can be listed. */
+    private volatile @Nullable ListingFailure listingFailure;
+
     // Owned by the lister's thread.
     private Map<String, DataSource> lastTenants = Map.of();
     private @Nullable String lastProblem;
+
+    private record ListingFailure(String error, long sinceNanos) {}
 
     /** The beans that name the databases. They are looked up on the caller's thread, which may hold the bean factory's lock. */
     private record Selection(
@@ -100,7 +110,25 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
             Map<String, String> checkDataSources,
             Duration timeout,
             boolean outbox) {
-        this.outbox = outbox;
+        this(
+                beans,
+                managerNames,
+                builders,
+                checkDataSources,
+                timeout,
+                new ProducerTables(Schema.DEFAULT_PREFIX, "", outbox));
+    }
+
+    /** @param tables the settings that the builders have */
+    public Databases(
+            ConfigurableListableBeanFactory beans,
+            @Nullable List<String> managerNames,
+            Function<DataSource, JdbcProducerBuilder> builders,
+            Map<String, String> checkDataSources,
+            Duration timeout,
+            ProducerTables tables) {
+        this.tables = tables;
+        this.producers = new DatabaseProducers(this::builder, tables);
         this.beans = beans;
         this.managers = new TransactionManagers(beans, managerNames);
         this.builders = builders;
@@ -137,11 +165,11 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
 
     /** A plain send would overtake the rows of its key. Returns false if the message keeps no order, or the thread has no database. */
     private boolean sendThroughOutbox(Message message) {
-        if (!outbox || (message.isDelayed() ? message.name() : message.shardingKey()) == null) {
+        if (!tables.outbox() || (message.isDelayed() ? message.name() : message.shardingKey()) == null) {
             return false;
         }
         Supplier<Message> intercepted = SingletonSupplier.of(() -> SendInterceptors.apply(sendInterceptors, message));
-        if (TrackedTransaction.sendAfterCommit(intercepted, this::listedProducerOf)) {
+        if (TrackedTransaction.sendAfterCommit(intercepted, this::producerUnlessReplica)) {
             return true;
         }
         String manager = managers.defaultAmong(
@@ -149,17 +177,27 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
                         ? managers.selected().keySet()
                         : selection.byManager().keySet());
         DataSource source = manager == null ? null : managers.dataSourceOf(manager);
-        JdbcProducer producer =
-                manager == null || source == null ? null : listedProducerOf(manager, new Routing(source).current());
-        if (producer != null) {
-            SingleSend.onNewConnection(producer, intercepted.get());
+        DatabaseProducer routed =
+                manager == null || source == null ? null : listed(manager, new Routing(source).currentForWrite());
+        DatabaseProducer database = routed == null ? null : routed.forSingleSend(timeout);
+        if (database == null) {
+            return false;
         }
-        return producer != null;
+        JdbcProducer producer = database.started();
+        // An interceptor may use the thread's connection, so it runs before that connection is examined.
+        Message row = intercepted.get();
+        SingleSend.run(producer, HeldConnections.idleAt(database.guard().location(), tables.prefix()), row);
+        return true;
+    }
+
+    private @Nullable JdbcProducer producerUnlessReplica(String manager, @Nullable DataSource routed) {
+        DatabaseProducer database = listed(manager, routed);
+        return database != null && database.equals(database.forSingleSend(timeout)) ? database.started() : null;
     }
 
     /** Whether the application has a database, and sends through its outbox table. */
     public boolean usesOutbox() {
-        return outbox
+        return tables.outbox()
                 && !(selection.byManager().isEmpty() && managers.selected().isEmpty());
     }
 
@@ -170,7 +208,43 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
 
     /** Returns the state of each outbox table by the name of its database, without blocking. */
     public Map<String, OutboxStatus> outboxes() {
-        return producers.outboxes();
+        Map<String, OutboxStatus> byDatabase = producers.byName(database -> database.outboxStatus(tables.outbox()));
+        ListingFailure failure = listingFailure;
+        if (failure != null && tables.outbox()) {
+            Duration waited = Duration.ofNanos(System.nanoTime() - failure.sinceNanos());
+            byDatabase.put(
+                    "TenantDataSources",
+                    new OutboxStatus(OutboxStatus.UNKNOWN, OutboxStatus.UNKNOWN, waited, failure.error()));
+        }
+        return byDatabase;
+    }
+
+    /** Runs the action once: now in outbox mode, and otherwise when a database turns out to have an outbox table. */
+    public void whenOutboxExists(Runnable action) {
+        if (usesOutbox()) {
+            action.run();
+        } else {
+            var unused = outboxFound.thenRun(action);
+        }
+    }
+
+    private void lookForOutbox() {
+        if (!outboxFound.isDone() && !outboxes().isEmpty()) {
+            outboxFound.complete(null);
+        }
+    }
+
+    /** Returns the reason for each database without a running producer, by the name of the database. Never blocks. */
+    public Map<String, String> withoutProducer() {
+        return producers.byName(DatabaseProducer::whyNotRunning);
+    }
+
+    /**
+     * Whether no producer has ever started, because each database except the replicas lacks a table or a right. In the default mode, a
+     * transaction must also have asked for a producer: an application that only consumes needs no tables.
+     */
+    public boolean isMisconfigured() {
+        return producers.isMisconfigured();
     }
 
     /** A plain send there would be delivered after a rollback too. */
@@ -193,8 +267,8 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
         }
     }
 
-    /** As {@link #producerOf}, but returns null for a database that is not listed. */
-    private @Nullable JdbcProducer listedProducerOf(String manager, @Nullable DataSource routed) {
+    /** Returns null for a database that is not listed. */
+    private @Nullable DatabaseProducer listed(String manager, @Nullable DataSource routed) {
         DatabaseProducer producer = find(manager, routed);
         if (producer == null) {
             // A bean may send while it is initialized, and a tenant as soon as it exists.
@@ -204,14 +278,14 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
             }
             producer = find(manager, routed);
         }
-        return producer == null ? null : producer.get(timeout);
+        return producer;
     }
 
     /** @param routed the database of the thread's transaction according to its data source; null if unknown */
     JdbcProducer producerOf(String manager, @Nullable DataSource routed) {
-        JdbcProducer producer = listedProducerOf(manager, routed);
-        if (producer != null) {
-            return producer;
+        DatabaseProducer database = listed(manager, routed);
+        if (database != null) {
+            return database.get(timeout);
         }
         DataSource own = managers.dataSourceOf(manager);
         throw TrackedTransaction.cannotJoin(
@@ -252,6 +326,7 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
     @Override
     public void afterSingletonsInstantiated() {
         DatabaseProducer.await(refresh().thenCompose(listed -> producers.starts()), timeout);
+        lookForOutbox();
         if (!selection.byManager().isEmpty()) {
             var unused = lister.scheduleWithFixedDelay(
                     this::refreshInBackground, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
@@ -261,13 +336,14 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
     /** Completes when the databases are listed. */
     private CompletableFuture<Void> refresh() {
         select();
-        return CompletableFuture.runAsync(() -> producers.update(list(selection)), lister);
+        return CompletableFuture.runAsync(() -> update(selection), lister);
     }
 
     private void refreshInBackground() {
         try {
             select();
-            producers.update(list(selection));
+            update(selection);
+            lookForOutbox();
         } catch (RuntimeException e) {
             reportListing(e);
         }
@@ -306,13 +382,20 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
         beans.registerDependentBean(name, beanName);
     }
 
-    private Map<DataSource, String> list(Selection selected) {
+    /** Lists the databases, and passes them to the producers. */
+    private void update(Selection selected) {
+        Set<DataSource> defaults = new HashSet<>();
         Map<DataSource, String> names = new LinkedHashMap<>();
         TenantDataSources tenants = selected.tenants();
         try {
             lastTenants = tenants == null ? Map.of() : new TreeMap<>(tenants.all());
+            listingFailure = null;
         } catch (RuntimeException e) { // the list may come from a database that is down
             reportListing(e);
+            ListingFailure earlier = listingFailure;
+            listingFailure = new ListingFailure(
+                    "TriadMQ cannot list the tenants: " + e,
+                    earlier == null ? System.nanoTime() : earlier.sinceNanos());
         }
         lastTenants.forEach((name, source) -> names.putIfAbsent(source, name));
         selected.byManager().forEach((manager, source) -> {
@@ -323,6 +406,7 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
             DataSource withoutTenant = routing.current();
             if (withoutTenant != null) {
                 names.putIfAbsent(withoutTenant, manager);
+                defaults.add(withoutTenant);
             }
         });
         if (names.size() > 1 && selected.forChecks().containsKey("")) {
@@ -330,7 +414,7 @@ public final class Databases implements SmartInitializingSingleton, BeanNameAwar
                     "triadmq.transaction.check-data-source serves one database, but there are " + names.values()
                             + ". Use triadmq.transaction.check-data-sources.NAME for each");
         }
-        return names;
+        producers.update(names, defaults);
     }
 
     private JdbcProducerBuilder builder(String name, DataSource source) {

@@ -1,6 +1,7 @@
 package io.triadmq.spring.transaction;
 
 import jakarta.persistence.EntityManager;
+import java.sql.Connection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -10,6 +11,8 @@ import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.resource.transaction.internal.SynchronizationRegistryStandardImpl;
+import org.jspecify.annotations.Nullable;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.util.ClassUtils;
 
 /** Reads the state of a Hibernate session that outlasts {@code clear()}. Loaded only if the application has Hibernate. */
@@ -27,6 +30,17 @@ final class HibernateSession {
                 session.isDefaultReadOnly(),
                 Set.copyOf(session.getLoadQueryInfluencers().getEnabledFilterNames()),
                 Set.copyOf(session.getLoadQueryInfluencers().getEnabledFetchProfileNames()));
+    }
+
+    /** Returns the connection that a thread's resource keeps between transactions; null if the resource is no such session. */
+    static @Nullable Connection connectionOutsideTransaction(Object resource) {
+        if (resource instanceof EntityManagerHolder holder
+                && holder.getEntityManager().getDelegate() instanceof SessionImplementor session
+                && !session.isTransactionInProgress()) {
+            var connection = session.getJdbcCoordinator().getLogicalConnection();
+            return connection.isPhysicallyConnected() ? connection.getPhysicalConnection() : null;
+        }
+        return null;
     }
 
     /** Whether the commit will do more than flush the session and update the second-level cache. */

@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -77,6 +78,18 @@ final class Routing {
         } catch (RuntimeException e) {
             LOG.debug("{} has no target for this thread", router.getClass(), e);
             return null;
+        }
+    }
+
+    /** As {@link #current}, for a write. A read-only scope would make a read/write router choose a replica. */
+    @Nullable
+    DataSource currentForWrite() {
+        boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+        TransactionSynchronizationManager.setCurrentTransactionReadOnly(false);
+        try {
+            return current();
+        } finally {
+            TransactionSynchronizationManager.setCurrentTransactionReadOnly(readOnly);
         }
     }
 

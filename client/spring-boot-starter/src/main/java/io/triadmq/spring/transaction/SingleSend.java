@@ -1,23 +1,57 @@
 package io.triadmq.spring.transaction;
 
 import io.triadmq.client.Message;
+import io.triadmq.client.internal.sql.ConnectionLease;
+import io.triadmq.client.jdbc.CommitUnknownException;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Writes one message to the outbox table, in a transaction of its own. */
 final class SingleSend {
+    private static final String READ_ONLY_TRANSACTION = "25006";
+
     private SingleSend() {}
 
-    static void onNewConnection(JdbcProducer producer, Message message) {
+    /** @param held an idle connection that the thread holds to the producer's database; null takes one from the pool */
+    static void run(JdbcProducer producer, @Nullable Connection held, Message message) {
         try {
-            producer.run(transaction -> transaction.send(message));
+            if (held == null || !commitIfAllowed(producer, held, message)) {
+                producer.run(transaction -> transaction.send(message));
+            }
         } catch (SQLException e) {
             throw JoinedConnection.translate("sending to topic " + message.topic(), e);
+        }
+    }
+
+    /** Returns false if the connection may not write. A pool for reads can lead to the primary too, as another user. */
+    private static boolean commitIfAllowed(JdbcProducer producer, Connection connection, Message message)
+            throws SQLException {
+        try {
+            commit(producer, connection, message);
+            return true;
+        } catch (SQLException e) {
+            boolean refused = SetupErrors.isMissingTableOrRight(e) || READ_ONLY_TRANSACTION.equals(e.getSQLState());
+            if (refused && !(e instanceof CommitUnknownException)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Leaves the connection without a transaction and with its auto-commit setting, also after a failure. */
+    private static void commit(JdbcProducer producer, Connection connection, Message message) throws SQLException {
+        try (ConnectionLease lease =
+                        ConnectionLease.from(new SingleConnectionDataSource(connection, /* suppressClose= */ true));
+                JdbcTransaction transaction = producer.joinManaged(lease.get())) {
+            transaction.send(message);
+            transaction.commit();
         }
     }
 
@@ -31,14 +65,7 @@ final class SingleSend {
             if (connection.isClosed()) {
                 return false;
             }
-            boolean autoCommit = connection.getAutoCommit(); // Hibernate restores it before the callbacks run.
-            connection.setAutoCommit(false);
-            try (JdbcTransaction transaction = producer.joinManaged(connection)) {
-                transaction.send(message);
-                transaction.commit();
-            } finally {
-                connection.setAutoCommit(autoCommit);
-            }
+            commit(producer, connection, message);
             return true;
         } catch (SQLException e) {
             throw JoinedConnection.translate("sending to topic " + message.topic(), e);

@@ -7,6 +7,7 @@ import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import io.triadmq.spring.ListenerInterceptor;
+import io.triadmq.spring.SendMode;
 import io.triadmq.spring.TriadListener;
 import io.triadmq.spring.TriadTemplate;
 import io.triadmq.spring.autoconfigure.TriadAutoConfiguration;
@@ -66,7 +67,7 @@ final class Shop implements AutoCloseable {
     private final ThreadLocal<Job> running = new ThreadLocal<>();
 
     Shop(EmbeddedCluster cluster, String topic, DataSource pool) throws SQLException {
-        this(cluster, topic, pool, /* outbox= */ false);
+        this(cluster, topic, pool, SendMode.OUTBOX);
     }
 
     Shop(EmbeddedCluster cluster, String topic, DataSource pool, boolean outbox) throws SQLException {
