@@ -118,9 +118,11 @@ class ReleaseTest(unittest.TestCase):
         project = self.archive / "examples/starter-project"
         local_repository = f"-Dmaven.repo.local={self.directory / 'maven'}"
 
-        self.execute(CHECKOUT / "mvnw", "-B", "-ntp", local_repository, "test", directory=project)
+        for mode in ("TRIADMQ_TRANSACTION_OUTBOX=false", "TRIADMQ_TRANSACTION_OUTBOX=true"):
+            with self.subTest(mode):
+                self.execute("env", mode, CHECKOUT / "mvnw", "-B", "-ntp", local_repository, "test", directory=project)
 
-        self.assert_passed(project / "target/surefire-reports")
+                self.assert_passed(project / "target/surefire-reports")
 
     def test_repository_installs_and_uploads_every_artifact(self) -> None:
         local = self.directory / "installed"

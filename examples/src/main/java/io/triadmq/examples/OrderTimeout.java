@@ -34,6 +34,7 @@ public final class OrderTimeout implements AutoCloseable {
         }
         shop = JdbcProducer.builder("example-shop", database)
                 .nameServers(nameServers)
+                .outbox(Setup.outboxMode())
                 .sendTimeout(Duration.ofSeconds(30))
                 .build();
         timeouts = PushConsumer.builder(GROUP)

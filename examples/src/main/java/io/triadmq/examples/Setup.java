@@ -52,6 +52,11 @@ public final class Setup {
         }
     }
 
+    /** Whether the examples send through an outbox table. Spring Boot applications read the same variable. */
+    public static boolean outboxMode() {
+        return Boolean.parseBoolean(System.getenv("TRIADMQ_TRANSACTION_OUTBOX"));
+    }
+
     /** Waits until the consumers have counted the latch down. */
     public static void await(CountDownLatch missing) throws InterruptedException {
         if (!missing.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {

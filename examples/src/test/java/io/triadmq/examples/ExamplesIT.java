@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs each example through the run script, against a broker that creates no topic or consumer group by itself. */
 @Tag("system")
@@ -38,6 +39,9 @@ final class ExamplesIT {
 
     @TempDir
     Path directory;
+
+    /** The release gate runs all tests in both modes. */
+    private boolean outbox = Setup.outboxMode();
 
     private record Run(int exitCode, List<String> out, String errors) {}
 
@@ -63,8 +67,10 @@ final class ExamplesIT {
         twice("ordered", out -> assertEquals(List.of("order-1" + states, "order-2" + states, "order-3" + states), out));
     }
 
-    @Test
-    void transactional_keepsTheSumOfBalances() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void transactional_keepsTheSumOfBalances(boolean outboxMode) throws Exception {
+        outbox = outboxMode;
         once("transactional", out -> {
             assertEquals("before: A 1000, B 1000, sum 2000", out.get(0));
             assertTrue(
@@ -273,6 +279,7 @@ final class ExamplesIT {
                 .redirectError(errors.toFile());
         builder.command().addAll(List.of(arguments));
         builder.environment().put("NAMESRV_ADDR", nameServers);
+        builder.environment().put("TRIADMQ_TRANSACTION_OUTBOX", String.valueOf(outbox));
         Process process = builder.start();
         try {
             assertTrue(process.waitFor(2, TimeUnit.MINUTES), name + " does not end");
@@ -288,8 +295,12 @@ final class ExamplesIT {
                 .filter(block -> block.className().equals(Optional.of(name)))
                 .findFirst()
                 .orElseThrow();
-        return Files.writeString(directory.resolve(name + ".java"), program.code())
-                .toString();
+        // The manual promises that one call turns the outbox mode on.
+        String code = outbox
+                ? program.code().replaceAll("(JdbcProducer\\.builder[^;]*?)\\.build\\(\\)", "$1.outbox(true).build()")
+                : program.code();
+        assertEquals(outbox && code.contains("JdbcProducer.builder"), code.contains(".outbox(true)"));
+        return Files.writeString(directory.resolve(name + ".java"), code).toString();
     }
 
     private void assertPrintsWhatThePageSays(String pageName, String program) throws Exception {

@@ -251,7 +251,8 @@ final class DatabasesIT extends ClusterFixture {
             send(context, "b");
 
             assertEquals("b", next(received));
-            assertEquals(1, rows(tenants.get("b"), "triad_outcomes"));
+            // The relay's round has an outcome row of its own.
+            assertEquals(outbox() ? 2 : 1, rows(tenants.get("b"), "triad_outcomes"));
         }
     }
 

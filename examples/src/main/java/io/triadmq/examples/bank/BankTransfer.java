@@ -74,6 +74,7 @@ public final class BankTransfer {
 
     private static JdbcProducerBuilder producer(String group, Bank bank) {
         return JdbcProducer.builder(group, bank.database())
+                .outbox(Setup.outboxMode())
                 .sendTimeout(Duration.ofSeconds(30))
                 .firstCheckAfter(Duration.ofSeconds(3));
     }
