@@ -141,6 +141,22 @@ final class BindingRoutesIT extends BindingFixture {
         }
     }
 
+    @Test
+    @Tag("release")
+    void developmentCluster_thatIsReplacedUnderRunningInstances_getsTheRows() throws Exception {
+        try (TcpRelay address = new TcpRelay(TestPorts.freePort());
+                JdbcProducer shop = builder("127.0.0.1:" + address.port()).build();
+                JdbcProducer unused = builder("127.0.0.1:" + address.port()).build()) {
+            for (String body : List.of("first run", "second run")) {
+                try (EmbeddedCluster fresh = EmbeddedCluster.start(1, Map.of())) {
+                    address.forwardTo(portOf(fresh));
+                    send(shop, body);
+                    awaitBodies(fresh, body);
+                }
+            }
+        }
+    }
+
     private static EmbeddedNode startBrokerGroup(EmbeddedCluster beside, Path directory) throws Exception {
         Map<String, String> settings = Map.of("developmentMode", "false", "brokerName", "broker-b");
         EmbeddedNode node = new EmbeddedNode(

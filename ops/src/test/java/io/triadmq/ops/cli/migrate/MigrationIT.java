@@ -87,6 +87,12 @@ final class MigrationIT {
         run("default-timers", "5.5.0");
     }
 
+    @Test
+    @Tag("release")
+    void outboxRows_flowThroughEitherNameServer() throws Exception {
+        run("outbox", "5.5.0");
+    }
+
     private void run(String scenario, String version) throws Exception {
         Path jars =
                 Path.of("..", "target", "rocketmq-" + version).toAbsolutePath().normalize();

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Credentials;
+import io.triadmq.client.Message;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.KeyValues;
+import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.ops.cli.InProcessGroups;
 import io.triadmq.ops.cli.Triad;
 import io.triadmq.ops.cli.migrate.RocketMqServers.Replication;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.jdbc.JdbcUrl;
 import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.QueueData;
@@ -86,6 +89,7 @@ final class MigrationScenario {
                 case "dledger" -> scenario.wholeMigration(Replication.DLEDGER);
                 case "several-groups" -> scenario.severalGroups();
                 case "added-group" -> scenario.addedGroup();
+                case "outbox" -> scenario.outbox();
                 case "refusals" -> scenario.refusals();
                 case "default-timers" -> scenario.defaultTimers();
                 default -> throw new IllegalArgumentException(args[0]);
@@ -266,6 +270,29 @@ final class MigrationScenario {
         expect(ExitCode.OK, "migrate start");
         moveWithBacklog("migrate switch --all" + QUICK, "new-a", "new-b");
         verify();
+    }
+
+    /** An instance at TriadMQ's NameServers binds the outbox. An instance at RocketMQ's sends before and after that. */
+    private void outbox() throws Exception {
+        rocket.addNameServer();
+        rocket.addBrokerGroup("old-a", Replication.NONE, NO_TIMER_WHEEL);
+        triad.add("new-a", List.of(InProcessGroups.LOCAL), Map.of());
+        createTopics("old-a", 1);
+        expect(ExitCode.OK, "migrate start" + from());
+        expect(ExitCode.OK, "migrate switch --all" + QUICK);
+        JdbcUrl database = new JdbcUrl("jdbc:h2:mem:shop;DB_CLOSE_DELAY=-1");
+        String ofRocketMq = rocket.nameServers().get(0);
+        for (String nameServers : List.of(ofRocketMq, triad.nameServers(), ofRocketMq)) {
+            try (JdbcProducer shop = JdbcProducer.builder("shop", database)
+                    .nameServers(nameServers)
+                    .outbox(true)
+                    .build()) {
+                shop.run(tx -> tx.send(new Message(EVENTS, new byte[1])));
+                Waiter.within(TIMEOUT)
+                        .until(() -> "an empty outbox: " + shop.outboxStatus(), () -> shop.countOutboxRows() == 0);
+            }
+        }
+        expect(ExitCode.OK, "outbox bind --url jdbc:h2:mem:shop --group shop", "is already bound to cluster");
     }
 
     /** What must stop a step, and what {@code status} counts. */

@@ -4,7 +4,10 @@ import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.route.BrokerGroup;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.RetryingCalls;
+import io.triadmq.protocol.body.BodyCodec;
+import io.triadmq.protocol.body.ClusterInfo;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.internal.ClusterDescription;
@@ -42,6 +45,10 @@ public final class ClusterProbes {
     private static final class Probe {
         volatile @Nullable ClusterDescription answer;
         volatile @Nullable String failure;
+
+        /** Whether the last response was an error, as RocketMQ's always is. */
+        volatile boolean refused;
+
         CompletableFuture<?> request = CompletableFuture.allOf();
 
         @Nullable
@@ -53,6 +60,7 @@ public final class ClusterProbes {
     private final ClientRuntime runtime;
     private final Map<String, Probe> probes = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> firstAnswer = new CompletableFuture<>();
+    private long discoveryDueMillis = Long.MIN_VALUE;
 
     public ClusterProbes(ClientRuntime runtime) {
         this.runtime = runtime;
@@ -78,6 +86,26 @@ public final class ClusterProbes {
             firstAnswer
                     .completeOnTimeout(false, FIRST_ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
+        }
+        discoverBesideRocketMq();
+    }
+
+    /**
+     * Lists the NameServer's broker groups if only RocketMQ's have answered. During a migration, RocketMQ's NameServers name TriadMQ's
+     * broker groups only in the routes of migrated topics. A relay that may not send asks for none of those routes.
+     */
+    private void discoverBesideRocketMq() {
+        boolean onlyRefusals = probes.values().stream().anyMatch(probe -> probe.refused)
+                && probes.values().stream().allMatch(probe -> probe.refused || probe.failure != null);
+        long now = ClientRuntime.monotonicMillis();
+        if (onlyRefusals && now >= discoveryDueMillis) {
+            discoveryDueMillis = now + OLDER_BROKER_PERIOD_MILLIS;
+            var unused = runtime.nameServers()
+                    .ask(() -> Command.request(RequestCode.GET_BROKER_CLUSTER_INFO), TIMEOUT)
+                    .thenAccept(response -> BodyCodec.decode(response.body(), ClusterInfo.class)
+                            .brokerAddrTable()
+                            .values()
+                            .forEach(group -> runtime.routes().learn(group.brokerName(), group.brokerAddrs())));
         }
     }
 
@@ -110,6 +138,9 @@ public final class ClusterProbes {
         probe.request = runtime.calls()
                 .call(group, ClusterProbes::request, TIMEOUT)
                 .handle((response, failure) -> {
+                    if (response != null) {
+                        probe.refused = response.code() != ResponseCode.SUCCESS;
+                    }
                     if (response == null) {
                         probe.failure = String.valueOf(failure.getMessage());
                     } else if (response.code() == ResponseCode.SUCCESS
