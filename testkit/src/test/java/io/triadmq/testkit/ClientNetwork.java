@@ -3,9 +3,16 @@ package io.triadmq.testkit;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.triadmq.client.admin.GroupMembers;
+import io.triadmq.protocol.command.Bundle;
+import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.CommandCodec;
+import io.triadmq.protocol.command.FrameBuffer;
+import io.triadmq.protocol.command.MalformedFrameException;
 import io.triadmq.testing.TcpRelay;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Puts a relay between one client and each server, so that a test can cut that client off while the others stay connected. The
- * relays replace the servers' addresses in all responses. Thread-safe.
+ * relays replace the servers' addresses in routes and leader hints. Thread-safe.
  */
 final class ClientNetwork implements AutoCloseable {
     enum Fault {
@@ -32,7 +39,7 @@ final class ClientNetwork implements AutoCloseable {
     private final Map<String, TcpRelay> relays = new ConcurrentHashMap<>();
 
     private final Map<String, Fault> faults = new ConcurrentHashMap<>();
-    private final AtomicReference<String> textOfLostResponse = new AtomicReference<>();
+    private final AtomicReference<String> fieldOfLostResponse = new AtomicReference<>();
 
     ClientNetwork(String nameServer, List<GroupMembers> brokerGroups) {
         this.nameServer = nameServer;
@@ -48,9 +55,6 @@ final class ClientNetwork implements AutoCloseable {
                         TcpRelay.loopback(0),
                         TcpRelay.loopback(port),
                         () -> new TcpRelay.Taps(in -> readRequest(server, in), in -> readResponse(server, in))));
-        if (relayOf(server).length() != server.length()) {
-            throw new IllegalStateException(relayOf(server) + " cannot replace " + server + " in a frame");
-        }
     }
 
     /** The address to give to the client. */
@@ -70,13 +74,13 @@ final class ClientNetwork implements AutoCloseable {
         servers.forEach(faults::remove);
     }
 
-    /** Drops the next response that contains the text. */
-    void loseResponseWith(String text) {
-        textOfLostResponse.set(text);
+    /** Drops the next response that has this header field. */
+    void loseResponseWith(String field) {
+        fieldOfLostResponse.set(field);
     }
 
     boolean hasLostTheResponse() {
-        return textOfLostResponse.get() == null;
+        return fieldOfLostResponse.get() == null;
     }
 
     private byte[] readRequest(String server, DataInputStream in) throws IOException {
@@ -89,16 +93,44 @@ final class ClientNetwork implements AutoCloseable {
     }
 
     private byte[] readResponse(String server, DataInputStream in) throws IOException {
-        String frame = new String(TcpRelay.readFrame(in), ISO_8859_1);
-        String lost = textOfLostResponse.get();
-        if (faults.containsKey(server)
-                || (lost != null && frame.contains(lost) && textOfLostResponse.compareAndSet(lost, null))) {
-            return NOTHING;
+        FrameBuffer forwarded = new FrameBuffer();
+        for (Command response : decode(TcpRelay.readFrame(in))) {
+            String field = fieldOfLostResponse.get();
+            boolean lost = field != null
+                    && response.fields().get(field) != null
+                    && fieldOfLostResponse.compareAndSet(field, null);
+            if (!lost && !faults.containsKey(server)) {
+                replaceAddresses(server, response);
+                CommandCodec.encode(response, forwarded);
+            }
         }
-        for (String address : relays.keySet()) {
-            frame = frame.replace(address, relayOf(address));
+        return forwarded.toByteArray();
+    }
+
+    private void replaceAddresses(String server, Command response) {
+        String leader = response.fields().get("leader");
+        if (leader != null && relays.containsKey(leader)) {
+            response.with("leader", relayOf(leader));
         }
-        return frame.getBytes(ISO_8859_1);
+        if (server.equals(nameServer) && response.body() != null) {
+            String json = new String(response.body(), ISO_8859_1);
+            for (String address : relays.keySet()) {
+                json = json.replace(address + '"', relayOf(address) + '"');
+            }
+            response.withBody(json.getBytes(ISO_8859_1));
+        }
+    }
+
+    private static List<Command> decode(byte[] frame) throws IOException {
+        try {
+            if (frame[Integer.BYTES] != Bundle.TYPE) {
+                return List.of(CommandCodec.decode(ByteBuffer.wrap(frame)));
+            }
+            byte[] parts = Arrays.copyOfRange(frame, CommandCodec.PREFIX_BYTES, frame.length);
+            return Bundle.decode(parts, parts.length);
+        } catch (MalformedFrameException e) {
+            throw new IOException(e);
+        }
     }
 
     @Override
