@@ -3,6 +3,7 @@ package io.triadmq.client.jdbc.internal.outbox;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.SendRefusedException;
+import io.triadmq.client.produce.internal.transaction.LeaderProbe;
 import io.triadmq.client.route.BrokerGroup;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.TopicRoute;
@@ -22,7 +23,13 @@ import org.jspecify.annotations.Nullable;
  * that would only time out must not join a round. Thread-safe.
  */
 final class Destinations {
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Enough for one attempt at a silent leader, and another at a follower. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
+
+    /** The pause between the probes of a leader that answers through a follower. */
+    private static final long REPROBE_MILLIS = 1_000;
 
     /** For this long after a timeout, ready rows for that destination are held without an attempt, unless a retry succeeds. */
     private static final long AVOID_MILLIS = 60_000;
@@ -39,6 +46,15 @@ final class Destinations {
     private final Map<Destination, Failure> failures = new ConcurrentHashMap<>();
     private final Set<String> probedGroups = ConcurrentHashMap.newKeySet();
 
+    /** The broker groups whose leader has answered the latest probe only through a follower, with the time of that answer. */
+    private final Map<String, Long> forwardedGroups = new ConcurrentHashMap<>();
+
+    /** By topic, the latest failure that another instance might not have had. A later successful send removes it. */
+    private final Map<String, Failure> ownFailures = new ConcurrentHashMap<>();
+
+    /** Why the latest lookup of a route has failed; null since a NameServer has answered. */
+    private volatile @Nullable String lookupError;
+
     Destinations(ClientRuntime runtime) {
         this.runtime = runtime;
     }
@@ -50,48 +66,97 @@ final class Destinations {
         if (groups.isEmpty()) {
             return "no NameServer of " + runtime.nameServers().addresses() + " answers and knows a broker";
         }
-        List<BrokerGroup> down =
-                groups.stream().filter(group -> !group.isAvailable()).toList();
-        down.forEach(this::probe);
+        groups.forEach(this::probeIfDue);
+        List<BrokerGroup> down = groups.stream().filter(this::isDown).toList();
         return down.size() == groups.size() ? "all broker groups are down: " + down : null;
     }
 
+    private boolean isDown(BrokerGroup group) {
+        return !group.isAvailable() && !forwardedGroups.containsKey(group.name());
+    }
+
+    /** Returns why another instance may be able to send more than this one; null if there is no sign of that. */
+    @Nullable
+    String impairment() {
+        for (BrokerGroup group : runtime.routes().groups()) {
+            if (!group.isAvailable()) {
+                return "the leader of broker group " + group + " does not answer";
+            }
+        }
+        long now = ClientRuntime.monotonicMillis();
+        ownFailures.values().removeIf(failure -> now - failure.atMillis >= AVOID_MILLIS);
+        return ownFailures.values().stream().map(Failure::error).findAny().orElse(null);
+    }
+
     /** Any answer of the leader makes its broker group available again. */
-    private void probe(BrokerGroup group) {
-        if (probedGroups.add(group.name())) {
+    private void probeIfDue(BrokerGroup group) {
+        if (group.isAvailable()) {
+            forwardedGroups.remove(group.name());
+            return;
+        }
+        Long forwardedAt = forwardedGroups.get(group.name());
+        boolean due = forwardedAt == null || ClientRuntime.monotonicMillis() - forwardedAt >= REPROBE_MILLIS;
+        if (due && probedGroups.add(group.name())) {
             Supplier<Command> request = () -> Command.request(RequestCode.GET_MAX_OFFSET)
                     .with("topic", SystemTopic.SELF_TEST)
                     .with("queueId", 0);
             var unused = runtime.calls()
                     .call(group, request, PROBE_TIMEOUT)
-                    .whenComplete((answer, failure) -> probedGroups.remove(group.name()));
+                    .thenCompose(answer -> LeaderProbe.confirm(runtime, group))
+                    .whenComplete((serves, failure) -> {
+                        if (failure == null && serves) {
+                            forwardedGroups.put(group.name(), ClientRuntime.monotonicMillis());
+                        } else {
+                            forwardedGroups.remove(group.name());
+                        }
+                        probedGroups.remove(group.name());
+                    });
         }
     }
 
     /** Returns why a topic has no queue to write to; null if it has one, or if a send can create it. Asks a NameServer if necessary. */
     @Nullable
     String problemOf(String topic) {
+        String earlierError = lookupError;
+        if (earlierError != null && runtime.routes().cached(topic) == null) {
+            // Each round would wait for the silent NameServers again, and keep its turn meanwhile.
+            var unused = runtime.routes().lookUp(topic, LOOKUP_TIMEOUT).thenRun(() -> lookupError = null);
+            return lookupFailed(topic, earlierError);
+        }
         try {
-            TopicRoute route = runtime.routes().find(topic, PROBE_TIMEOUT.toMillis());
+            TopicRoute route = runtime.routes().find(topic, LOOKUP_TIMEOUT.toMillis());
             if (route != null && route.writeQueues().isEmpty()) {
                 var unused = runtime.routes().refresh(topic);
                 return "topic " + topic + " is read-only, or its broker groups are drained or closed for writes";
             }
             if (route == null) {
-                route = runtime.routes().find(SystemTopic.TEMPLATE, PROBE_TIMEOUT.toMillis());
+                route = runtime.routes().find(SystemTopic.TEMPLATE, LOOKUP_TIMEOUT.toMillis());
             }
             return route == null || route.writeQueues().isEmpty()
                     ? "no broker offers topic " + topic
                             + ", and sending may not create it; create it with: triad topic create " + topic
                     : null;
         } catch (RequestFailedException e) {
-            return "the queues of topic " + topic + " are not known: " + e.getMessage();
+            String error = String.valueOf(e.getMessage());
+            lookupError = error;
+            return lookupFailed(topic, error);
         }
+    }
+
+    private String lookupFailed(String topic, String cause) {
+        String error = "the queues of topic " + topic + " are not known: " + cause;
+        failedHere(topic, error);
+        return error;
+    }
+
+    /** Records a failure that may come from this instance's network or credentials. */
+    void failedHere(String topic, String error) {
+        ownFailures.put(topic, new Failure(error, ClientRuntime.monotonicMillis(), /* tookMillis= */ 0));
     }
 
     /** Throws a {@link SendRefusedException} if a row of this kind must not be sent to the queue now. */
     void requireOpen(MessageQueue queue, RowQueue.Kind kind) {
-        if (!runtime.routes().group(queue.brokerName()).isAvailable()) {
+        if (isDown(runtime.routes().group(queue.brokerName()))) {
             throw refusal("broker group " + queue.brokerName() + " is down");
         }
         Failure failure = failures.get(Destination.of(queue));
@@ -110,6 +175,7 @@ final class Destinations {
     void timedOut(MessageQueue queue, String error, long startMillis) {
         long now = ClientRuntime.monotonicMillis();
         failures.put(Destination.of(queue), new Failure(error, now, now - startMillis));
+        failedHere(queue.topic(), error);
     }
 
     /**
@@ -117,7 +183,9 @@ final class Destinations {
      * the route may lack that broker group, and its keys then move there only after their sends have started.
      */
     void stored(MessageQueue queue, long startMillis) {
-        if (!failures.isEmpty() && runtime.routes().groups().stream().allMatch(BrokerGroup::isAvailable)) {
+        ownFailures.computeIfPresent(
+                queue.topic(), (topic, failure) -> failure.atMillis < startMillis ? null : failure);
+        if (!failures.isEmpty() && runtime.routes().groups().stream().noneMatch(this::isDown)) {
             failures.computeIfPresent(
                     Destination.of(queue), (destination, failure) -> failure.atMillis < startMillis ? null : failure);
         }

@@ -43,6 +43,7 @@ final class RelayThreads {
     private final Relay ready;
     private final Relay held;
     private final Destinations destinations;
+    private final Standby standby;
     private final RelayPermit permit;
     private final OutboxMonitor monitor;
     private final long shortestPollMillis;
@@ -80,6 +81,7 @@ final class RelayThreads {
         this.ready = ready;
         this.held = held;
         this.destinations = destinations;
+        this.standby = new Standby(table, destinations);
         this.monitor = monitor;
     }
 
@@ -134,8 +136,15 @@ final class RelayThreads {
             return;
         }
         if (ready.isInPass() || wakeUps.tryAcquire(pollMillis, TimeUnit.MILLISECONDS) || connection.call(this::poll)) {
+            if (!standby.allowsRound(connection)) {
+                monitor.reportRelay(null);
+                wake();
+                pause(OUTAGE_MILLIS);
+                return;
+            }
             int sent = connection.call(ready::runRound);
             if (sent == Relay.BUSY) {
+                standby.endTakeover();
                 wake();
                 pause(BUSY_MILLIS);
             } else if (!ready.isInPass()) {
@@ -149,7 +158,11 @@ final class RelayThreads {
 
     private void upkeep(Connection connection) throws SQLException {
         refusal = permit.refresh(connection);
+        boolean hadHeldRows = hasHeldRows;
         hasHeldRows = table.firstId(connection, RowQueue.Kind.HELD) != null;
+        if (hadHeldRows && !hasHeldRows) {
+            standby.endTakeover();
+        }
         upkeepDueMillis = ClientRuntime.monotonicMillis() + UPKEEP_MILLIS;
     }
 

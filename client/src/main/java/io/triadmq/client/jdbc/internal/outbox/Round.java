@@ -5,6 +5,7 @@ import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendException;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.route.ClientRuntime;
+import io.triadmq.protocol.command.ResponseCode;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -114,6 +115,9 @@ final class Round {
             if (!rejected) {
                 timedOut = true;
                 destinations.timedOut(send.queue, error, startMillis);
+            } else if (failure instanceof SendRefusedException refusal
+                    && refusal.code() == ResponseCode.NO_PERMISSION) {
+                destinations.failedHere(send.queue.topic(), error);
             }
         }
     }

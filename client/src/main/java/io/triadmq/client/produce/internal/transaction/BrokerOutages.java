@@ -103,17 +103,18 @@ public final class BrokerOutages {
         return cause instanceof RpcException rpc && rpc.isRefusal();
     }
 
-    /** Only a leader with a majority answers this request, and its answer makes the broker group available again. */
+    /** The leader's own answer makes the broker group available again. */
     private CompletableFuture<Boolean> askLeader(BrokerGroup group, MessageQueue queue) {
         Command request = Command.request(RequestCode.GET_MAX_OFFSET)
                 .with("topic", queue.topic())
                 .with("queueId", queue.queueId());
-        CompletableFuture<Boolean> up = new CompletableFuture<>();
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
         CompletableFuture<?>[] connects =
                 group.members().stream().map(runtime.rpc()::connect).toArray(CompletableFuture<?>[]::new);
         var unused = CompletableFuture.anyOf(connects).whenComplete((connected, failure) -> runtime.requests()
-                .toLeader(group, request, PROBE_TIMEOUT, (answer, noAnswer) -> up.complete(group.isAvailable())));
-        return up;
+                .toLeader(group, request, PROBE_TIMEOUT, (answer, noAnswer) -> answered.complete(answer != null)));
+        return answered.thenCompose(any ->
+                any ? LeaderProbe.confirm(runtime, group) : CompletableFuture.completedFuture(group.isAvailable()));
     }
 
     private boolean await(CompletableFuture<Boolean> attempt) {
