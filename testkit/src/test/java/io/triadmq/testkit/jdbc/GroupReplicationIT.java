@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Two MySQL servers in a group of Group Replication, behind one address. */
 @Tag("long")
-final class GroupReplicationIT extends JdbcFixture {
+class GroupReplicationIT extends JdbcFixture {
     private ReplicatedDatabase database;
 
     @Override

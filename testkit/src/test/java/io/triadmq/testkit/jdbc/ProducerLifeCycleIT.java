@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Producers that live briefly, that are retired, that serve copies of one database, or whose tables are dropped. */
 @Tag("system")
-final class ProducerLifeCycleIT extends JdbcFixture {
+class ProducerLifeCycleIT extends JdbcFixture {
     /** No check comes during a test. */
     private static final Duration LATE = Duration.ofHours(1);
 
@@ -190,10 +190,12 @@ final class ProducerLifeCycleIT extends JdbcFixture {
         try (HikariDataSource own = pool(createDatabase("cleaned"), 4);
                 JdbcProducer sender = job(own).build()) {
             sender.run(tx -> tx.send(message("before")));
+            await("the first message", () -> bodies(topic).contains("before"));
             dropTables(own);
             // PostgreSQL aborts the transaction that finds the tables missing.
             assertThrows(SQLException.class, () -> sender.run(tx -> tx.send(message("aborted"))));
             sender.run(tx -> tx.send(message("after")));
+            await("the second message", () -> bodies(topic).contains("after"));
             dropTables(own);
             sender.expectMissingTables();
             sender.run(tx -> tx.send(message("announced")));
@@ -204,7 +206,7 @@ final class ProducerLifeCycleIT extends JdbcFixture {
 
     private static void dropTables(DataSource source) throws SQLException {
         try (Connection connection = source.getConnection()) {
-            Sql.update(connection, "DROP TABLE triad_metadata, triad_outcomes, triad_consumed");
+            Sql.update(connection, "DROP TABLE IF EXISTS triad_metadata, triad_outcomes, triad_consumed, triad_outbox");
         }
     }
 
@@ -282,6 +284,7 @@ final class ProducerLifeCycleIT extends JdbcFixture {
         try (Connection connection = source.getConnection()) {
             connection.setAutoCommit(false);
             try (JdbcProducer crashing = builder.checkDataSource(checks)
+                    .outbox(false) // Its half messages stand for those of a crashed relay.
                     .firstCheckAfter(firstCheck)
                     .closeTimeout(Duration.ofMillis(1))
                     .build()) {

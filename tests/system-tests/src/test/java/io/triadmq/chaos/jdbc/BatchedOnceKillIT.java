@@ -44,6 +44,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two processes apply messages to PostgreSQL with a batched {@code once} listener, while they and the leader get SIGKILL. Some messages
@@ -51,6 +54,8 @@ import org.junit.jupiter.api.io.TempDir;
  * set the run.
  */
 @Tag("long")
+@ParameterizedClass(name = "outbox={0}")
+@ValueSource(booleans = {false, true})
 final class BatchedOnceKillIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Waiter WAIT = Waiter.within(TIMEOUT).everyMillis(50);
@@ -58,6 +63,9 @@ final class BatchedOnceKillIT {
     private static final int MESSAGES = Integer.getInteger("triad.messages", 20_000);
     private static final int KILLS = Integer.getInteger("triad.kills", 6);
     private static final int KEYS = 200;
+
+    @Parameter
+    boolean outbox;
 
     @TempDir
     Path directory;
@@ -221,7 +229,8 @@ final class BatchedOnceKillIT {
                         BatchingProcess.class,
                         cluster.nameServerAddresses(),
                         database.url(),
-                        Boolean.toString(keysInParallel)),
+                        Boolean.toString(keysInParallel),
+                        Boolean.toString(outbox)),
                 directory.resolve("member-" + started.size() + ".log"),
                 line -> {
                     if (line.startsWith(BatchingProcess.RETRIED)) {

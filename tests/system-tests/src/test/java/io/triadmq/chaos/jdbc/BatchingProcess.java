@@ -46,10 +46,11 @@ final class BatchingProcess {
 
     private BatchingProcess() {}
 
-    /** The arguments are the NameServers, the database's URL, and whether to use {@code keysInParallel}. */
+    /** The arguments are the NameServers, the database's URL, whether to use {@code keysInParallel}, and whether to use the outbox mode. */
     public static void main(String[] arguments) throws Exception {
         JdbcProducer producer = JdbcProducer.builder(GROUP, LedgerProcess.pool(arguments[1]))
                 .nameServers(arguments[0])
+                .outbox(Boolean.parseBoolean(arguments[3]))
                 .sendTimeout(Duration.ofSeconds(60))
                 .build();
         PushConsumerBuilder consumer = PushConsumer.builder(GROUP)

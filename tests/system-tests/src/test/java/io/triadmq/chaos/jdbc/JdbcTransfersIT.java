@@ -47,14 +47,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Transfers of 2 messages go to 2 broker groups while processes get SIGKILL. Consumers mirror the accounts from the messages. The
  * properties {@code triad.transfers}, {@code triad.kills} and {@code triad.checkMillis} set the size.
  */
 @Tag("long")
+@ParameterizedClass(name = "outbox={0}")
+@ValueSource(booleans = {false, true})
 final class JdbcTransfersIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int TRANSFERS = Integer.getInteger("triad.transfers", 10_000);
@@ -68,6 +73,9 @@ final class JdbcTransfersIT {
 
     /** The brokers' default of transactionCheckMax. */
     private static final int CHECKS = 15;
+
+    @Parameter
+    boolean outbox;
 
     @TempDir
     Path directory;
@@ -167,6 +175,7 @@ final class JdbcTransfersIT {
                 producer.kill();
             }
             try (JdbcProducer checker = checker(pool).build()) {
+                awaitEmptyOutbox();
                 Set<String> inDoubt = ledger.openAfterChecks();
                 assertEquals(Set.of(), without(inDoubt, openAtFailovers), "open without a failover");
                 ledger.awaitNamedByStatus();
@@ -182,7 +191,9 @@ final class JdbcTransfersIT {
     /** A failover loses the commits that the replica has not received. Their messages may have been delivered. */
     private void verifyAfterFailovers(TopicWatch ledger, Set<String> onFailedPrimaries, Set<String> inDoubt)
             throws SQLException {
-        Map<String, Long> messages = ledger.delivered().stream()
+        // A failover that loses a round's commit brings its rows back, and the relay sends them again.
+        Stream<String> delivered = ledger.delivered().stream();
+        Map<String, Long> messages = (outbox ? delivered.distinct() : delivered)
                 .collect(Collectors.groupingBy(
                         body -> body.substring(body.lastIndexOf(' ') + 1), Collectors.counting()));
         Set<String> complete = new HashSet<>(messages.keySet());
@@ -239,7 +250,10 @@ final class JdbcTransfersIT {
                     database.kill();
                 }
                 TimeUnit.MILLISECONDS.sleep((CHECKS + 5L) * CHECK_MILLIS);
-                assertTrue(stored() < LedgerProcess.UNRESOLVED_TRANSFERS, "committed messages wait for the database");
+                // In outbox mode, the relays may have sent the rows before the outage.
+                assertTrue(
+                        outbox || stored() < LedgerProcess.UNRESOLVED_TRANSFERS,
+                        "committed messages wait for the database");
 
                 database.restart();
                 launch(Role.APPLY);
@@ -249,7 +263,12 @@ final class JdbcTransfersIT {
         }
     }
 
+    private void awaitEmptyOutbox() throws Exception {
+        WAIT.until("the relay", () -> !outbox || number("SELECT COUNT(*) FROM triad_outbox") == 0);
+    }
+
     private void verify() throws Exception {
+        awaitEmptyOutbox();
         try (Admin admin = admin()) {
             for (String group : cluster.groups()) {
                 WAIT.until(
@@ -330,7 +349,8 @@ final class JdbcTransfersIT {
     private LineProcess launch(Role role) throws Exception {
         CompletableFuture<String> first = new CompletableFuture<>();
         LineProcess process = LineProcess.start(
-                OwnProgram.command(LedgerProcess.class, role.name(), cluster.nameServerAddresses(), url),
+                OwnProgram.command(
+                        LedgerProcess.class, role.name(), cluster.nameServerAddresses(), url, Boolean.toString(outbox)),
                 directory.resolve(role + "-" + started.size() + ".log"),
                 line -> {
                     if (line.equals(LedgerProcess.READY) || line.equals(LineProcess.ENDED)) {
@@ -349,7 +369,9 @@ final class JdbcTransfersIT {
 
     /** It sends nothing, and must get the checks of both broker groups. */
     private JdbcProducerBuilder checker(DataSource pool) {
-        return JdbcProducer.builder(LedgerProcess.GROUP, pool).nameServers(cluster.nameServerAddresses());
+        return JdbcProducer.builder(LedgerProcess.GROUP, pool)
+                .outbox(outbox)
+                .nameServers(cluster.nameServerAddresses());
     }
 
     private Admin admin() {

@@ -53,6 +53,7 @@ final class LedgerProcess {
         HikariDataSource pool = pool(arguments[2]);
         JdbcProducer producer = JdbcProducer.builder(role == Role.APPLY ? "replica" : GROUP, pool)
                 .nameServers(arguments[1])
+                .outbox(Boolean.parseBoolean(arguments[3]))
                 .sendTimeout(Duration.ofSeconds(30))
                 .build();
         switch (role) {

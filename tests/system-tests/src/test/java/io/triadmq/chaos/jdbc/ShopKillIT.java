@@ -46,12 +46,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two processes run transactions on PostgreSQL while they and the leader get SIGKILL. The properties {@code triad.keys}, {@code
  * triad.delayed}, {@code triad.names} and {@code triad.kills} set the size.
  */
 @Tag("long")
+@ParameterizedClass(name = "outbox={0}")
+@ValueSource(booleans = {false, true})
 final class ShopKillIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final Waiter WAIT = Waiter.within(TIMEOUT);
@@ -59,6 +64,9 @@ final class ShopKillIT {
     private static final int DELAYED = Integer.getInteger("triad.delayed", 2_000);
     private static final int NAMES = Integer.getInteger("triad.names", 10_000);
     private static final int KILLS = Integer.getInteger("triad.kills", 10);
+
+    @Parameter
+    boolean outbox;
 
     @TempDir
     Path directory;
@@ -119,7 +127,8 @@ final class ShopKillIT {
         for (ReceivedMessage message : messages) {
             long version = versions.getOrDefault(message.shardingKey(), 0L);
             boolean change = body(message).startsWith("changed");
-            if (change ? numberIn(message) != version + 1 : numberIn(message) > version) {
+            // In outbox mode, a plain send may overtake the rows of its key.
+            if (change ? numberIn(message) != version + 1 : !outbox && numberIn(message) > version) {
                 outOfOrder.add(message.shardingKey() + ": " + body(message) + " after version " + version);
             }
             if (change) {
@@ -207,7 +216,8 @@ final class ShopKillIT {
                                 : (rows.getBoolean(4) ? "cancelled" : "replaced") + (inTime ? " in time" : " when due"))
                         + (fired == null ? ", not fired" : ", fired");
                 counts.merge(fate, 1, Integer::sum);
-                if (fired == null ? last : inTime || fired < due) {
+                // In outbox mode, a change may still be a row when the message is due.
+                if (fired == null ? last : (inTime && !outbox) || fired < due) {
                     wrong.add("step " + rows.getLong(1) + ": " + fate);
                 }
             }
@@ -252,6 +262,7 @@ final class ShopKillIT {
         }
         launch(role);
         cluster.awaitReady(TIMEOUT);
+        WAIT.until("the relay", () -> !outbox || Sql.number(sql, "SELECT COUNT(*) FROM triad_outbox") == 0);
         Set<String> pending = Set.of(DrainStatus.Item.UNRESOLVED, DrainStatus.Item.DELAYED);
         WAIT.until(
                 "the pending messages",
@@ -266,7 +277,12 @@ final class ShopKillIT {
     private LineProcess launch(Role role) throws Exception {
         CompletableFuture<String> first = new CompletableFuture<>();
         LineProcess process = LineProcess.start(
-                OwnProgram.command(ShopProcess.class, role.name(), cluster.nameServerAddresses(), database.url()),
+                OwnProgram.command(
+                        ShopProcess.class,
+                        role.name(),
+                        cluster.nameServerAddresses(),
+                        database.url(),
+                        Boolean.toString(outbox)),
                 directory.resolve("shop-" + started.size() + ".log"),
                 line -> {
                     if (line.startsWith(ShopProcess.SENT)) {

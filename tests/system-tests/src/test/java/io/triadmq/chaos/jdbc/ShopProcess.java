@@ -50,10 +50,11 @@ final class ShopProcess {
     private final JdbcProducer transactions;
     private final Producer plain;
 
-    private ShopProcess(String nameServers, String url) throws SQLException {
+    private ShopProcess(String nameServers, String url, boolean outbox) throws SQLException {
         pool = LedgerProcess.pool(url);
         transactions = JdbcProducer.builder("shop", pool)
                 .nameServers(nameServers)
+                .outbox(outbox)
                 .sendTimeout(SEND_TIMEOUT)
                 .build();
         plain = Producer.builder("plain")
@@ -64,7 +65,7 @@ final class ShopProcess {
 
     public static void main(String[] arguments) throws Exception {
         Role role = Role.valueOf(arguments[0]);
-        ShopProcess shop = new ShopProcess(arguments[1], arguments[2]);
+        ShopProcess shop = new ShopProcess(arguments[1], arguments[2], Boolean.parseBoolean(arguments[3]));
         for (int i = 0; i < THREADS; i++) {
             new Thread(() -> shop.work(role)).start();
         }

@@ -21,6 +21,7 @@ import io.triadmq.database.DatabaseServer.Kind;
 import io.triadmq.database.ReplicatedDatabase;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.LocalCluster;
+import io.triadmq.testing.Waiter;
 import java.io.File;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Only the database server that ran a transaction, or its proven successor, may say that it did not commit. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class SuccessionIT {
+class SuccessionIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Map<Kind, ReplicatedDatabase> databases = new EnumMap<>(Kind.class);
@@ -67,6 +68,11 @@ final class SuccessionIT {
     private String topic;
 
     private TopicWatch messages;
+
+    /** Whether the producers in this JVM run in outbox mode. A {@link Sender}'s half messages then stand for those of a relay. */
+    boolean outbox() {
+        return false;
+    }
 
     @ParameterizedTest
     @EnumSource
@@ -130,7 +136,7 @@ final class SuccessionIT {
     void replicaPromotedBesideALivePrimary_leavesItsSendersTransactionOpen(Kind kind) throws Exception {
         use(kind).newReplica();
         HikariDataSource pool = pool(database.url());
-        JdbcProducer sender = producer(pool);
+        JdbcProducer sender = producer(pool, /* outbox= */ false); // It stands for a relay in a slow commit.
         try (Connection real = pool.getConnection()) {
             real.setAutoCommit(false);
             Object slow = Proxy.newProxyInstance(
@@ -265,6 +271,9 @@ final class SuccessionIT {
     }
 
     private void expectResolved(String... delivered) throws Exception {
+        if (outbox()) {
+            Waiter.within(TIMEOUT).until("the relay", () -> messages.delivered().size() >= delivered.length);
+        }
         messages.awaitNoneOpen(message -> true);
         assertEquals(
                 Stream.of(delivered).sorted().toList(),
@@ -294,8 +303,13 @@ final class SuccessionIT {
     }
 
     private JdbcProducer producer(HikariDataSource pool) throws SQLException {
+        return producer(pool, outbox());
+    }
+
+    private JdbcProducer producer(HikariDataSource pool, boolean outbox) throws SQLException {
         JdbcProducer producer = JdbcProducer.builder(topic, pool)
                 .nameServers(cluster.nameServerAddresses())
+                .outbox(outbox)
                 .sendTimeout(TIMEOUT)
                 .build();
         ofThisTest.push(producer);

@@ -1,0 +1,11 @@
+package io.triadmq.chaos.jdbc;
+
+import org.junit.jupiter.api.Tag;
+
+@Tag("release")
+final class SuccessionInOutboxModeIT extends SuccessionIT {
+    @Override
+    boolean outbox() {
+        return true;
+    }
+}
