@@ -5,6 +5,7 @@ import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.internal.ClusterDescription;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,6 +30,8 @@ public final class LeaderProbe {
 
     /** Every user may send this request, and only a leader with a majority executes it. */
     private static Command request() {
-        return Command.request(TriadCode.GET_OLDEST_MESSAGE_TIME).with("producerGroup", "triad-probe");
+        return Command.request(TriadCode.GET_OLDEST_MESSAGE_TIME)
+                .with("producerGroup", "triad-probe")
+                .with(ClusterDescription.ONLY, "true");
     }
 }
