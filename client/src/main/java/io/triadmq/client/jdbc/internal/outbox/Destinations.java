@@ -40,7 +40,15 @@ final class Destinations {
         }
     }
 
-    private record Failure(String error, long atMillis, long tookMillis) {}
+    private record Failure(String error, long atMillis, long tookMillis) {
+        static Failure now(String error) {
+            return new Failure(error, ClientRuntime.monotonicMillis(), /* tookMillis= */ 0);
+        }
+
+        boolean isRecent() {
+            return ClientRuntime.monotonicMillis() - atMillis < AVOID_MILLIS;
+        }
+    }
 
     private final ClientRuntime runtime;
     private final Map<Destination, Failure> failures = new ConcurrentHashMap<>();
@@ -52,8 +60,8 @@ final class Destinations {
     /** By topic, the latest failure that another instance might not have had. A later successful send removes it. */
     private final Map<String, Failure> ownFailures = new ConcurrentHashMap<>();
 
-    /** Why the latest lookup of a route has failed; null since a NameServer has answered. */
-    private volatile @Nullable String lookupError;
+    /** The failure of the latest lookup of a route; null once a NameServer has answered. */
+    private volatile @Nullable Failure lookupFailure;
 
     Destinations(ClientRuntime runtime) {
         this.runtime = runtime;
@@ -83,8 +91,7 @@ final class Destinations {
                 return "the leader of broker group " + group + " does not answer";
             }
         }
-        long now = ClientRuntime.monotonicMillis();
-        ownFailures.values().removeIf(failure -> now - failure.atMillis >= AVOID_MILLIS);
+        ownFailures.values().removeIf(failure -> !failure.isRecent());
         return ownFailures.values().stream().map(Failure::error).findAny().orElse(null);
     }
 
@@ -117,11 +124,11 @@ final class Destinations {
     /** Returns why a topic has no queue to write to; null if it has one, or if a send can create it. Asks a NameServer if necessary. */
     @Nullable
     String problemOf(String topic) {
-        String earlierError = lookupError;
-        if (earlierError != null && runtime.routes().cached(topic) == null) {
+        Failure earlier = lookupFailure;
+        if (earlier != null && earlier.isRecent() && runtime.routes().cached(topic) == null) {
             // Each round would wait for the silent NameServers again, and keep its turn meanwhile.
-            var unused = runtime.routes().lookUp(topic, LOOKUP_TIMEOUT).thenRun(() -> lookupError = null);
-            return lookupFailed(topic, earlierError);
+            var unused = runtime.routes().lookUp(topic, LOOKUP_TIMEOUT).thenRun(() -> lookupFailure = null);
+            return lookupFailed(topic, earlier.error);
         }
         try {
             TopicRoute route = runtime.routes().find(topic, LOOKUP_TIMEOUT.toMillis());
@@ -138,7 +145,7 @@ final class Destinations {
                     : null;
         } catch (RequestFailedException e) {
             String error = String.valueOf(e.getMessage());
-            lookupError = error;
+            lookupFailure = Failure.now(error);
             return lookupFailed(topic, error);
         }
     }
@@ -151,7 +158,7 @@ final class Destinations {
 
     /** Records a failure that may come from this instance's network or credentials. */
     void failedHere(String topic, String error) {
-        ownFailures.put(topic, new Failure(error, ClientRuntime.monotonicMillis(), /* tookMillis= */ 0));
+        ownFailures.put(topic, Failure.now(error));
     }
 
     /** Throws a {@link SendRefusedException} if a row of this kind must not be sent to the queue now. */
