@@ -128,10 +128,11 @@ final class PartialPartitionsIT {
         }
     }
 
-    @Test
-    void instanceWithAWrongPassword_leavesTheWorkToTheOther() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"shop, outdated-secret", "without-rights, other-secret"})
+    void instanceWithWrongCredentials_leavesTheWorkToTheOther(String user, String secret) throws Exception {
         try (JdbcProducer impaired =
-                impaired().credentials(new Credentials("shop", "outdated")).build()) {
+                impaired().credentials(new Credentials(user, secret)).build()) {
             expectHealthyInstanceToDoTheWork(impaired);
         }
     }
@@ -322,9 +323,12 @@ final class PartialPartitionsIT {
                 "initAuthenticationUser", "{\"username\":\"root\",\"password\":\"root-secret\"}",
                 "innerClientAuthenticationCredentials",
                         "{\"accessKey\":\"node\",\"secretKey\":\"the-secret-of-all-nodes\"}"));
+        // A development cluster's relay would wait while it cannot tell which cluster the impaired instance uses.
+        settings.put("developmentMode", "false");
         cluster = EmbeddedCluster.start(3, settings);
         admin = new Admin(cluster.nameServers(), TIMEOUT, new Credentials("root", "root-secret"));
         awaitUser("root", 1);
+        admin.users().create(new UserInfo("without-rights", "other-secret", null, null));
         admin.users().create(new UserInfo(SENDER.accessKey(), SENDER.secretKey(), null, null));
         AclInfo.Entry mayOnlySend = new AclInfo.Entry("Topic:T*", List.of("Pub"), List.of(), "Allow");
         admin.users().putRules(new AclInfo("User:shop", List.of(new AclInfo.Policy(null, List.of(mayOnlySend)))));
