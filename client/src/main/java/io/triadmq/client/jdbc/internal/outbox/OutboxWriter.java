@@ -5,6 +5,7 @@ import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.Tracing;
 import io.triadmq.client.internal.batch.CallTraces;
+import io.triadmq.client.internal.sql.PostgresSql;
 import io.triadmq.client.internal.sql.SqlDialect;
 import io.triadmq.client.jdbc.internal.database.ServerInfo;
 import io.triadmq.client.jdbc.internal.database.ServerInfoQuery;
@@ -31,6 +32,7 @@ final class OutboxWriter {
     private final ServerInfoQuery serverInfo;
     private final String insert;
     private final String insertReturningServer;
+    private final String selectServer;
 
     OutboxWriter(
             OutboxTable table,
@@ -49,22 +51,36 @@ final class OutboxWriter {
         this.tracing = GuardedTracing.of(tracing);
         this.serverInfo = serverInfo;
         this.insert = "INSERT INTO " + table.name() + format.insertedValues();
-        this.insertReturningServer = insert + " RETURNING " + serverInfo.columns();
+        String columns = serverInfo.columns()
+                + (table.schema().dialect() == SqlDialect.POSTGRESQL ? ", " + PostgresSql.DURABLE_COMMIT : "");
+        this.insertReturningServer = insert + " RETURNING " + columns;
+        this.selectServer = "SELECT " + columns;
     }
 
-    /** As {@link #write}, and returns the server and the tables that got the rows. */
+    /**
+     * As {@link #write}, and returns the server and the tables that got the rows. On PostgreSQL it also makes the commit durable, as
+     * the write of an outcome row does.
+     */
     ServerInfo writeAndIdentify(Connection connection, List<Message> messages) throws SQLException {
         if (messages.size() > 1 || table.schema().dialect() != SqlDialect.POSTGRESQL) {
             write(connection, messages);
-            return serverInfo.read(connection);
+            return identify(connection);
         }
         // The transaction holds its row locks, so the usual case takes only one round trip.
         try (PreparedStatement statement = connection.prepareStatement(insertReturningServer)) {
             bind(statement, messages.get(0));
             try (ResultSet row = statement.executeQuery()) {
                 // A trigger that redirects the row returns none.
-                return row.next() ? serverInfo.parse(connection, row) : serverInfo.read(connection);
+                return row.next() ? serverInfo.parse(connection, row) : identify(connection);
             }
+        }
+    }
+
+    private ServerInfo identify(Connection connection) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(selectServer);
+                ResultSet row = query.executeQuery()) {
+            row.next();
+            return serverInfo.parse(connection, row);
         }
     }
 
