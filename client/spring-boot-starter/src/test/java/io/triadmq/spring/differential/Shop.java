@@ -11,6 +11,7 @@ import io.triadmq.spring.SendMode;
 import io.triadmq.spring.TriadListener;
 import io.triadmq.spring.TriadTemplate;
 import io.triadmq.spring.autoconfigure.TriadAutoConfiguration;
+import io.triadmq.spring.transaction.Databases;
 import io.triadmq.testing.Waiter;
 import io.triadmq.testkit.EmbeddedCluster;
 import java.sql.Connection;
@@ -166,8 +167,11 @@ final class Shop implements AutoCloseable {
         return spring.getBean(DataSource.class);
     }
 
-    /** The delivered bodies in their order, once no message is unresolved. */
+    /** The delivered bodies in their order, once no message is unresolved or in the outbox table. */
     List<String> delivered() throws InterruptedException {
+        Waiter.within(Duration.ofMinutes(1))
+                .until(() -> producer.countOutboxRows() == 0
+                        && !spring.getBean(Databases.class).hasOutboxRows());
         TransactionFilter ofShop = new TransactionFilter(null, topic, null, null);
         Waiter.within(Duration.ofMinutes(1)).until("a transaction stays open", () -> cluster.admin()
                 .transactions()
