@@ -44,7 +44,7 @@ final class Relay {
     private final Turn turn;
     private final RelayPermit permit;
     private final SequenceRestart sequenceRestart;
-    private final StallDetector stalls;
+    private final MissedRounds missedRounds;
 
     /** Why the last round did not run; null if it ran, or if the wait is still normal. */
     private @Nullable String problem;
@@ -66,7 +66,7 @@ final class Relay {
         this.permit = permit;
         this.kind = kind;
         this.sequenceRestart = new SequenceRestart(table);
-        this.stalls = new StallDetector(table, kind);
+        this.missedRounds = new MissedRounds(table, kind);
         this.queue = new RowQueue(table, kind);
         this.turn = new Turn(table, kind, transactions.producer().sendTimeout().plus(IDLE_MARGIN));
     }
@@ -82,7 +82,7 @@ final class Relay {
             Long version = turn.tryTake(connection);
             sent = version == null ? waitBecause(connection, TURN_TAKEN) : runWithTurn(connection, version);
             if (sent != BUSY) {
-                stalls.roundRan();
+                missedRounds.roundRan();
             }
             return sent;
         } finally {
@@ -98,7 +98,7 @@ final class Relay {
     }
 
     private int waitBecause(Connection connection, String cause) throws SQLException {
-        problem = stalls.roundMissed(connection) ? cause : null;
+        problem = missedRounds.roundMissed(connection) ? cause : null;
         return BUSY;
     }
 
@@ -140,7 +140,7 @@ final class Relay {
         }
         repair.run(connection);
         connection.commit();
-        stalls.roundRan();
+        missedRounds.roundRan();
         return BUSY;
     }
 

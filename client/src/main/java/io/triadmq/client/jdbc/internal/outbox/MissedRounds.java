@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Tells whether a relay that cannot run its rounds is stalled. A healthy relay often finds the turn taken, so a wait counts only
  * while the first row stays the same. Not thread-safe.
  */
-final class StallDetector {
+final class MissedRounds {
     private static final long CHECK_MILLIS = 2_000;
 
     /** Longer than the database needs to end a frozen relay's session, with the default send timeout. */
@@ -23,7 +23,7 @@ final class StallDetector {
     private @Nullable Long firstRow;
     private long firstRowSinceMillis;
 
-    StallDetector(OutboxTable table, RowQueue.Kind kind) {
+    MissedRounds(OutboxTable table, RowQueue.Kind kind) {
         this.table = table;
         this.kind = kind;
     }
