@@ -53,6 +53,8 @@ final class Interleaving {
     }
 
     Result run(Script script) throws Exception {
+        // The server's lock waits must be those of the script, and not those of a relay's round.
+        shop.awaitEmptyOutbox();
         execute(observer, "UPDATE item SET amount = 10 * id");
         execute(observer, "DELETE FROM ticket");
         List<Session> sessions = new ArrayList<>();

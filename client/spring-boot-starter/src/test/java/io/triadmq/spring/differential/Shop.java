@@ -167,11 +167,16 @@ final class Shop implements AutoCloseable {
         return spring.getBean(DataSource.class);
     }
 
-    /** The delivered bodies in their order, once no message is unresolved or in the outbox table. */
-    List<String> delivered() throws InterruptedException {
+    void awaitEmptyOutbox() {
         Waiter.within(Duration.ofMinutes(1))
+                .everyMillis(2)
                 .until(() -> producer.countOutboxRows() == 0
                         && !spring.getBean(Databases.class).hasOutboxRows());
+    }
+
+    /** The delivered bodies in their order, once no message is unresolved or in the outbox table. */
+    List<String> delivered() throws InterruptedException {
+        awaitEmptyOutbox();
         TransactionFilter ofShop = new TransactionFilter(null, topic, null, null);
         Waiter.within(Duration.ofMinutes(1)).until("a transaction stays open", () -> cluster.admin()
                 .transactions()
