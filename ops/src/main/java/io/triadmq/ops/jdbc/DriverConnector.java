@@ -16,9 +16,18 @@ import java.util.ServiceLoader;
 
 /** Connects through the driver that accepts a URL. It adds timeouts, because the drivers wait for ever by default. Thread-safe. */
 public final class DriverConnector implements JdbcUrl.Connector {
-    /** PostgreSQL's driver counts in seconds. */
-    private static final Map<String, String> POSTGRESQL_DEFAULTS =
-            Map.of("connectTimeout", "10", "socketTimeout", "30", "tcpKeepAlive", "true", "ApplicationName", "triad");
+    /** PostgreSQL's driver counts in seconds. Its named statements would fail behind PgBouncer before version 1.21. */
+    private static final Map<String, String> POSTGRESQL_DEFAULTS = Map.of(
+            "connectTimeout",
+            "10",
+            "socketTimeout",
+            "30",
+            "tcpKeepAlive",
+            "true",
+            "ApplicationName",
+            "triad",
+            "prepareThreshold",
+            "0");
 
     /** The drivers of MySQL and MariaDB count in milliseconds. */
     private static final Map<String, String> MYSQL_DEFAULTS =

@@ -3,12 +3,31 @@ package io.triadmq.ops.outbox;
 import io.triadmq.client.internal.sql.SqlDialect;
 import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.internal.database.Schema;
+import io.triadmq.client.jdbc.internal.database.ServerRole;
 import java.sql.Connection;
 import java.sql.SQLException;
 
 /** Finds the tables of an outbox without writing to them, which a producer's start would do. */
 public final class OutboxDatabase {
     private OutboxDatabase() {}
+
+    /**
+     * Throws unless the server is a primary. On a replica, a relay would send the primary's rows a second time, and any write can stop
+     * the replication. The SQLSTATE is that of a read-only server, because a failover can end either state.
+     *
+     * @param allowsReplica whether to accept a replica that is writable
+     */
+    public static void requirePrimary(Connection connection, String prefix, boolean allowsReplica) throws SQLException {
+        ServerRole role = ServerRole.of(connection, prefix);
+        if (role == ServerRole.READ_ONLY) {
+            throw new SQLException("the server is read-only; give --url the primary", "25006");
+        }
+        if (role != ServerRole.PRIMARY && !allowsReplica) {
+            throw new SQLException(
+                    "the server is a replica; give --url the primary, or add --allow-replica if your programs insert the rows on this server",
+                    "25006");
+        }
+    }
 
     /** The schema's database id is 0 until a producer has used the tables. */
     public static Schema schemaOf(Connection connection, String prefix) throws SQLException {

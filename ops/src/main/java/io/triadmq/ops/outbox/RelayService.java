@@ -1,6 +1,7 @@
 package io.triadmq.ops.outbox;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
 import io.triadmq.client.jdbc.OutboxStatus;
@@ -29,6 +30,8 @@ public final class RelayService implements AutoCloseable {
     private static final long BORROW_TIMEOUT_MILLIS = 10_000;
 
     private final DataSource database;
+    private final String tablePrefix;
+    private final boolean allowsReplica;
     private final HikariDataSource pool = new HikariDataSource();
     private final JdbcProducerBuilder builder;
     private final long createdMillis = ClientRuntime.monotonicMillis();
@@ -36,8 +39,14 @@ public final class RelayService implements AutoCloseable {
     private volatile String startProblem = "the relay is starting";
 
     /** @param settings configures a producer on the pool */
-    public RelayService(DataSource database, Function<DataSource, JdbcProducerBuilder> settings) {
+    public RelayService(
+            DataSource database,
+            String tablePrefix,
+            boolean allowsReplica,
+            Function<DataSource, JdbcProducerBuilder> settings) {
         this.database = database;
+        this.tablePrefix = tablePrefix;
+        this.allowsReplica = allowsReplica;
         pool.setPoolName("triad-outbox");
         pool.setDataSource(database);
         pool.setMaximumPoolSize(MAX_CONNECTIONS);
@@ -60,7 +69,10 @@ public final class RelayService implements AutoCloseable {
             return producer;
         }
         try {
-            database.getConnection().close(); // The pool would hide the cause behind its timeout.
+            // The pool would hide the cause of a failed login behind its timeout.
+            try (ConnectionLease connection = ConnectionLease.from(database)) {
+                OutboxDatabase.requirePrimary(connection.get(), tablePrefix, allowsReplica);
+            }
             JdbcProducer started = builder.build();
             producer = started;
             LOG.info("the relay has started as producer group {}", started.producerGroup());

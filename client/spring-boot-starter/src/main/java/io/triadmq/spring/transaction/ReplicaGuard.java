@@ -2,6 +2,7 @@ package io.triadmq.spring.transaction;
 
 import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.jdbc.JdbcProducer;
+import io.triadmq.client.jdbc.internal.database.ServerRole;
 import io.triadmq.spring.internal.ProducerTables;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -10,6 +10,7 @@ import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Terminal;
+import io.triadmq.ops.outbox.OutboxDatabase;
 import io.triadmq.protocol.message.SystemTopic;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -38,6 +39,9 @@ final class OutboxBindCommand implements Callable<Integer> {
 
     @Mixin
     private DatabaseOptions database;
+
+    @Mixin
+    private ReplicaOption replica = new ReplicaOption();
 
     @Mixin
     private ProducerGroupOptions group;
@@ -106,6 +110,7 @@ final class OutboxBindCommand implements Callable<Integer> {
 
     /** Returns the former binding. */
     private Binding bind(Connection connection, BindingRow row, Binding next) throws SQLException {
+        OutboxDatabase.requirePrimary(connection, row.schema().prefix(), replica.isAllowed());
         String turn = "SELECT content FROM " + row.schema().metadataTable() + " WHERE name = ?";
         if (Statements.number(connection, turn, "outbox:" + row.group()) == null) {
             throw new CommandFailure("no relay of producer group " + row.group()

@@ -48,6 +48,9 @@ final class OutboxRelayCommand implements Callable<Integer> {
     private DatabaseOptions database = new DatabaseOptions();
 
     @Mixin
+    private ReplicaOption replica = new ReplicaOption();
+
+    @Mixin
     private ProducerGroupOptions group = new ProducerGroupOptions();
 
     @Mixin
@@ -99,7 +102,8 @@ final class OutboxRelayCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         checkOptions();
         try (StopSignal stop = new StopSignal();
-                RelayService relay = new RelayService(database.dataSource(), this::producerOn);
+                RelayService relay = new RelayService(
+                        database.dataSource(), database.tablePrefix(), replica.isAllowed(), this::producerOn);
                 MetricsServer metrics = serveMetrics(relay)) {
             if (drain) {
                 return drain(relay, stop);

@@ -15,6 +15,8 @@ import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
 import io.triadmq.database.DatabaseServer;
+import io.triadmq.database.PgBouncer;
+import io.triadmq.database.ReplicatedDatabase;
 import io.triadmq.ops.cli.InProcessTriad;
 import io.triadmq.ops.cli.InProcessTriad.Result;
 import io.triadmq.ops.cli.Triad;
@@ -239,6 +241,56 @@ final class OutboxCommandsIT {
         assertFalse(refused.toString().contains("s3cret"), refused::toString);
         assertFails(outbox("relay", "--group=shop", nameServers, "--url=" + urlOf("relay")), "no password");
         assertFails(outbox("relay", "--group=shop", nameServers, "--url=" + database.url()), "triad outbox schema");
+    }
+
+    @Test
+    void drain_worksBehindPgBouncer_withAPlainUrl() {
+        assumeTrue(PgBouncer.isInstalled(), "PgBouncer is not installed");
+        createTopic(topic);
+        try (PgBouncer bouncer = PgBouncer.start(database)) {
+            String url = bouncer.inFrontOf(database.url()).replace("&prepareThreshold=0", "");
+            for (int run = 1; run <= 3; run++) {
+                insert("shop", "17", 2);
+                Result result = outbox("relay", optionsFor(url, "--drain", "--wait=60"));
+                assertEquals(0, result.exitCode(), result::toString);
+                assertEquals(2L * run, stored(topic));
+            }
+        }
+    }
+
+    @Test
+    @Tag("release")
+    void writableReplica_isLeftAlone_unlessTheOperatorAllowsIt() {
+        assumeTrue(DatabaseServer.Kind.MARIADB.isInstalled(), "MariaDB is not installed");
+        createTopic(topic);
+        try (ReplicatedDatabase servers = new ReplicatedDatabase(DatabaseServer.Kind.MARIADB)) {
+            servers.newReplica();
+            OutboxScripts.createTables(servers.primary(), "--table-prefix=" + prefix);
+            servers.primary()
+                    .execute("INSERT INTO " + prefix + "outbox (producer_group, topic, body) VALUES ('shop', '" + topic
+                            + "', 'x')");
+            servers.awaitReplica();
+            servers.replica().execute("SET GLOBAL read_only = 0");
+            String url = servers.replica().url();
+
+            assertFails(outbox("relay", optionsFor(url, "--drain", "--wait=1")), "is a replica");
+            assertFails(outbox("bind", optionsFor(url)), "is a replica");
+            assertEquals("0", servers.replica().execute("SELECT count(*) FROM " + prefix + "metadata"));
+
+            Result allowed = outbox("relay", optionsFor(url, "--drain", "--allow-replica"));
+            assertEquals(0, allowed.exitCode(), allowed::toString);
+            assertEquals(1, stored(topic));
+        }
+    }
+
+    private String[] optionsFor(String url, String... more) {
+        return concat(
+                List.of(
+                        "--url=" + url,
+                        "--table-prefix=" + prefix,
+                        "--group=shop",
+                        "--namesrv=" + cluster.nameServerAddresses()),
+                more);
     }
 
     private void insert(String group, String key, int count) {

@@ -1,4 +1,4 @@
-package io.triadmq.spring.transaction;
+package io.triadmq.client.jdbc.internal.database;
 
 import io.triadmq.client.internal.sql.DriverConnection;
 import io.triadmq.client.internal.sql.SqlDialect;
@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The part that a database server has in replication. The queries write nothing, and need no privilege. */
-enum ServerRole {
+public enum ServerRole {
     /** Nothing shows that the server replicates now. A replica whose replication is stopped looks the same. */
     PRIMARY,
 
@@ -35,7 +35,7 @@ enum ServerRole {
             + "master_pos_wait(concat(substring_index(@@log_bin_basename, '/', -1), '.000001'), 4, 1),"
             + " master_pos_wait('binlog.000001', 4, 1), master_pos_wait('mysql-bin.000001', 4, 1)) IS NOT NULL";
 
-    static ServerRole of(Connection connection, String prefix) throws SQLException {
+    public static ServerRole of(Connection connection, String prefix) throws SQLException {
         SqlDialect dialect = SqlDialect.of(connection);
         if (isReadOnly(connection, dialect)) {
             return READ_ONLY;
