@@ -56,6 +56,10 @@ final class ClientBuilders {
         this.tracing = tracings.stream().reduce(Tracing::and);
     }
 
+    String nameServers() {
+        return nameServers;
+    }
+
     String producerGroup() {
         return producerGroup;
     }

@@ -43,7 +43,7 @@ import org.springframework.util.StringUtils;
 @Conditional(SupportedBoot.class)
 @ConditionalOnProperty(name = "triadmq.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(TriadProperties.class)
-@Import(MonitoringConfiguration.class)
+@Import({MonitoringConfiguration.class, TestContextConfiguration.class})
 public final class TriadAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)

@@ -6,6 +6,8 @@ import io.triadmq.client.produce.HalfProducer;
 import io.triadmq.protocol.internal.ClusterDescription;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +35,9 @@ public final class RelayPermit {
 
     private volatile boolean outdated;
 
+    /** The {@linkplain InstanceRows state} that this instance has published. */
+    private volatile long state = InstanceRows.STARTING;
+
     // Owned by the relay's thread.
     private long foreignResponses;
     private @Nullable String lastWarning;
@@ -54,6 +59,7 @@ public final class RelayPermit {
             return refuse(probes.describeSilence());
         }
         instances.publish(connection, InstanceRows.stateOf(view));
+        state = InstanceRows.stateOf(view);
         Binding stored = row.read(connection);
         BindingRules.Decision decision = decide(connection, stored, view);
         if (!(decision instanceof BindingRules.Send send)) {
@@ -136,6 +142,35 @@ public final class RelayPermit {
         return decide(connection, stored, view) instanceof BindingRules.Refusal refusal
                 ? messages.refusal(refusal, stored, view)
                 : null;
+    }
+
+    public boolean usesDevelopmentCluster() {
+        return new Binding(state).isDevelopment();
+    }
+
+    /** Whether the other instances can see which cluster this instance uses. */
+    public boolean hasPublishedCluster() {
+        return state != InstanceRows.STARTING && state != InstanceRows.NO_CLUSTER;
+    }
+
+    /**
+     * Binds the producer group to this instance's development cluster as if the idle instances had closed. Any other
+     * instance prevents that as usual. Commits the connection.
+     *
+     * @param idle instances of development clusters
+     */
+    public void takeOver(Connection connection, List<RelayPermit> idle) throws SQLException {
+        ClusterView view = probes.view();
+        if (view == null || !usesDevelopmentCluster()) {
+            return;
+        }
+        Set<Long> others = new HashSet<>(instances.statesOfOthers(connection));
+        idle.forEach(instance -> others.remove(instance.state));
+        Binding stored = row.read(connection);
+        if (BindingRules.decide(stored, view, others) instanceof BindingRules.Send send
+                && !send.binding().equals(stored)) {
+            outdated = row.replace(connection, stored, send.binding());
+        }
     }
 
     /** Lets the next development cluster take over at once. Call it after the relay's last round. Commits the connection. */

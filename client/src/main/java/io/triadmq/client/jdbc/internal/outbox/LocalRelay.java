@@ -2,23 +2,31 @@ package io.triadmq.client.jdbc.internal.outbox;
 
 import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.internal.sql.Statements;
+import io.triadmq.client.jdbc.internal.binding.RelayPermit;
 import io.triadmq.client.route.ClientRuntime;
+import io.triadmq.client.route.NameServers;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Lets the testkit wait for a relay of its JVM. A delayed message or a cancel that is still a row would miss the testkit's step in
+ * Lets tests wait for a relay of their JVM, and give it the rows. A delayed message or a cancel that is still a row would miss the testkit's step in
  * time. The brokers know nothing of such rows, and a test does not hand its producers to the testkit. Thread-safe.
  */
 public final class LocalRelay {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalRelay.class);
+
     private static final Set<LocalRelay> RUNNING = ConcurrentHashMap.newKeySet();
 
     /** A held row may stay for ever, so it counts only if it sets or cancels a timer. */
@@ -27,15 +35,26 @@ public final class LocalRelay {
 
     private static final long POLL_MILLIS = 20;
 
+    /** A takeover waits for the brokers' first answer until the relay is this old. A context without brokers thus waits only once. */
+    private static final long FIRST_ANSWER_MILLIS = 15_000;
+
     private final OutboxTable table;
     private final DataSource database;
     private final ClientRuntime runtime;
+    private final RelayPermit permit;
+    private final long createdMillis = ClientRuntime.monotonicMillis();
     private final Supplier<@Nullable String> error;
 
-    LocalRelay(OutboxTable table, DataSource database, ClientRuntime runtime, Supplier<@Nullable String> error) {
+    LocalRelay(
+            OutboxTable table,
+            DataSource database,
+            ClientRuntime runtime,
+            RelayPermit permit,
+            Supplier<@Nullable String> error) {
         this.table = table;
         this.database = database;
         this.runtime = runtime;
+        this.permit = permit;
         this.error = error;
     }
 
@@ -45,6 +64,41 @@ public final class LocalRelay {
                 .filter(relay -> relay.runtime.nameServers().addresses().stream()
                         .anyMatch(address -> address.endsWith(":" + port)))
                 .toList();
+    }
+
+    /** Lets the relays with these NameServers take their bindings from the other development clusters that this JVM's relays use. */
+    public static void takeOverFromEarlierTests(String nameServers) {
+        List<String> addresses = NameServers.parse(nameServers);
+        Map<Boolean, List<LocalRelay>> byIsOwn = RUNNING.stream()
+                .collect(Collectors.partitioningBy(relay ->
+                        addresses.containsAll(relay.runtime.nameServers().addresses())));
+        for (LocalRelay relay : byIsOwn.getOrDefault(true, List.of())) {
+            relay.takeOverFrom(byIsOwn.getOrDefault(false, List.of()));
+        }
+    }
+
+    private void takeOverFrom(List<LocalRelay> others) {
+        List<RelayPermit> idle = others.stream()
+                .filter(other -> other.table.group().equals(table.group()))
+                .map(other -> other.permit)
+                .filter(RelayPermit::usesDevelopmentCluster)
+                .toList();
+        if (idle.isEmpty()) {
+            return;
+        }
+        try {
+            while (!permit.hasPublishedCluster()
+                    && ClientRuntime.monotonicMillis() - createdMillis < FIRST_ANSWER_MILLIS) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+            try (ConnectionLease connection = ConnectionLease.readCommitted(database)) {
+                permit.takeOver(connection.get(), idle);
+            }
+        } catch (SQLException e) {
+            LOG.warn("the rows of producer group {} may go to the cluster of an earlier test", table.group(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     void register() {

@@ -43,8 +43,8 @@ public final class Outbox {
                 permit,
                 monitor,
                 pollInterval);
-        this.local =
-                new LocalRelay(table, database, runtime, () -> monitor.status().error());
+        this.local = new LocalRelay(
+                table, database, runtime, permit, () -> monitor.status().error());
     }
 
     /** Creates or checks the table, and the rows that the relays lock. Commits the connection. */
