@@ -9,6 +9,7 @@ import io.triadmq.client.jdbc.OutboxStatus;
 import io.triadmq.client.jdbc.internal.binding.Binding;
 import io.triadmq.client.jdbc.internal.binding.BindingRow;
 import io.triadmq.client.jdbc.internal.database.Schema;
+import io.triadmq.client.jdbc.internal.outbox.UnsentRows;
 import io.triadmq.client.route.BrokerGroup;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.Namespace;

@@ -2,6 +2,7 @@ package io.triadmq.ops.outbox;
 
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.jdbc.internal.outbox.OutboxSurvey;
+import io.triadmq.client.jdbc.internal.outbox.UnsentRows;
 import io.triadmq.client.route.ClientRuntime;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -198,6 +198,17 @@ abstract class OutboxMistakesContract extends OutboxContract {
 
     @Test
     @Tag("release")
+    void strayInstanceOfAFormerName_hidesNoRow() throws Exception {
+        try (JdbcProducer stray = builder(topic, pool).nameServers(NO_BROKERS).build();
+                JdbcProducer renamed = builder("renamed", pool).build()) {
+            insert("key", "a", "created_at", anHourAgo());
+            awaitStatus(renamed, "'" + topic + "', but its relays do not send them");
+            assertShowsAnOldRow(renamed);
+        }
+    }
+
+    @Test
+    @Tag("release")
     void turnThatStaysTaken_isReported() throws Exception {
         try (JdbcProducer relay = relay();
                 Connection frozen = begin()) {

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.OutboxStatus;
+import io.triadmq.client.jdbc.internal.database.Schema;
+import io.triadmq.client.jdbc.internal.outbox.UnsentRows;
 import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.DatabaseServer;
 import java.sql.Connection;
@@ -98,6 +101,13 @@ abstract class OutboxServerContract extends OutboxMistakesContract {
                             "several rounds",
                             () -> cluster.admin().content(name).get(0).endOffset() >= 3_000);
                 }
+            }
+            try (ConnectionLease lease = ConnectionLease.readCommitted(reads.around(large))) {
+                UnsentRows shown = new UnsentRows(
+                        lease.get(), Schema.open(lease.get(), "triad_", /* createTables= */ false), topic);
+                assertEquals(
+                        List.of(5, 5),
+                        List.of(shown.waiting(5).size(), shown.held(5).size()));
             }
             System.out.println(reads);
             // The largest listing has 32,000 rows.

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Detects mistakes that no round notices: mixed modes, and rows that no relay sends. Not thread-safe. */
 final class OutboxMisuse {
-    /** A producer group has no live relay after this time without a heartbeat, which is 4 periods. */
+    /** A producer group has no working relay after this time without a heartbeat or without progress. That is 4 heartbeats. */
     private static final long SILENCE_MILLIS = 20_000;
 
     private static final int MAX_MARKED_ROWS = 100;
@@ -18,13 +18,34 @@ final class OutboxMisuse {
     /** @param oldestAgeMillis the age of the oldest row that waits because of the mistake; 0 if none does */
     record Mistake(String error, long oldestAgeMillis) {}
 
-    private record Heartbeats(Map<String, Long> times, long unchangedSinceMillis) {}
+    /** Remembers a value for each producer group. Watching for a change needs no two clocks to agree. */
+    private static final class Observations {
+        private record Seen(Object value, long sinceMillis) {}
+
+        private final Map<String, Seen> byGroup = new HashMap<>();
+
+        /** Records the value, and returns whether it has been the same for {@link #SILENCE_MILLIS}. */
+        boolean hasStayed(String group, Object value) {
+            long now = ClientRuntime.monotonicMillis();
+            Seen seen = byGroup.get(group);
+            if (seen == null || !seen.value.equals(value)) {
+                seen = new Seen(value, now);
+                byGroup.put(group, seen);
+            }
+            return now - seen.sinceMillis >= SILENCE_MILLIS;
+        }
+
+        void retain(List<String> groups) {
+            byGroup.keySet().retainAll(groups);
+        }
+    }
 
     private final OutboxTable table;
     private final OutboxSurvey survey;
 
-    /** The heartbeats of the relays of the other producer groups that had rows at the last search. */
-    private final Map<String, Heartbeats> otherRelays = new HashMap<>();
+    // Of the other producer groups that had rows at the last search.
+    private final Observations relayHeartbeats = new Observations();
+    private final Observations firstReadyRows = new Observations();
 
     /** The heartbeats of the producers in the default mode at the last search; null before the first one. */
     private @Nullable Map<String, Long> defaultModeHeartbeats;
@@ -39,7 +60,8 @@ final class OutboxMisuse {
     Mistake find(Connection connection) throws SQLException {
         Mistake worst = table.schema().hasOutbox() ? findMixedModes(connection) : null;
         List<String> groups = survey.groups(connection);
-        otherRelays.keySet().retainAll(groups);
+        relayHeartbeats.retain(groups);
+        firstReadyRows.retain(groups);
         for (String group : groups) {
             Mistake mistake = table.isOwnGroup(group) ? null : findMissingRelay(connection, group);
             if (mistake != null && (worst == null || mistake.oldestAgeMillis > worst.oldestAgeMillis)) {
@@ -66,27 +88,25 @@ final class OutboxMisuse {
     private @Nullable Mistake findMissingRelay(Connection connection, String group) throws SQLException {
         OutboxTable rows = new OutboxTable(table.schema(), group);
         boolean hasEverRun = Turn.existsFor(connection, rows);
-        if (hasEverRun && mayHaveLiveRelay(connection, group)) {
+        String cause = hasEverRun ? whyNotRelayed(connection, rows) : "no producer of that name has run in outbox mode";
+        if (cause == null) {
             return null;
         }
-        String error = OutboxTable.storable("rows have the producer_group '" + group
-                + "', but no producer of that name " + (hasEverRun ? "runs" : "has run")
-                + " in outbox mode. See docs/reference/outbox-table.md#rows-without-a-relay");
+        String error = OutboxTable.storable("rows have the producer_group '" + group + "', but " + cause
+                + ". See docs/reference/outbox-table.md#rows-without-a-relay");
         if (!hasEverRun && table.schema().hasOutbox()) {
             rows.showError(connection, error, MAX_MARKED_ROWS);
         }
         return new Mistake(error, survey.backlog(connection, group).oldestAgeMillis());
     }
 
-    /** Watches the heartbeats for a change, so that no two clocks need to agree. */
-    private boolean mayHaveLiveRelay(Connection connection, String group) throws SQLException {
-        long now = ClientRuntime.monotonicMillis();
-        Heartbeats known = otherRelays.get(group);
-        Map<String, Long> times = survey.relayHeartbeats(connection, group);
-        if (known == null || !known.times.entrySet().containsAll(times.entrySet())) {
-            known = new Heartbeats(times, now);
-            otherRelays.put(group, known);
+    /** Heartbeats alone prove too little, because a stray instance writes them and may send nothing. */
+    private @Nullable String whyNotRelayed(Connection connection, OutboxTable rows) throws SQLException {
+        Long first = rows.firstId(connection, RowQueue.Kind.READY);
+        boolean stuck = first != null && firstReadyRows.hasStayed(rows.group(), first);
+        if (relayHeartbeats.hasStayed(rows.group(), survey.relayHeartbeats(connection, rows.group()))) {
+            return "no producer of that name runs in outbox mode";
         }
-        return now - known.unchangedSinceMillis < SILENCE_MILLIS;
+        return stuck ? "its relays do not send them" : null;
     }
 }

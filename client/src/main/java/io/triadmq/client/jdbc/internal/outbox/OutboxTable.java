@@ -94,7 +94,7 @@ public final class OutboxTable {
     }
 
     /** Continues a condition on one producer group, and selects its first ready rows. MariaDB would sort for a range from 0 to 0. */
-    private String firstReady(int limit) {
+    String firstReady(int limit) {
         return schema.dialect().isMySqlFamily()
                 ? " AND held_key = 0 ORDER BY id LIMIT " + limit
                 : " AND held_key BETWEEN 0 AND 0" + firstInOrder(limit);

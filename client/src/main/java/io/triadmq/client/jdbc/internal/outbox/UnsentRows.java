@@ -1,9 +1,7 @@
-package io.triadmq.ops.outbox;
+package io.triadmq.client.jdbc.internal.outbox;
 
-import io.triadmq.client.internal.sql.SqlDialect;
 import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.internal.database.Schema;
-import io.triadmq.client.jdbc.internal.outbox.TextColumns;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -30,35 +28,34 @@ public final class UnsentRows {
             @Nullable String error) {}
 
     private final Connection connection;
-    private final Schema schema;
+    private final OutboxTable table;
     private final String group;
     private final TextColumns texts;
 
     public UnsentRows(Connection connection, Schema schema, String group) {
         this.connection = connection;
-        this.schema = schema;
+        this.table = new OutboxTable(schema, group);
         this.group = group;
         this.texts = new TextColumns(schema.dialect());
     }
 
     /** Uses one query, because a row can become held between two. */
-    boolean isEmpty() throws SQLException {
-        return select("held_key >= 0", 1, group).isEmpty();
+    public boolean isEmpty() throws SQLException {
+        return select(" AND held_key >= 0" + table.firstInOrder(1), group).isEmpty();
     }
 
     /** The first rows that are not held, in the order in which a relay sends them. */
     public List<Row> waiting(int limit) throws SQLException {
-        // With an equality, PostgreSQL could follow the primary key past all held rows.
-        return select("held_key < 1", limit, group);
+        return select(table.firstReady(limit), group);
     }
 
     /** Held rows by id. Each held key contributes its first row, which has the error, before any key contributes a second. */
     public List<Row> held(int limit) throws SQLException {
         SortedMap<Long, Row> rows = new TreeMap<>();
         for (Long key = nextHeldKey(0); key != null && rows.size() < limit; key = nextHeldKey(key)) {
-            select("held_key >= ?", 1, group, key).forEach(row -> rows.put(row.id(), row));
+            select(" AND held_key >= ?" + table.firstInOrder(1), group, key).forEach(row -> rows.put(row.id(), row));
         }
-        for (Row row : select("held_key > 0", limit, group)) {
+        for (Row row : select(" AND held_key > 0" + table.firstInOrder(limit), group)) {
             if (rows.size() < limit) {
                 rows.put(row.id(), row);
             }
@@ -69,34 +66,25 @@ public final class UnsentRows {
     /** The first rows with this sharding key, by id. */
     public List<Row> withKey(String key, int limit) throws SQLException {
         return query(
-                " FROM " + schema.outboxTable() + " WHERE producer_group = ? AND sharding_key = " + texts.placeholder()
+                " FROM " + table.name() + " WHERE producer_group = ? AND sharding_key = " + texts.placeholder()
                         + " ORDER BY id LIMIT " + limit,
                 group,
                 Objects.requireNonNull(texts.parameter(key)));
     }
 
     private @Nullable Long nextHeldKey(long after) throws SQLException {
-        preferIndex();
-        return Statements.number(connection, "SELECT held_key" + fromIndex("held_key > ?", 1), group, after);
+        table.preferIndexes(connection);
+        return Statements.number(
+                connection, "SELECT held_key" + ofGroup(" AND held_key > ?" + table.firstInOrder(1)), group, after);
     }
 
-    private List<Row> select(String condition, int limit, Object... values) throws SQLException {
-        preferIndex();
-        return query(fromIndex(condition, limit), values);
+    private List<Row> select(String selection, Object... values) throws SQLException {
+        table.preferIndexes(connection);
+        return query(ofGroup(selection), values);
     }
 
-    /** PostgreSQL's statistics usually show an empty table, for which a scan and a sort look cheapest. */
-    private void preferIndex() throws SQLException {
-        if (schema.dialect() == SqlDialect.POSTGRESQL) {
-            Statements.text(
-                    connection, "SELECT set_config('enable_sort', 'off', true), set_config('jit', 'off', true)");
-        }
-    }
-
-    private String fromIndex(String condition, int limit) {
-        return " FROM " + schema.outboxTable() + (schema.dialect().isMySqlFamily() ? " FORCE INDEX (relay_order)" : "")
-                + " WHERE producer_group = ? AND " + condition + " ORDER BY producer_group, held_key, id LIMIT "
-                + limit;
+    private String ofGroup(String selection) {
+        return table.fromIndex() + " WHERE producer_group = ?" + selection;
     }
 
     private List<Row> query(String from, Object... values) throws SQLException {
