@@ -9,8 +9,13 @@ import io.triadmq.database.DatabaseServer.Kind;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +41,25 @@ final class OutboxConnectionsIT extends OutboxApplications {
     @ValueSource(booleans = {true, false})
     void send_needsNoSecondConnection(boolean autoCommit) {
         sendInEachScope(TestApplication.newH2Url(), autoCommit);
+    }
+
+    @Test
+    void sendOnAnotherThread_succeeds_whileTheWaitingRequestsHoldThePool() throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (HikariDataSource pool = pool(TestApplication.newH2Url(), 3, /* autoCommit= */ true);
+                var context = application(new JdbcTransactionManager(pool), Map.of())) {
+            Callable<Object> request = () -> {
+                try (Connection held = pool.getConnection()) {
+                    return threads.submit(() -> send(context, "a")).get();
+                }
+            };
+            for (Future<Object> response : threads.invokeAll(Collections.nCopies(20, request))) {
+                response.get();
+            }
+            awaitBodies(Collections.nCopies(20, "a").toArray(String[]::new));
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.triadmq.client.jdbc;
 
+import io.triadmq.client.Message;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.consume.dedup.BatchDedupStore;
 import io.triadmq.client.consume.dedup.DedupKey;
@@ -22,6 +23,7 @@ import io.triadmq.client.jdbc.internal.outcome.CheckConnection;
 import io.triadmq.client.jdbc.internal.outcome.OutcomeQuery;
 import io.triadmq.client.jdbc.internal.outcome.OutcomeReader;
 import io.triadmq.client.jdbc.internal.outcome.OutcomeTable;
+import io.triadmq.client.jdbc.internal.outcome.SendConnections;
 import io.triadmq.client.jdbc.internal.outcome.TransactionIds;
 import io.triadmq.client.jdbc.internal.transaction.CounterPolicy;
 import io.triadmq.client.jdbc.internal.transaction.NestedTransactions;
@@ -106,6 +108,7 @@ public final class JdbcProducer implements AutoCloseable {
     private final Map<String, JdbcDedupStore> dedupStores = new ConcurrentHashMap<>();
     private final OutcomeTable table;
     private final OutcomeReader reader;
+    private final SendConnections sendConnections;
     private final HalfProducer halfProducer;
     private final AbandonedTransactions abandoned;
     private final TableCleaner cleaner;
@@ -130,6 +133,7 @@ public final class JdbcProducer implements AutoCloseable {
         this.closeTimeout = config.closeTimeout;
         this.table = table;
         this.reader = new OutcomeReader(table, checkConnection, config.createTables, this::mayReserveConnection);
+        this.sendConnections = new SendConnections(database, reader);
         this.halfProducer = new HalfProducer(
                 group,
                 config::configure,
@@ -222,6 +226,29 @@ public final class JdbcProducer implements AutoCloseable {
             work.run(transaction);
             return true;
         });
+    }
+
+    /**
+     * Sends one message in a transaction of its own, with the outcomes of {@link #run}. In outbox mode it also works while the pool is
+     * exhausted, on the connection that the producer reserves for checks.
+     *
+     * @throws SQLException if a database operation fails
+     */
+    public void send(Message message) throws SQLException {
+        Computation<Boolean, RuntimeException> work = transaction -> {
+            transaction.send(message);
+            return true;
+        };
+        if (outbox == null) {
+            execute(work);
+            return;
+        }
+        nested.requireNoBatch();
+        reader.recreateMissingTables();
+        try (SendConnections.Loan loan = sendConnections.borrow();
+                JdbcTransaction transaction = joinManaged(loan.connection())) {
+            transaction.execute(work);
+        }
     }
 
     /** As {@link #run}, and returns the work's result. */

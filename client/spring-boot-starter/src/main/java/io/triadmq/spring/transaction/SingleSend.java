@@ -23,7 +23,7 @@ final class SingleSend {
     static void run(JdbcProducer producer, @Nullable Connection held, Message message) {
         try {
             if (held == null || !commitIfAllowed(producer, held, message)) {
-                producer.run(transaction -> transaction.send(message));
+                producer.send(message);
             }
         } catch (SQLException e) {
             throw JoinedConnection.translate("sending to topic " + message.topic(), e);

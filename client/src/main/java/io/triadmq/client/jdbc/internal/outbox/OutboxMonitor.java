@@ -62,6 +62,9 @@ public final class OutboxMonitor {
     private long misuseDueMillis = Long.MIN_VALUE;
     private long warningDueMillis = Long.MIN_VALUE;
 
+    /** The first pause is short. The first warning often says only that no route has arrived yet, and must not hide the next one. */
+    private long warningPauseMillis = MAX_PERIOD_MILLIS;
+
     /** Takes the first measurement, and ends the connection's transaction. A failed measurement only shows in the status. */
     public OutboxMonitor(OutboxTable table, Connection connection) throws SQLException {
         this.table = table;
@@ -197,7 +200,8 @@ public final class OutboxMonitor {
         if (status.error == null || !hasTable) {
             warningDueMillis = Math.min(warningDueMillis, now + PERIOD_MILLIS);
         } else if (now >= warningDueMillis) {
-            warningDueMillis = now + WARNING_PERIOD_MILLIS;
+            warningDueMillis = now + warningPauseMillis;
+            warningPauseMillis = WARNING_PERIOD_MILLIS;
             LOG.warn(
                     "{} of producer group {} (rows: {}, held: {}): {}",
                     table.name(),

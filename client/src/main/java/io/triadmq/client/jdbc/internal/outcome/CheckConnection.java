@@ -49,6 +49,8 @@ public final class CheckConnection implements AutoCloseable {
      */
     private static final long BORROWER_IDLE_SECONDS = 2;
 
+    private static final int VALIDATION_SECONDS = 5;
+
     private final DataSource source;
     /**
      * Borrows replacements, so that the reader's thread does not wait for an exhausted pool while it has a connection.
@@ -104,6 +106,24 @@ public final class CheckConnection implements AutoCloseable {
     /** Returns the current connection. Blocks to borrow one if there is none. */
     public Connection get() throws SQLException {
         return acquire().get();
+    }
+
+    /** Completes the loan with the reserved connection, if there is one, and waits until that is returned. */
+    void lend(CompletableFuture<SendConnections.Loan> loan) throws SQLException {
+        if (!reservationEnabled || current == null || loan.isDone()) {
+            return;
+        }
+        Connection reserved = current.get();
+        // The pool is also slow while it reconnects after a restart of the database.
+        if (!reserved.isValid(VALIDATION_SECONDS)) {
+            release();
+            return;
+        }
+        CompletableFuture<Boolean> returned = new CompletableFuture<>();
+        if (loan.complete(new SendConnections.Loan(reserved, () -> returned.complete(true)))) {
+            returned.join();
+            reserved.rollback();
+        }
     }
 
     private ConnectionLease acquire() throws SQLException {

@@ -107,6 +107,9 @@ public final class OutcomeReader implements AutoCloseable {
     /** At most one for each thread of the application. */
     private final Queue<PendingRead<?>> reads = new ConcurrentLinkedQueue<>();
 
+    /** The sends that wait for the connection. A round serves one, so that they delay no check for long. */
+    private final Queue<CompletableFuture<SendConnections.Loan>> loans = new ConcurrentLinkedQueue<>();
+
     private final Thread thread;
 
     /** Set while a transaction needs a heartbeat before the period is over. Completes after the attempt to write it. */
@@ -164,6 +167,13 @@ public final class OutcomeReader implements AutoCloseable {
                 .join();
         reads.removeIf(each -> each.result.isDone());
         return result;
+    }
+
+    /** Offers the reserved connection to the loan soon. Without a reserved connection, the loan stays incomplete. */
+    void requestLoan(CompletableFuture<SendConnections.Loan> loan) {
+        loans.removeIf(CompletableFuture::isDone);
+        loans.add(loan);
+        boolean unused = arrived.offer(WAKE_UP);
     }
 
     /**
@@ -249,6 +259,10 @@ public final class OutcomeReader implements AutoCloseable {
                 writeHeartbeat();
             }
             decideOne();
+            CompletableFuture<SendConnections.Loan> loan = loans.poll();
+            if (loan != null) {
+                connection.lend(loan);
+            }
             failing = false;
         } catch (SQLException | RuntimeException | OutOfMemoryError e) {
             if (!failing && !closed) {
@@ -301,7 +315,7 @@ public final class OutcomeReader implements AutoCloseable {
     private List<PendingQuery> nextBatch() throws InterruptedException {
         undecided.removeIf(pending -> pending.outcome.isDone());
         List<PendingQuery> batch = new ArrayList<>();
-        boolean idle = undecided.isEmpty() && arrived.isEmpty();
+        boolean idle = undecided.isEmpty() && arrived.isEmpty() && loans.isEmpty();
         long nanosUntilMaintenance = connection.maintain(idle, mayReserve.getAsBoolean());
         if (idle) {
             PendingQuery first =
