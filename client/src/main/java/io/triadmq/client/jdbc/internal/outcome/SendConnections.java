@@ -4,9 +4,9 @@ import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.route.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -37,7 +37,7 @@ public final class SendConnections {
     private final OutcomeReader reader;
 
     /** At most one for each thread of the application. */
-    private final Set<CompletableFuture<Loan>> waiting = ConcurrentHashMap.newKeySet();
+    private final Queue<CompletableFuture<Loan>> waiting = new ConcurrentLinkedQueue<>();
 
     /** A wait for a pool cannot be given up, so these threads wait instead of the sender. They end when idle. */
     private final ThreadPoolExecutor borrowers = new ThreadPoolExecutor(
@@ -73,7 +73,7 @@ public final class SendConnections {
             Thread.currentThread().interrupt();
             throw new SQLException("interrupted while waiting for a database connection", e);
         } finally {
-            waiting.remove(loan);
+            waiting.removeIf(CompletableFuture::isDone);
             borrowers.remove(fromPool);
         }
     }
