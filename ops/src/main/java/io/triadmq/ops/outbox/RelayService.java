@@ -7,6 +7,7 @@ import io.triadmq.client.jdbc.JdbcProducerBuilder;
 import io.triadmq.client.jdbc.OutboxStatus;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.ops.jdbc.LoginException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
@@ -29,9 +30,13 @@ public final class RelayService implements AutoCloseable {
 
     private static final long BORROW_TIMEOUT_MILLIS = 10_000;
 
+    /** Examines the database before the producer writes to it. */
+    public interface StartCheck {
+        void run(Connection connection) throws SQLException;
+    }
+
     private final DataSource database;
-    private final String tablePrefix;
-    private final boolean allowsReplica;
+    private final StartCheck startCheck;
     private final HikariDataSource pool = new HikariDataSource();
     private final JdbcProducerBuilder builder;
     private final long createdMillis = ClientRuntime.monotonicMillis();
@@ -40,13 +45,9 @@ public final class RelayService implements AutoCloseable {
 
     /** @param settings configures a producer on the pool */
     public RelayService(
-            DataSource database,
-            String tablePrefix,
-            boolean allowsReplica,
-            Function<DataSource, JdbcProducerBuilder> settings) {
+            DataSource database, StartCheck startCheck, Function<DataSource, JdbcProducerBuilder> settings) {
         this.database = database;
-        this.tablePrefix = tablePrefix;
-        this.allowsReplica = allowsReplica;
+        this.startCheck = startCheck;
         pool.setPoolName("triad-outbox");
         pool.setDataSource(database);
         pool.setMaximumPoolSize(MAX_CONNECTIONS);
@@ -71,7 +72,7 @@ public final class RelayService implements AutoCloseable {
         try {
             // The pool would hide the cause of a failed login behind its timeout.
             try (ConnectionLease connection = ConnectionLease.from(database)) {
-                OutboxDatabase.requirePrimary(connection.get(), tablePrefix, allowsReplica);
+                startCheck.run(connection.get());
             }
             JdbcProducer started = builder.build();
             producer = started;
@@ -81,7 +82,8 @@ public final class RelayService implements AutoCloseable {
                 throw e;
             }
             String problem = "the database is unavailable: " + e.getMessage();
-            if (!problem.equals(startProblem)) {
+            // MariaDB's driver names the connection's number in each error.
+            if (!problem.replaceAll("\\d", "").equals(startProblem.replaceAll("\\d", ""))) {
                 LOG.warn("{}; the relay keeps trying", problem);
             }
             startProblem = problem;

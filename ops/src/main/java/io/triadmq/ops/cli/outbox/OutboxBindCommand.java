@@ -1,10 +1,10 @@
 package io.triadmq.ops.cli.outbox;
 
-import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.internal.binding.Binding;
 import io.triadmq.client.jdbc.internal.binding.BindingRow;
 import io.triadmq.client.jdbc.internal.binding.ClusterProbes;
 import io.triadmq.client.jdbc.internal.binding.ClusterView;
+import io.triadmq.client.jdbc.internal.outbox.OutboxSurvey;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
@@ -111,8 +111,7 @@ final class OutboxBindCommand implements Callable<Integer> {
     /** Returns the former binding. */
     private Binding bind(Connection connection, BindingRow row, Binding next) throws SQLException {
         OutboxDatabase.requirePrimary(connection, row.schema().prefix(), replica.isAllowed());
-        String turn = "SELECT content FROM " + row.schema().metadataTable() + " WHERE name = ?";
-        if (Statements.number(connection, turn, "outbox:" + row.group()) == null) {
+        if (!new OutboxSurvey(row.schema()).hasEverHadRelay(connection, row.group())) {
             throw new CommandFailure("no relay of producer group " + row.group()
                     + " has run on this database; check --group, --namespace and --url");
         }

@@ -2,6 +2,9 @@ package io.triadmq.ops.cli.outbox;
 
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
+import io.triadmq.client.jdbc.internal.database.Schema;
+import io.triadmq.client.jdbc.internal.outbox.OutboxSurvey;
+import io.triadmq.client.jdbc.internal.outbox.UnsentRows;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.metrics.MetricsConfig;
 import io.triadmq.metrics.MetricsServer;
@@ -10,8 +13,10 @@ import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.outbox.DrainCheck;
+import io.triadmq.ops.outbox.OutboxDatabase;
 import io.triadmq.ops.outbox.RelayMetrics;
 import io.triadmq.ops.outbox.RelayService;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
@@ -102,8 +107,7 @@ final class OutboxRelayCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         checkOptions();
         try (StopSignal stop = new StopSignal();
-                RelayService relay = new RelayService(
-                        database.dataSource(), database.tablePrefix(), replica.isAllowed(), this::producerOn);
+                RelayService relay = new RelayService(database.dataSource(), this::checkDatabase, this::producerOn);
                 MetricsServer metrics = serveMetrics(relay)) {
             if (drain) {
                 return drain(relay, stop);
@@ -129,6 +133,26 @@ final class OutboxRelayCommand implements Callable<Integer> {
     private static void requireRange(String option, @Nullable Integer value, int max) {
         if (value != null && (value < 1 || value > max)) {
             throw new CommandFailure(ExitCode.USAGE, option + " must be 1 to " + max + ", got " + value);
+        }
+    }
+
+    private void checkDatabase(Connection connection) throws SQLException {
+        OutboxDatabase.requirePrimary(connection, database.tablePrefix(), replica.isAllowed());
+        if (drain && !createTables) {
+            requireKnownGroup(connection, OutboxDatabase.schemaOf(connection, database.tablePrefix()));
+        }
+    }
+
+    /** The drain of a misspelled producer group would succeed at once. */
+    private void requireKnownGroup(Connection connection, Schema schema) throws SQLException {
+        OutboxSurvey survey = new OutboxSurvey(schema);
+        String name = group.inTable();
+        boolean unknown =
+                new UnsentRows(connection, schema, name).isEmpty() && !survey.hasEverHadRelay(connection, name);
+        if (unknown && !survey.groups(connection).isEmpty()) {
+            throw new CommandFailure(
+                    "producer group " + name + " has no row and has never had a relay, but other producer groups"
+                            + " have rows; check --group and --namespace with triad outbox status");
         }
     }
 

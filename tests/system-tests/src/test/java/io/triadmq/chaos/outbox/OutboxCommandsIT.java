@@ -244,6 +244,12 @@ final class OutboxCommandsIT {
     }
 
     @Test
+    void drainOfAMisspelledProducerGroup_fails() {
+        insert("shops", "17", 1);
+        assertFails(drain(cluster, "--wait=60"), "check --group");
+    }
+
+    @Test
     void drain_worksBehindPgBouncer_withAPlainUrl() {
         assumeTrue(PgBouncer.isInstalled(), "PgBouncer is not installed");
         createTopic(topic);

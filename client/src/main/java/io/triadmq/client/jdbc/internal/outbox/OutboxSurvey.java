@@ -142,8 +142,7 @@ public final class OutboxSurvey {
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /** Whether a session has one of the producer group's turns now. Needs the right to update, and ends the transaction. */
-    public boolean isTurnTaken(Connection connection, String group) throws SQLException {
-        return Turn.isAnyTaken(connection, new OutboxTable(schema, group));
+    public boolean hasEverHadRelay(Connection connection, String group) throws SQLException {
+        return Turn.existsFor(connection, new OutboxTable(schema, group));
     }
 }

@@ -51,17 +51,6 @@ final class Turn {
         return "SELECT content FROM " + table + " WHERE name = ? FOR UPDATE SKIP LOCKED";
     }
 
-    /** Whether another session has one of the two turns. Ends the connection's transaction. */
-    static boolean isAnyTaken(Connection connection, OutboxTable outbox) throws SQLException {
-        String table = outbox.schema().metadataTable();
-        boolean taken = false;
-        for (String name : rowNames(outbox)) {
-            taken |= exists(connection, table, name) && Statements.number(connection, lockQuery(table), name) == null;
-        }
-        connection.rollback();
-        return taken;
-    }
-
     /** Whether a producer of the table's producer group has ever run in outbox mode. */
     static boolean existsFor(Connection connection, OutboxTable outbox) throws SQLException {
         return exists(connection, outbox.schema().metadataTable(), rowName(RowQueue.Kind.READY, outbox.group()));
