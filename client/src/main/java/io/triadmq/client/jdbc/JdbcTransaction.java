@@ -314,7 +314,7 @@ public final class JdbcTransaction implements AutoCloseable {
             if (buffer.origin() != null) {
                 outbox.write(connection, messages); // The write of the outcome row has checked the tables.
             } else {
-                context.reader().requireProducerTables(outbox.writeAndIdentify(connection, messages));
+                outbox.writeChecked(connection, messages, context.reader());
             }
         } catch (SQLException e) {
             context.table().heartbeats().recordFailure(e);

@@ -40,6 +40,7 @@ abstract class OutboxMistakesContract extends OutboxContract {
                             : pool.getConnection());
             try (JdbcProducer sender = builder(topic, router).build();
                     Connection observer = tenant.getConnection()) {
+                sender.run(tx -> tx.send(message("not routed")));
                 routed.set(true);
                 for (List<String> bodies : List.of(List.of("a"), List.of("a", "b"))) {
                     JdbcContract.expectError(

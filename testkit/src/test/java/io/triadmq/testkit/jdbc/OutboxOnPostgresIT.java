@@ -55,6 +55,7 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
 
     @Test
     void runInATenantsSchema_withACopyOfTheTables_fails() throws Exception {
+        expectDelivered();
         try (Connection connection = DriverManager.getConnection(url)) {
             Sql.execute(connection, "CREATE SCHEMA tenant");
             for (String table : List.of("triad_outbox", "triad_outcomes", "triad_metadata")) {

@@ -3,8 +3,8 @@ package io.triadmq.client.jdbc.internal.outbox;
 import io.triadmq.client.Message;
 import io.triadmq.client.Tracing;
 import io.triadmq.client.jdbc.internal.binding.RelayPermit;
-import io.triadmq.client.jdbc.internal.database.ServerInfo;
 import io.triadmq.client.jdbc.internal.database.ServerInfoQuery;
+import io.triadmq.client.jdbc.internal.outcome.OutcomeReader;
 import io.triadmq.client.route.ClientRuntime;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -64,9 +64,9 @@ public final class Outbox {
         writer.write(connection, messages);
     }
 
-    /** As {@link #write}, and returns the server and the tables that got the rows. */
-    public ServerInfo writeAndIdentify(Connection connection, List<Message> messages) throws SQLException {
-        return writer.writeAndIdentify(connection, messages);
+    /** As {@link #write}, and throws if the rows have gone to other tables than the producer's. */
+    public void writeChecked(Connection connection, List<Message> messages, OutcomeReader reader) throws SQLException {
+        writer.writeChecked(connection, messages, reader);
     }
 
     /** Tells the relay that a transaction with messages may have committed. Never blocks. */

@@ -9,6 +9,7 @@ import io.triadmq.client.internal.sql.PostgresSql;
 import io.triadmq.client.internal.sql.SqlDialect;
 import io.triadmq.client.jdbc.internal.database.ServerInfo;
 import io.triadmq.client.jdbc.internal.database.ServerInfoQuery;
+import io.triadmq.client.jdbc.internal.outcome.OutcomeReader;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.GuardedTracing;
 import io.triadmq.protocol.message.UniqueKeys;
@@ -24,6 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Inserts a transaction's messages into the outbox table, without a broker. Thread-safe. */
 final class OutboxWriter {
+    /**
+     * Names the PostgreSQL table that got a row: its database, its OID and its server's start. It is NULL while commits are not
+     * durable. The INSERT runs under the transaction's row locks, where a whole {@link ServerInfo} would cost too much.
+     */
+    private static final String TARGET = "CASE WHEN current_setting('synchronous_commit') <> 'off'"
+            + " THEN concat_ws(' ', current_database(), tableoid, pg_postmaster_start_time()) END";
+
     private final OutboxTable table;
     private final RowFormat format;
     private final UniqueKeys ids;
@@ -31,8 +39,11 @@ final class OutboxWriter {
     private final @Nullable Tracing tracing;
     private final ServerInfoQuery serverInfo;
     private final String insert;
-    private final String insertReturningServer;
+    private final String insertReturningTarget;
     private final String selectServer;
+
+    /** The last {@link #TARGET} that has proved to be the producer's table. */
+    private volatile @Nullable String checkedTarget;
 
     OutboxWriter(
             OutboxTable table,
@@ -53,25 +64,35 @@ final class OutboxWriter {
         this.insert = "INSERT INTO " + table.name() + format.insertedValues();
         String columns = serverInfo.columns()
                 + (table.schema().dialect() == SqlDialect.POSTGRESQL ? ", " + PostgresSql.DURABLE_COMMIT : "");
-        this.insertReturningServer = insert + " RETURNING " + columns;
+        this.insertReturningTarget = insert + " RETURNING " + TARGET;
         this.selectServer = "SELECT " + columns;
     }
 
     /**
-     * As {@link #write}, and returns the server and the tables that got the rows. On PostgreSQL it also makes the commit durable, as
-     * the write of an outcome row does.
+     * As {@link #write}, and throws if the rows have gone to other tables than the producer's. On PostgreSQL it also makes the commit
+     * durable, as the write of an outcome row does.
      */
-    ServerInfo writeAndIdentify(Connection connection, List<Message> messages) throws SQLException {
+    void writeChecked(Connection connection, List<Message> messages, OutcomeReader reader) throws SQLException {
+        String target = writeReturningTarget(connection, messages);
+        if (target == null || !target.equals(checkedTarget)) {
+            reader.requireProducerTables(identify(connection));
+            if (target != null) {
+                checkedTarget = target;
+            }
+        }
+    }
+
+    /** Returns null if the INSERT does not tell its target. */
+    private @Nullable String writeReturningTarget(Connection connection, List<Message> messages) throws SQLException {
         if (messages.size() > 1 || table.schema().dialect() != SqlDialect.POSTGRESQL) {
             write(connection, messages);
-            return identify(connection);
+            return null;
         }
-        // The transaction holds its row locks, so the usual case takes only one round trip.
-        try (PreparedStatement statement = connection.prepareStatement(insertReturningServer)) {
+        try (PreparedStatement statement = connection.prepareStatement(insertReturningTarget)) {
             bind(statement, messages.get(0));
             try (ResultSet row = statement.executeQuery()) {
                 // A trigger that redirects the row returns none.
-                return row.next() ? serverInfo.parse(connection, row) : identify(connection);
+                return row.next() ? row.getString(1) : null;
             }
         }
     }
