@@ -1,31 +1,22 @@
 package io.triadmq.ops.outbox;
 
 import io.triadmq.client.Credentials;
-import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.OutboxStatus;
 import io.triadmq.client.jdbc.internal.binding.Binding;
 import io.triadmq.client.jdbc.internal.binding.BindingRow;
+import io.triadmq.client.jdbc.internal.cleanup.OldestMessageQuery;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.jdbc.internal.outbox.UnsentRows;
-import io.triadmq.client.route.BrokerGroup;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.Namespace;
-import io.triadmq.client.route.RetryingCalls;
-import io.triadmq.protocol.body.BodyCodec;
-import io.triadmq.protocol.body.KVTable;
 import io.triadmq.protocol.command.Command;
-import io.triadmq.protocol.command.ResponseCode;
-import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.internal.ClusterDescription;
-import io.triadmq.protocol.message.SystemTopic;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -73,13 +64,9 @@ public final class DrainCheck implements AutoCloseable {
 
     private @Nullable String unresolved(String producerGroup, Binding binding) {
         boolean askedBoundCluster = binding.clusterId() == null;
-        for (String brokerGroup : brokerGroups()) {
-            Command answer = requireSuccess(runtime.calls()
-                    .callAndWait(
-                            runtime.routes().group(brokerGroup),
-                            () -> Command.request(TriadCode.GET_OLDEST_MESSAGE_TIME)
-                                    .with("producerGroup", producerGroup),
-                            TIMEOUT));
+        for (String brokerGroup : OldestMessageQuery.brokerGroups(runtime, TIMEOUT)) {
+            Command answer =
+                    OldestMessageQuery.askLeader(runtime, brokerGroup, "producerGroup", producerGroup, TIMEOUT);
             if (answer.fields().get("lowestId") != null
                     || answer.fields().requiredLong("oldest") < answer.fields().requiredLong("now")) {
                 return "the table is empty, but broker group " + brokerGroup + " has unresolved messages of "
@@ -93,30 +80,6 @@ public final class DrainCheck implements AutoCloseable {
                 ? null
                 : "the table is empty, but the producer group is bound to " + binding.describe()
                         + ", and the NameServers lead to another cluster";
-    }
-
-    /** Includes the broker groups that are down. */
-    private Set<String> brokerGroups() {
-        if (RetryingCalls.await(runtime.routes().lookUp(SystemTopic.SELF_TEST, TIMEOUT), TIMEOUT)
-                .isEmpty()) {
-            throw new RequestFailedException(RequestFailedException.NO_ANSWER, "no broker group has registered");
-        }
-        Command expected = requireSuccess(RetryingCalls.await(
-                runtime.nameServers().ask(() -> Command.request(TriadCode.EXPECTED_GROUPS), TIMEOUT), TIMEOUT));
-        Set<String> names = new TreeSet<>(
-                BodyCodec.decode(expected.body(), KVTable.class).table().keySet());
-        runtime.routes().groups().stream()
-                .filter(group -> !group.members().isEmpty())
-                .map(BrokerGroup::name)
-                .forEach(names::add);
-        return names;
-    }
-
-    private static Command requireSuccess(Command answer) {
-        if (answer.code() != ResponseCode.SUCCESS) {
-            throw new RequestFailedException(answer.code(), "code " + answer.code() + ", " + answer.remark());
-        }
-        return answer;
     }
 
     @Override

@@ -23,7 +23,7 @@ import java.util.TreeSet;
  * Asks all broker groups for the time of the oldest message that they may still check or deliver. {@link TableCleaner}
  * keeps the rows from that time on. Times are milliseconds since 1970. Thread-safe; blocks.
  */
-final class OldestMessageQuery {
+public final class OldestMessageQuery {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final ClientRuntime runtime;
@@ -74,15 +74,8 @@ final class OldestMessageQuery {
         long oldest = start;
         boolean known = !mustBeKnown;
         SortedMap<String, ClusterDescription> clusters = new TreeMap<>();
-        for (String brokerName : brokerGroups()) {
-            Command answer = requireSuccess(
-                    "broker group " + brokerName,
-                    runtime.calls()
-                            .callAndWait(
-                                    runtime.routes().group(brokerName),
-                                    () -> Command.request(TriadCode.GET_OLDEST_MESSAGE_TIME)
-                                            .with(field, group),
-                                    TIMEOUT));
+        for (String brokerName : brokerGroups(runtime, TIMEOUT)) {
+            Command answer = askLeader(runtime, brokerName, field, group, TIMEOUT);
             clusters.put(brokerName, ClusterDescription.of(answer));
             known |= answer.fields().booleanOr("known", true);
             long time = answer.fields().requiredLong("oldest");
@@ -106,18 +99,31 @@ final class OldestMessageQuery {
         return oldest;
     }
 
+    /** Returns one broker group's answer, or throws a {@link RequestFailedException}. */
+    public static Command askLeader(
+            ClientRuntime runtime, String brokerName, String field, String group, Duration timeout) {
+        return requireSuccess(
+                "broker group " + brokerName,
+                runtime.calls()
+                        .callAndWait(
+                                runtime.routes().group(brokerName),
+                                () -> Command.request(TriadCode.GET_OLDEST_MESSAGE_TIME)
+                                        .with(field, group),
+                                timeout));
+    }
+
     /**
      * Returns the names of all broker groups that the NameServer expects or routes to, including those that are down.
      */
-    private Set<String> brokerGroups() {
-        if (RetryingCalls.await(runtime.routes().lookUp(SystemTopic.SELF_TEST, TIMEOUT), TIMEOUT)
+    public static Set<String> brokerGroups(ClientRuntime runtime, Duration timeout) {
+        if (RetryingCalls.await(runtime.routes().lookUp(SystemTopic.SELF_TEST, timeout), timeout)
                 .isEmpty()) {
             throw new RequestFailedException(RequestFailedException.NO_ANSWER, "no broker group has registered");
         }
         Command expected = requireSuccess(
                 "the NameServer",
                 RetryingCalls.await(
-                        runtime.nameServers().ask(() -> Command.request(TriadCode.EXPECTED_GROUPS), TIMEOUT), TIMEOUT));
+                        runtime.nameServers().ask(() -> Command.request(TriadCode.EXPECTED_GROUPS), timeout), timeout));
         Set<String> names = new TreeSet<>(
                 BodyCodec.decode(expected.body(), KVTable.class).table().keySet());
         runtime.routes().groups().stream()
