@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.database.DatabaseServer;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +14,18 @@ import org.junit.jupiter.api.Test;
 final class OutboxOnMySqlIT extends OutboxServerContract {
     OutboxOnMySqlIT() {
         super(DatabaseServer.Kind.MYSQL);
+    }
+
+    @Test
+    void latin1Connection_keepsDeduplicationKeysApart() throws Exception {
+        try (HikariDataSource latin1 = pool(url + "&characterEncoding=ISO-8859-1", 4);
+                JdbcProducer consumer = builder(topic, latin1).build()) {
+            List<Boolean> applied = new ArrayList<>();
+            for (String key : List.of("订单一", "订单二", "订单一", "订单二")) {
+                applied.add(consumer.call(tx -> tx.markOnce(topic, key)));
+            }
+            assertEquals(List.of(true, true, false, false), applied);
+        }
     }
 
     /** The drivers of MariaDB and PostgreSQL allow only UTF-8. */

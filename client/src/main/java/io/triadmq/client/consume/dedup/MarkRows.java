@@ -97,7 +97,7 @@ final class MarkRows {
      */
     @Nullable
     Map<String, String> insertAllOrRollBack(List<String> keys) throws SQLException {
-        if (!keys.stream().allMatch(this::isStorable)) {
+        if (!areStorable(keys)) {
             return null;
         }
         Map<String, String> rowKeys = new HashMap<>(2 * keys.size());
@@ -127,7 +127,7 @@ final class MarkRows {
 
     /** Inserts the keys in one statement where that works, and adds them to {@code rowKeys}. Returns the keys that are still undecided. */
     private List<String> insertTogether(List<String> keys, Map<String, String> rowKeys) throws SQLException {
-        if (keys.size() == 1 || dialect == SqlDialect.STANDARD || !keys.stream().allMatch(this::isStorable)) {
+        if (keys.size() == 1 || dialect == SqlDialect.STANDARD || !areStorable(keys)) {
             return keys;
         }
         return dialect == SqlDialect.POSTGRESQL ? insertOnPostgres(keys, rowKeys) : insertOnMySql(keys, rowKeys);
@@ -249,7 +249,17 @@ final class MarkRows {
         return Statements.update(connection, "UPDATE " + table + " SET marked_at = ?" + BY_KEY, now, scope, rowKey);
     }
 
-    private boolean isStorable(String key) {
+    private boolean areStorable(List<String> keys) throws SQLException {
+        return isStorable(String.join(" ", keys));
+    }
+
+    private boolean isStorable(String key) throws SQLException {
+        // A Latin-1 connection replaces other characters, so a redelivery would not recognize its mark.
+        // The query reads no table, and so starts no snapshot.
+        if (dialect.isMySqlFamily()) {
+            return key.chars().allMatch(character -> character < 0x80)
+                    || key.equals(Statements.text(connection, "SELECT ?", key));
+        }
         return dialect != SqlDialect.POSTGRESQL || key.indexOf('\0') < 0;
     }
 
