@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.List;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +72,32 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
                     tx.send(message("a"));
                 }));
         assertEquals(0, number("SELECT count(*) FROM tenant.triad_outbox"));
+    }
+
+    @Test
+    void run_commitsDurably_alsoIntoATableThatItHasChecked() throws Exception {
+        Thread application = Thread.currentThread();
+        List<String> settings = new ArrayList<>();
+        DataSource watched = intercept(DataSource.class, pool, "getConnection", () -> {
+            Connection real = pool.getConnection();
+            return intercept(Connection.class, real, "commit", () -> {
+                if (Thread.currentThread().equals(application)) {
+                    settings.add(Sql.text(real, "SELECT current_setting('synchronous_commit')"));
+                }
+                real.commit();
+                return null;
+            });
+        });
+        try (JdbcProducer sender = builder(topic, watched).build()) {
+            settings.clear();
+            for (String setting : List.of("on", "off", "off")) {
+                sender.run(tx -> {
+                    Sql.text(tx.connection(), "SELECT set_config('synchronous_commit', ?, true)", setting);
+                    tx.send(message(setting));
+                });
+            }
+            assertEquals(List.of("on", "on", "on"), settings);
+        }
     }
 
     @Test
