@@ -127,6 +127,32 @@ abstract class BindingContract extends BindingFixture {
     }
 
     @Test
+    void developmentCluster_leavesAnUnboundTableAlone_whileAnOlderReleaseRestarts() throws Exception {
+        builder(production.nameServers()).outbox(false).build().close();
+        String heartbeat = "beat:70b0c50123456789:shop";
+        update("INSERT INTO triad_metadata VALUES (?, ?)", heartbeat, System.currentTimeMillis() + 3_600_000);
+        try (JdbcProducer developer = instanceOf(laptop)) {
+            sendAndAwaitRefusal(developer, "1");
+            // A refused relay reads the heartbeats between any two measurements.
+            update("UPDATE triad_metadata SET content = content + 1 WHERE name = ?", heartbeat);
+            sendAndAwaitMeasurements(developer, "2", "3");
+            update("UPDATE triad_metadata SET content = 1 WHERE name = ?", heartbeat);
+            sendAndAwaitMeasurements(developer, "4", "5");
+            try (JdbcProducer upgraded = instanceOf(production)) {
+                awaitBodies(production, "1", "2", "3", "4", "5");
+            }
+        }
+    }
+
+    private void sendAndAwaitMeasurements(JdbcProducer refused, String... bodies) throws Exception {
+        for (String body : bodies) {
+            send(refused, body);
+            await("a measurement", () -> refused.outboxStatus().rows() == rows());
+            assertTrue(rows() > 0, "the rows were sent");
+        }
+    }
+
+    @Test
     void developmentCluster_leavesAnUnboundTableAlone_besideAnInstanceWithoutBrokers() throws Exception {
         try (JdbcProducer cutOff = builder("127.0.0.1:" + TestPorts.freePort()).build();
                 JdbcProducer developer = instanceOf(laptop)) {

@@ -6,9 +6,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -44,6 +43,12 @@ final class InstanceRows {
     /** This instance's heartbeat rows, with their stored states. It gets a new row when the database restarts or is emptied. */
     private final Map<String, Long> published = new ConcurrentHashMap<>();
 
+    /** The first heartbeat that this instance has read of each instance of a regular cluster. */
+    private final Map<String, Long> firstRegularHeartbeats = new ConcurrentHashMap<>();
+
+    /** Whether one of those heartbeats has advanced. A fresh one alone may be from the same laptop's last run. */
+    private volatile boolean ranBesideRegular;
+
     InstanceRows(BindingRow row, HeartbeatRows heartbeats) {
         this.table = row.schema().metadataTable();
         this.group = row.group();
@@ -74,10 +79,14 @@ final class InstanceRows {
         }
     }
 
-    /** Returns the states of the other instances that have a fresh heartbeat. */
-    Set<Long> statesOfOthers(Connection connection) throws SQLException {
+    /**
+     * Returns the states of the other instances that have a fresh heartbeat. Nothing else protects an unbound table, so an instance of
+     * a regular cluster that has run beside this one still counts there. It may only be restarting.
+     */
+    Set<Long> statesOfOthers(Connection connection, Binding stored) throws SQLException {
         Set<Long> states = new HashSet<>();
-        for (String heartbeat : freshHeartbeats(connection)) {
+        for (Map.Entry<String, Long> fresh : freshHeartbeats(connection).entrySet()) {
+            String heartbeat = fresh.getKey();
             boolean own = published.containsKey(heartbeat) || heartbeat.equals(heartbeats.currentRow());
             if (!own && heartbeat.endsWith(":" + group)) {
                 Long state = Statements.number(
@@ -85,22 +94,32 @@ final class InstanceRows {
                         "SELECT content FROM " + table + " WHERE name = ?",
                         HeartbeatRows.relayRowOf(heartbeat));
                 states.add(Objects.requireNonNullElse(state, REGULAR));
+                boolean regular = state == null || state == REGULAR || state == NEEDS_UPGRADE;
+                if (regular
+                        && !ranBesideRegular
+                        && fresh.getValue()
+                                > firstRegularHeartbeats.computeIfAbsent(heartbeat, name -> fresh.getValue())) {
+                    ranBesideRegular = true;
+                }
             }
+        }
+        if (ranBesideRegular && stored.equals(Binding.NONE)) {
+            states.add(REGULAR);
         }
         return states;
     }
 
-    private List<String> freshHeartbeats(Connection connection) throws SQLException {
-        List<String> names = new ArrayList<>();
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT name FROM " + table + " WHERE name LIKE ? AND content > ?")) {
+    private Map<String, Long> freshHeartbeats(Connection connection) throws SQLException {
+        Map<String, Long> times = new HashMap<>();
+        try (PreparedStatement select = connection.prepareStatement(
+                "SELECT name, content FROM " + table + " WHERE name LIKE ? AND content > ?")) {
             Statements.bind(select, HeartbeatRows.OUTBOX_PREFIX + "%", System.currentTimeMillis() - ALIVE_MILLIS);
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
-                    names.add(rows.getString(1));
+                    times.put(rows.getString(1), rows.getLong(2));
                 }
             }
         }
-        return names;
+        return times;
     }
 }

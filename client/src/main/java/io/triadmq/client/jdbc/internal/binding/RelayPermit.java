@@ -92,7 +92,9 @@ public final class RelayPermit {
 
     private BindingRules.Decision decide(Connection connection, Binding stored, ClusterView view) throws SQLException {
         return BindingRules.decide(
-                stored, view, BindingRules.isPermanent(stored) ? Set.of() : instances.statesOfOthers(connection));
+                stored,
+                view,
+                BindingRules.isPermanent(stored) ? Set.of() : instances.statesOfOthers(connection, stored));
     }
 
     private String refuse(String why) {
@@ -164,9 +166,9 @@ public final class RelayPermit {
         if (view == null || !usesDevelopmentCluster()) {
             return;
         }
-        Set<Long> others = new HashSet<>(instances.statesOfOthers(connection));
-        idle.forEach(instance -> others.remove(instance.state));
         Binding stored = row.read(connection);
+        Set<Long> others = new HashSet<>(instances.statesOfOthers(connection, stored));
+        idle.forEach(instance -> others.remove(instance.state));
         if (BindingRules.decide(stored, view, others) instanceof BindingRules.Send send
                 && !send.binding().equals(stored)) {
             outdated = row.replace(connection, stored, send.binding());
