@@ -61,6 +61,7 @@ final class TotalBufferTest extends PushConsumerFixture {
                 PullConsumer paused =
                         polling("paused").maxTotalBufferedBytes(BUDGET).build()) {
             idle.assign(queuesOf("quiet", 1_000));
+            await(() -> idle.assignment().stream().allMatch(queue -> idle.position(queue) == 0));
             paused.assign(queuesOf(TOPIC, QUEUES));
             paused.pause(paused.assignment());
             await(() -> cluster.pulledBytes("paused") > BUDGET / 4);

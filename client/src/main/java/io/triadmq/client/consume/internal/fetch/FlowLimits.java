@@ -22,8 +22,8 @@ public final class FlowLimits {
     private final ReadAheadBudget.@Nullable Share share;
     private final BooleanSupplier hasFreeThread;
 
-    /** The budget's limit at the last update. */
-    private long budgetedBytes;
+    /** The buffer's bytes that counted against the budget at the last update. */
+    private long readAheadBytes;
 
     private volatile long maxBytes;
 
@@ -91,7 +91,8 @@ public final class FlowLimits {
         long buffered = sink.bufferedBytes();
         boolean isLarge = buffered + reservedBytes >= share.guaranteedBytes();
         long forRetries = share.holdForRetries(isLarge ? Math.min(buffered, sink.retryBytes()) : 0);
-        budgetedBytes = Math.min(configuredBytes, share.update(buffered - forRetries + reservedBytes));
+        readAheadBytes = buffered - forRetries;
+        long budgetedBytes = Math.min(configuredBytes, share.update(readAheadBytes + reservedBytes));
         long limit = Math.min(configuredBytes, budgetedBytes + forRetries);
         boolean starvesAThread = buffered >= limit && hasFreeThread.getAsBoolean() && sink.canUseFreeThread();
         maxBytes = starvesAThread ? configuredBytes : limit;
@@ -103,9 +104,16 @@ public final class FlowLimits {
         return share == null ? wanted : shrink(wanted, share.guaranteedBytes());
     }
 
-    /** The size of a pull for a known backlog. The caller must reserve it if it exceeds {@link #longPollBytes}. */
-    int backlogPullBytes(int wanted) {
-        return share == null ? wanted : shrink(wanted, budgetedBytes);
+    /** Reserves the response of a pull for a known backlog. Returns its size, or 0 if a long poll may be as large. */
+    int reserveBacklogPull(int wanted) {
+        int longPollBytes = longPollBytes(wanted);
+        if (share == null || longPollBytes == wanted) {
+            return 0;
+        }
+        int granted = shrink(wanted, share.reserve(readAheadBytes, Math.min(wanted, configuredBytes)));
+        int reserved = granted > longPollBytes ? granted : 0;
+        share.update(readAheadBytes + reserved);
+        return reserved;
     }
 
     /** Rounds down to a power of two, because a broker reads ahead from its disk only for pulls of equal size. */

@@ -268,12 +268,10 @@ public final class QueueFetcher {
 
     /** Returns the size of the next pull, and reserves that size if it exceeds a long poll's. The caller holds the lock. */
     private int reservePull() {
-        int longPollBytes = limits.longPollBytes(settings.batchBytes());
-        int backlogBytes = hasBacklog ? limits.backlogPullBytes(settings.batchBytes()) : 0;
+        reservedBytes = hasBacklog ? limits.reserveBacklogPull(settings.batchBytes()) : 0;
         hasBacklog = false;
-        reservedBytes = backlogBytes > longPollBytes ? backlogBytes : 0;
         if (reservedBytes == 0) {
-            return longPollBytes;
+            return limits.longPollBytes(settings.batchBytes());
         }
         updateBudget();
         return reservedBytes;

@@ -91,6 +91,15 @@ public final class ReadAheadBudget {
             }
         }
 
+        /** Grants up to {@code wantedBytes}, and counts them as held in the same step, so that no other buffer is granted them too. */
+        long reserve(long heldBytes, long wantedBytes) {
+            synchronized (ReadAheadBudget.this) {
+                long granted = Math.min(wantedBytes, update(heldBytes));
+                update(heldBytes + granted);
+                return granted;
+            }
+        }
+
         /** Records the bytes that wait for a retry, and returns how many of them the allowance covers. */
         long holdForRetries(long bytes) {
             synchronized (ReadAheadBudget.this) {
