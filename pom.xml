@@ -274,6 +274,8 @@
                     <artifactId>maven-jar-plugin</artifactId>
                     <version>3.5.1</version>
                     <configuration>
+                        <!-- Some modules have only tests. -->
+                        <skipIfEmpty>true</skipIfEmpty>
                         <!-- Programs tell their version from the manifest. -->
                         <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
                     </configuration>
@@ -404,6 +406,14 @@
                 <module>ops/distribution</module>
                 <module>tests/system-tests</module>
             </modules>
+        </profile>
+        <!-- The compiler warns of a class path entry that does not exist. This empty set of resources creates target/classes. -->
+        <profile>
+            <id>without-sources</id>
+            <activation><file><missing>${basedir}/src/main</missing></file></activation>
+            <build>
+                <resources><resource><directory>.</directory><includes><include>nothing</include></includes></resource></resources>
+            </build>
         </profile>
         <!-- Only the unit tests. The tiers run them and the *IT classes in one pool of JVMs, so that computing and waiting overlap. -->
         <profile>

@@ -32,6 +32,7 @@
                 <!-- Otherwise the last build's shaded jar is kept, and its classes win over the new ones. -->
                 <configuration>
                     <forceCreation>true</forceCreation>
+                    <skipIfEmpty>false</skipIfEmpty>
                     <archive><manifestEntries><Automatic-Module-Name>io.triadmq.protocol</Automatic-Module-Name></manifestEntries></archive>
                 </configuration>
             </plugin>

@@ -14,6 +14,11 @@
     <name>TriadMQ :: house-rules</name>
     <description>Checks the structure of the code: which package may import which.</description>
 
+    <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
+    </properties>
+
     <dependencies>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-chaos-tests</artifactId></dependency>
     </dependencies>

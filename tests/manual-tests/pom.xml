@@ -14,6 +14,11 @@
     <name>TriadMQ :: manual-tests</name>
     <description>Checks the manual's links and translations, and generates its reference pages.</description>
 
+    <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
+    </properties>
+
     <dependencies>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-chaos-tests</artifactId></dependency>
     </dependencies>

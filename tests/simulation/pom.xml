@@ -14,6 +14,11 @@
     <name>TriadMQ :: simulation</name>
     <description>Runs a whole cluster in virtual time, and judges every guarantee.</description>
 
+    <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
+    </properties>
+
     <dependencies>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-ops</artifactId></dependency>
         <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>

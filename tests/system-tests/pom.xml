@@ -73,13 +73,6 @@
                 <includes><include>frames/**</include></includes>
             </testResource>
         </testResources>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
-            </plugin>
-        </plugins>
     </build>
 
     <profiles>
