@@ -26,7 +26,9 @@ RUN sh /opt/triadmq/deploy/docker/setup.sh
 # The class archive is part of the image, so the first start is fast too, with any user and a read-only root.
 ENV TRIAD_CACHE_DIR=/opt/triadmq/cache
 ENV TRIAD_CLASS_ARCHIVE=existing
-RUN /opt/triadmq/bin/triad-class-archive || echo "The image has no class archive, so its processes start more slowly."
+ARG CLASS_ARCHIVE=true
+RUN [ "$CLASS_ARCHIVE" = false ] || /opt/triadmq/bin/triad-class-archive || { \
+        echo "To build an image whose processes start more slowly, add --build-arg CLASS_ARCHIVE=false." >&2; exit 1; }
 
 ENV PATH=/opt/triadmq/bin:${PATH}
 ENV LANG=C.UTF-8
