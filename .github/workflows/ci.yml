@@ -1,5 +1,5 @@
-# Runs .ci/run for each change, and .ci/long in six parts each week. On request, it runs the release gate or .ci/long.
-# release.yml calls it for the release gate.
+# Runs the parts of .ci/run as parallel jobs for each change, and .ci/long in six parts each week.
+# On request, it runs the release gate or .ci/long. release.yml calls it for the release gate.
 name: CI
 
 on:
@@ -32,14 +32,16 @@ jobs:
       matrix:
         script: >-
           ${{ fromJSON(inputs.script == 'release' && '["release"]'
-          || (github.event_name == 'push' || github.event_name == 'pull_request') && '["run"]'
+          || (github.event_name == 'push' || github.event_name == 'pull_request')
+          && '["run checks", "run default", "run system", "run demo"]'
           || '["long 1/6", "long 2/6", "long 3/6", "long 4/6", "long 5/6", "long 6/6"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.script == 'run' && 60 || matrix.script == 'release' && 120 || 350 }}
+    # A private repository's runners have two cores.
+    timeout-minutes: ${{ startsWith(matrix.script, 'run') && 90 || 350 }}
     container:
       image: debian:12
-      # The tests create network namespaces and mount loop devices. They are faster with their stores in /dev/shm.
-      options: --privileged --init --shm-size=4g
+      # The tests create network namespaces and control groups, and mount loop devices. They are faster with their stores in /dev/shm.
+      options: --privileged --init --cgroupns=host --shm-size=4g
     env:
       LANG: C.UTF-8
     steps:
@@ -48,13 +50,12 @@ jobs:
           apt-get update -qq
           apt-get install -qq --no-install-recommends git ca-certificates curl
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Enable the controllers for starved brokers and slow disks
+        run: echo '+cpu +io +memory' >/sys/fs/cgroup/cgroup.subtree_control
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the upgrade tests build earlier releases
           persist-credentials: false
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 20
       - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
