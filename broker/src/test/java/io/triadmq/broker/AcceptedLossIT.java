@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.store.model.FeatureLevel;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -18,8 +20,6 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -71,14 +71,11 @@ final class AcceptedLossIT {
 
     @BeforeAll
     static void loseTheTail() throws Exception {
-        nameServers = "127.0.0.1:"
-                + open(NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000)))
-                        .port();
+        nameServers = open(new TestNameServer()).address();
         Map<String, String> settings = new HashMap<>(Map.of("namesrvAddr", nameServers));
-        BrokerGroup brokers = open(new BrokerGroup(root, 1, settings));
+        TestGroup brokers = open(TestGroup.found(root, 1, settings));
         wire = open(new WireClient());
         queue = new MessageQueue(TOPIC, brokers.name(), 0);
-        BrokerGroup.until("the newest level", () -> brokers.broker(0).status().featureLevel() == FeatureLevel.KNOWN);
         send(brokers.address(0), TOPIC, "kept", 10);
         start("push", push("push", TOPIC)).close();
         broker = brokers.address(0);
@@ -86,22 +83,21 @@ final class AcceptedLossIT {
                 broker,
                 about(Command.request(RequestCode.UPDATE_CONSUMER_OFFSET), "stock")
                         .with("commitOffset", 7)));
-        brokers.stop(0);
+        brokers.node(0).stop();
         copy(root.resolve("n0"), root.resolve("fsynced"));
-        brokers.start(0);
+        brokers.node(0).start();
         brokers.settled();
 
         consumeWhatWillBeLost(brokers.address(0));
 
-        brokers.crash(0);
+        brokers.node(0).crash();
         Files.move(root.resolve("n0"), root.resolve("lost"));
         Files.move(root.resolve("fsynced"), root.resolve("n0"));
         Files.writeString(root.resolve("n0/commitlog/unsynced"), "an earlier boot");
         String hiddenPort = Integer.toString(TestPorts.ownPort());
-        int otherNameServer = open(NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000)))
-                .port();
-        settings.putAll(Map.of("namesrvAddr", "127.0.0.1:" + otherNameServer, "listenPort", hiddenPort));
-        brokers.start(0);
+        String otherNameServer = open(new TestNameServer()).address();
+        settings.putAll(Map.of("namesrvAddr", otherNameServer, "listenPort", hiddenPort));
+        brokers.node(0).start();
         brokers.leader();
         send(TestPorts.OWN_HOST + ":" + hiddenPort, TOPIC, "new", 200);
         send(TestPorts.OWN_HOST + ":" + hiddenPort, LATE_TOPIC, "new", 200);
@@ -110,10 +106,10 @@ final class AcceptedLossIT {
         halfPosition = WireClient.ok(wire.ask(TestPorts.OWN_HOST + ":" + hiddenPort, half))
                 .fields()
                 .requiredLong("queueOffset");
-        brokers.stop(0);
+        brokers.node(0).stop();
         settings.remove("listenPort");
         settings.put("namesrvAddr", nameServers);
-        brokers.start(0);
+        brokers.node(0).start();
         brokers.settled();
 
         open(start("stopped-broadcast", broadcast("stopped-broadcast")));
@@ -139,7 +135,7 @@ final class AcceptedLossIT {
         puller.seek(queue, 10);
         producer = open(Producer.builder("shop")
                 .nameServers(nameServers)
-                .sendTimeout(BrokerGroup.TIMEOUT)
+                .sendTimeout(Waits.TIMEOUT)
                 .build());
         try (PushConsumer unusedBroadcast = start("stopped-broadcast", broadcast("stopped-broadcast"));
                 PushConsumer unusedPush = start("late-stopped", push("late-stopped", TOPIC))) {
@@ -345,7 +341,7 @@ final class AcceptedLossIT {
     }
 
     private static void await(String consumer, String prefix, int count) throws Exception {
-        BrokerGroup.until(count + " " + prefix + " messages at " + consumer, () -> {
+        Waits.until(count + " " + prefix + " messages at " + consumer, () -> {
             record("pull", puller.poll(Duration.ofMillis(1)));
             return received(consumer).stream()
                             .filter(body -> body.startsWith(prefix))

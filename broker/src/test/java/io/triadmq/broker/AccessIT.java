@@ -7,6 +7,8 @@ import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.UserInfo;
 import io.triadmq.protocol.command.Command;
@@ -29,13 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
  * authenticate to each other.
  */
 final class AccessIT {
-    private static BrokerGroup group;
+    private static TestGroup group;
     private static WireClient client;
     private static String follower;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        group = new BrokerGroup(
+        group = TestGroup.found(
                 root,
                 3,
                 Map.of(
@@ -48,7 +50,7 @@ final class AccessIT {
         group.settled();
         follower = group.address(group.follower());
         client = new WireClient();
-        BrokerGroup.until("the first user", () -> {
+        Waits.until("the first user", () -> {
             try {
                 return asRoot(Command.request(RequestCode.GET_ALL_TOPIC_CONFIG)).code() == ResponseCode.SUCCESS;
             } catch (Exception e) {
@@ -62,7 +64,7 @@ final class AccessIT {
         ok(asRoot(Command.request(RequestCode.AUTH_CREATE_ACL)
                 .with("subject", "User:alice")
                 .withBody(new AclInfo("User:alice", List.of(new AclInfo.Policy(null, List.of(mayPublish)))).toJson())));
-        BrokerGroup.until("the follower knows her and her rights", () -> {
+        Waits.until("the follower knows her and her rights", () -> {
             try {
                 Command first = RequestSignature.sign(send("orders", 0, "first", ""), "alice", "wonder");
                 return client.ask(follower, first).code() == ResponseCode.SUCCESS;
@@ -103,7 +105,7 @@ final class AccessIT {
     @Test
     void settingOfAnAdministrator_isTakenByAllNodes() throws Exception {
         assertRefused("no right to UPDATE on Cluster:", asAlice(setting()));
-        BrokerGroup.until("the leader to reach both followers", () -> {
+        Waits.until("the leader to reach both followers", () -> {
             try {
                 return !String.valueOf(ok(asRoot(setting())).remark()).contains("cannot be reached");
             } catch (Exception e) {
@@ -164,7 +166,7 @@ final class AccessIT {
                                 .position());
         Command members =
                 Command.request(RequestCode.GET_CONSUMER_LIST_BY_GROUP).with("consumerGroup", "readers");
-        BrokerGroup.until("the follower knows him and his rights", () -> {
+        Waits.until("the follower knows him and his rights", () -> {
             try {
                 return client.ask(follower, RequestSignature.sign(members, "bob", "builder"))
                                 .code()

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ConsumeStats;
 import io.triadmq.protocol.body.MessageQueue;
@@ -41,12 +43,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class AdminRequestsIT {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    private static BrokerGroup group;
+    private static TestGroup group;
     private static WireClient client;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        group = new BrokerGroup(root, 3, Map.of());
+        group = TestGroup.found(root, 3, Map.of());
         group.settled();
         client = new WireClient();
         for (String topic : List.of("found", "other", "written", "counted", "failed", "slow")) {
@@ -101,9 +103,9 @@ final class AdminRequestsIT {
                 client.ask(leader, byKey("found", "re", false)).code());
 
         int before = group.leader();
-        group.stop(before);
+        group.node(before).stop();
         group.leader();
-        group.start(before);
+        group.node(before).start();
         group.settled();
         assertEveryNodeFinds(List.of("two", "one"), byKey("found", "red", false));
     }
@@ -130,7 +132,7 @@ final class AdminRequestsIT {
         int leader = group.leader();
         int asked = group.follower();
         int third = 3 - leader - asked;
-        BrokerGroup.until("the leader to reach both followers", () -> {
+        Waits.until("the leader to reach both followers", () -> {
             try {
                 Command answer = ok(setting(group.address(asked), "deleteWhen=05"));
                 return !String.valueOf(answer.remark()).contains("cannot be reached");
@@ -145,13 +147,13 @@ final class AdminRequestsIT {
         assertTrue(hasSetting(leader, "diskMaxUsedSpaceRatio=70"));
         assertFalse(hasSetting(asked, "diskMaxUsedSpaceRatio=70"), "each node has its own disk");
 
-        group.stop(third);
+        group.node(third).stop();
         try {
             String remark = ok(setting(group.address(leader), "deleteWhen=04")).remark();
             assertTrue(String.valueOf(remark).contains("n" + third + " cannot be reached"), remark);
             assertTrue(hasSetting(asked, "deleteWhen=04"));
         } finally {
-            group.start(third);
+            group.node(third).start();
             group.settled();
         }
     }
@@ -221,7 +223,7 @@ final class AdminRequestsIT {
         String leader = group.address(group.leader());
         ok(client.ask(leader, keyed("written", "x", "id-x", "k")));
         JsonNode[] status = new JsonNode[1];
-        BrokerGroup.until("both followers", () -> {
+        Waits.until("both followers", () -> {
             try {
                 status[0] = json(leader, Command.request(RequestCode.GET_BROKER_HA_STATUS));
             } catch (Exception e) {
@@ -245,7 +247,7 @@ final class AdminRequestsIT {
     void stoppedMember_isOutOfSync_andNotForgotten() throws Exception {
         int stopped = group.follower();
         String leader = group.address(group.leader());
-        group.stop(stopped);
+        group.node(stopped).stop();
         try {
             JsonNode state = json(leader, Command.request(RequestCode.CONTROLLER_GET_SYNC_STATE_DATA))
                     .path("replicasInfoTable")
@@ -260,7 +262,7 @@ final class AdminRequestsIT {
             });
             assertTrue(dead.contains(stopped + 1), state.toString());
         } finally {
-            group.start(stopped);
+            group.node(stopped).start();
             group.settled();
         }
     }

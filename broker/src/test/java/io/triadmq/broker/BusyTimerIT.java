@@ -1,8 +1,8 @@
 package io.triadmq.broker;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
 import io.triadmq.broker.threads.BrokerThreads;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -28,8 +28,8 @@ final class BusyTimerIT {
 
     @Test
     void broker_registersItsTopics_whileItsPeriodicWorkHangs(@TempDir Path directory) throws Exception {
-        try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-                BrokerGroup group = new BrokerGroup(directory, 1, Map.of());
+        try (TestNameServer nameServer = new TestNameServer();
+                TestGroup group = TestGroup.found(directory, 1, Map.of());
                 WireClient client = new WireClient()) {
             group.settled();
             WAITER.await()
@@ -47,7 +47,7 @@ final class BusyTimerIT {
                 }));
                 hanging.await();
 
-                String address = "127.0.0.1:" + nameServer.port();
+                String address = nameServer.address();
                 group.broker(0).setNameServers(List.of(address));
 
                 WAITER.await().alias("the route").ignoreExceptions().until(() -> hasRoute(client, address));

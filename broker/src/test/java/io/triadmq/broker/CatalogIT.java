@@ -1,11 +1,13 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.BrokerGroup.until;
+import static io.triadmq.broker.fixture.Waits.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.catalog.CatalogDelivery;
 import io.triadmq.protocol.catalog.CatalogStatus;
@@ -20,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,15 +36,15 @@ final class CatalogIT {
     private static final int NODES = 3;
 
     private final WireClient wire = new WireClient();
-    private GrpcCluster cluster;
-    private GrpcCluster.Group a;
-    private GrpcCluster.Group b;
+    private TestCluster cluster;
+    private TestGroup a;
+    private TestGroup b;
 
     @BeforeAll
     void start(@TempDir Path root) throws Exception {
-        cluster = new GrpcCluster(root, 1, GrpcCluster.SECURE);
+        cluster = GrpcGroups.cluster(root, 1, RootClient.SECURE);
         a = cluster.group(0);
-        b = cluster.addGroup(NODES, GrpcCluster.SECURE);
+        b = GrpcGroups.add(cluster, NODES, RootClient.SECURE);
         awaitAgreement();
     }
 
@@ -61,17 +62,17 @@ final class CatalogIT {
     }
 
     private Command atA(Command request) {
-        return cluster.ask(a.brokers.address(0), request.with(CatalogDelivery.AWAIT, "true"));
+        return RootClient.ask(a.address(0), request.with(CatalogDelivery.AWAIT, "true"));
     }
 
     private void stopB() throws Exception {
         awaitAgreement();
         b.awaitApplied();
-        IntStream.range(0, NODES).forEach(b.brokers::crash);
+        b.crash();
         until(
                 "routes without broker-b",
-                () -> cluster.ask(
-                                        cluster.nameServerAddress(),
+                () -> RootClient.ask(
+                                        cluster.nameServers(),
                                         Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC)
                                                 .with("topic", "broker-b"))
                                 .code()
@@ -79,22 +80,20 @@ final class CatalogIT {
     }
 
     private void startB() throws Exception {
-        for (int node = 0; node < NODES; node++) {
-            b.brokers.start(node);
-        }
+        b.start();
     }
 
     private int send(String user, String address, String topic) {
         return wire.call(
                         address,
-                        RequestSignature.sign(WireClient.send(topic, 0, user, ""), user, GrpcCluster.passwordOf(user)))
+                        RequestSignature.sign(WireClient.send(topic, 0, user, ""), user, RootClient.passwordOf(user)))
                 .join()
                 .code();
     }
 
     @Test
     void layoutChange_extendsATopicToAnotherBrokerGroup_byStepsThatOnlyNodesMaySend() throws Exception {
-        a.createTopic("Extended", 1, "");
+        RootClient.createTopic(a, "Extended", 1, "");
         until(
                 "the change",
                 () -> atA(Command.request(ClusterCode.CHANGE_LAYOUT)
@@ -105,24 +104,23 @@ final class CatalogIT {
                         == ResponseCode.SUCCESS);
 
         until("the topic at broker-b", () -> topicAt(b, "Extended") == ResponseCode.SUCCESS);
-        a.createUser("stepper", GrpcCluster.allow("Topic:Extended", "Create"));
+        RootClient.createUser(a, "stepper", RootClient.allow("Topic:Extended", "Create"));
         Command step = RequestSignature.sign(
                 Command.request(ClusterCode.LAYOUT_STEP).with("step", "SEAL"),
                 "stepper",
-                GrpcCluster.passwordOf("stepper"));
+                RootClient.passwordOf("stepper"));
         assertEquals(
-                ResponseCode.NO_PERMISSION,
-                wire.call(a.brokers.address(0), step).join().code());
+                ResponseCode.NO_PERMISSION, wire.call(a.address(0), step).join().code());
     }
 
     @Test
     void returningBrokerGroup_appliesTheDeletionsAndTheNewUser_beforeItServes() throws Exception {
-        cluster.createTopic("Kept", 1);
-        cluster.createTopic("Dropped", 1);
-        a.createUser("leaver", GrpcCluster.allow("Topic:Kept", "Pub"));
+        RootClient.createTopic(cluster, "Kept", 1);
+        RootClient.createTopic(cluster, "Dropped", 1);
+        RootClient.createUser(a, "leaver", RootClient.allow("Topic:Kept", "Pub"));
         until(
                 "a user of broker-a to send to broker-b",
-                () -> send("leaver", b.brokers.address(0), "Kept") == ResponseCode.SUCCESS);
+                () -> send("leaver", b.address(0), "Kept") == ResponseCode.SUCCESS);
         stopB();
         try {
             Command deleted = WireClient.ok(
@@ -132,12 +130,12 @@ final class CatalogIT {
             WireClient.ok(atA(Command.request(ClusterCode.PLACE_TOPIC)
                     .with("topic", "Placed")
                     .with("brokerName", "broker-b")));
-            a.createUser("joiner", GrpcCluster.allow("Topic:Kept", "Pub"));
+            RootClient.createUser(a, "joiner", RootClient.allow("Topic:Kept", "Pub"));
         } finally {
             startB();
         }
         for (int node = 0; node < NODES; node++) {
-            String address = b.brokers.address(node);
+            String address = b.address(node);
             until("the refusal of the deleted user", () -> {
                 int code = send("leaver", address, "Kept");
                 assertNotEquals(ResponseCode.SUCCESS, code);
@@ -149,18 +147,18 @@ final class CatalogIT {
         until("the new topic", () -> topicAt(b, "Placed") == ResponseCode.SUCCESS);
     }
 
-    private int topicAt(GrpcCluster.Group group, String topic) {
-        return cluster.ask(
-                        group.brokers.address(0),
+    private int topicAt(TestGroup group, String topic) {
+        return RootClient.ask(
+                        group.address(0),
                         Command.request(RequestCode.GET_TOPIC_CONFIG).with("topic", topic))
                 .code();
     }
 
     @Test
     void topicOfABrokerGroupThatIsDown_isNotCreatedElsewhere() throws Exception {
-        b.createTopic("Fifo", 4, "+message.type=FIFO");
-        b.createTopic("Plain", 4, "");
-        GrpcClient client = a.client(0, GrpcCluster.ROOT);
+        RootClient.createTopic(b, "Fifo", 4, "+message.type=FIFO");
+        RootClient.createTopic(b, "Plain", 4, "");
+        GrpcClient client = GrpcClient.of(a, 0, RootClient.ROOT);
         stopB();
         try {
             until("broker-a to miss broker-b", () -> !CatalogDelivery.of(
@@ -170,7 +168,7 @@ final class CatalogIT {
             for (String topic : List.of("Fifo", "Plain")) {
                 GrpcSends.assertCode(Code.HA_NOT_AVAILABLE, client.route(topic).getStatus());
                 assertEquals(Code.HA_NOT_AVAILABLE, GrpcSends.codeOf(client, GrpcSends.fifo(topic, "key")));
-                assertEquals(ResponseCode.SYSTEM_ERROR, send(GrpcCluster.ROOT, a.brokers.address(0), topic));
+                assertEquals(ResponseCode.SYSTEM_ERROR, send(RootClient.ROOT, a.address(0), topic));
                 Command made = atA(Command.request(TriadCode.MAKE_TOPIC)
                         .with("topic", topic)
                         .with("queues", 4));
@@ -185,9 +183,7 @@ final class CatalogIT {
         awaitAgreement();
         for (String topic : List.of("Fifo", "Plain")) {
             assertNotEquals(
-                    ResponseCode.SUCCESS,
-                    send(GrpcCluster.ROOT, a.brokers.address(0), topic),
-                    "a retry with the old route");
+                    ResponseCode.SUCCESS, send(RootClient.ROOT, a.address(0), topic), "a retry with the old route");
             assertEquals(ResponseCode.TOPIC_NOT_EXIST, topicAt(a, topic));
             until("the old queues", () -> client.route(topic).getMessageQueuesCount() == 4);
         }
@@ -195,10 +191,10 @@ final class CatalogIT {
 
     @Test
     void clustersThatShareANameServer_stayApart() throws Exception {
-        Map<String, String> settings = new HashMap<>(GrpcCluster.SECURE);
+        Map<String, String> settings = new HashMap<>(RootClient.SECURE);
         settings.put("brokerClusterName", "Other");
-        GrpcCluster.Group c = cluster.addGroup(1, settings);
-        c.createUser("stranger");
+        TestGroup c = GrpcGroups.add(cluster, 1, settings);
+        RootClient.createUser(c, "stranger");
         awaitAgreement();
         Command status = WireClient.ok(atA(Command.request(ClusterCode.CATALOG_STATUS)));
         assertEquals(

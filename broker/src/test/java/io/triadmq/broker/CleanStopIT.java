@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -42,9 +44,9 @@ final class CleanStopIT {
 
     @Test
     void singleNode_storesTheOneWayRequestsThatItHasReceived() throws Exception {
-        try (BrokerGroup group = start(1)) {
+        try (TestGroup group = start(1)) {
             sendOneWayAndStop(group, 0, "G");
-            group.start(0);
+            group.node(0).start();
 
             assertStored(group, COUNT, "G");
         }
@@ -52,12 +54,12 @@ final class CleanStopIT {
 
     @Test
     void leaderAndFollower_passOnTheOneWayRequestsThatTheyHaveReceived() throws Exception {
-        try (BrokerGroup group = start(3)) {
+        try (TestGroup group = start(3)) {
             int leader = group.leader();
             sendOneWayAndStop(group, leader, "OnLeader");
             assertStored(group, COUNT, "OnLeader");
 
-            group.start(leader);
+            group.node(leader).start();
             group.settled();
             sendOneWayAndStop(group, group.follower(), "OnFollower");
             assertStored(group, 2 * COUNT, "OnFollower");
@@ -66,29 +68,30 @@ final class CleanStopIT {
 
     @Test
     void nodeWithoutMajority_stops_besideAClientThatNeverStopsSending() throws Exception {
-        try (BrokerGroup group = start(3)) {
+        try (TestGroup group = start(3)) {
             int last = group.leader();
-            group.crash((last + 1) % 3);
-            group.crash((last + 2) % 3);
-            CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> group.stop(last));
+            group.node((last + 1) % 3).crash();
+            group.node((last + 2) % 3).crash();
+            CompletableFuture<Void> stopped =
+                    CompletableFuture.runAsync(() -> group.node(last).stop());
 
-            assertTimeoutPreemptively(BrokerGroup.TIMEOUT, () -> {
+            assertTimeoutPreemptively(Waits.TIMEOUT, () -> {
                 while (!stopped.isDone()) {
                     tellIfConnected(group.address(last), oneWaySend());
                 }
             });
 
             stopped.get();
-            assertFalse(group.isRunning(last));
+            assertFalse(group.node(last).isRunning());
         }
     }
 
-    private BrokerGroup start(int size) throws Exception {
-        BrokerGroup group = new BrokerGroup(root, size, Map.of());
+    private TestGroup start(int size) throws Exception {
+        TestGroup group = TestGroup.found(root, size, Map.of());
         group.settled();
         String leader = leaderOf(group);
         // The first send creates the topic, which a new broker group refuses for a moment.
-        BrokerGroup.until(
+        Waits.until(
                 "the topic",
                 () -> client.call(leader, send(TOPIC, CONSUMED_QUEUE, "first", ""))
                                 .join()
@@ -97,7 +100,7 @@ final class CleanStopIT {
         return group;
     }
 
-    private void sendOneWayAndStop(BrokerGroup group, int node, String consumerGroup) throws Exception {
+    private void sendOneWayAndStop(TestGroup group, int node, String consumerGroup) throws Exception {
         String address = group.address(node);
         ok(client.ask(address, offsetCommit(consumerGroup, 0)));
         List<CompletableFuture<Command>> halves = new ArrayList<>();
@@ -112,10 +115,10 @@ final class CleanStopIT {
         requests.add(offsetCommit(consumerGroup, 1).withFlag(Command.FLAG_ONE_WAY));
 
         client.tellAll(address, requests);
-        group.stop(node);
+        group.node(node).stop();
     }
 
-    private void assertStored(BrokerGroup group, long messages, String consumerGroup) throws Exception {
+    private void assertStored(TestGroup group, long messages, String consumerGroup) throws Exception {
         String leader = leaderOf(group);
         assertEquals(messages, endOf(leader, COMMITTED_QUEUE), "committed half messages");
         assertEquals(messages, endOf(leader, ONE_WAY_QUEUE), "one-way sends");
@@ -124,7 +127,7 @@ final class CleanStopIT {
                 .with("topic", TOPIC)
                 .with("queueId", CONSUMED_QUEUE);
         // The next leader buffers the offset for a moment.
-        BrokerGroup.until("the offset commit", () -> "1"
+        Waits.until("the offset commit", () -> "1"
                 .equals(client.call(leader, query).join().fields().get("offset")));
     }
 
@@ -134,7 +137,7 @@ final class CleanStopIT {
         return ok(client.ask(leader, query)).fields().requiredLong("offset");
     }
 
-    private static String leaderOf(BrokerGroup group) throws Exception {
+    private static String leaderOf(TestGroup group) throws Exception {
         return group.address(group.leader());
     }
 

@@ -1,16 +1,16 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.BrokerGroup.until;
+import static io.triadmq.broker.fixture.Waits.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.broker.store.entry.CommandCodec;
 import io.triadmq.broker.store.entry.CommandType;
 import io.triadmq.broker.store.entry.EntryAnswer;
 import io.triadmq.broker.store.replica.LogOpener;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.catalog.CatalogDelivery;
 import io.triadmq.protocol.catalog.CatalogStatus;
@@ -39,17 +39,19 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClusterFoundingIT {
 
     private final WireClient wire = new WireClient();
-    private NameServer nameServer;
-    private BrokerGroup a;
-    private BrokerGroup b;
+    private TestCluster cluster;
+    private TestGroup a;
+    private TestGroup b;
     private volatile boolean mayRaiseLevel;
 
     @BeforeEach
     void start(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 60_000));
-        a = new BrokerGroup(root.resolve("a"), 1, node -> settingsOf("broker-a"), this::delayingTheLevel);
+        cluster = new TestCluster(root);
+        a = cluster.configure("broker-a", 1, node -> Map.of())
+                .withLogs(this::delayingTheLevel)
+                .start();
         awaitRoute("broker-a");
-        b = new BrokerGroup(root.resolve("b"), 1, settingsOf("broker-b"));
+        b = cluster.add("broker-b", 1);
         awaitRoute("broker-b");
         until("the catalog of broker-b", () -> ownedCatalogOf(b) != null);
     }
@@ -57,9 +59,7 @@ final class ClusterFoundingIT {
     @AfterEach
     void stop() {
         wire.close();
-        b.close();
-        a.close();
-        nameServer.close();
+        cluster.close();
     }
 
     /** A cluster that went through the merged catalog would keep the defaults of an upgraded cluster. */
@@ -104,23 +104,15 @@ final class ClusterFoundingIT {
         awaitRoute("Orders");
     }
 
-    private Map<String, String> settingsOf(String name) {
-        return Map.of("brokerName", name, "namesrvAddr", nameServerAddress());
-    }
-
-    private String nameServerAddress() {
-        return "127.0.0.1:" + nameServer.port();
-    }
-
     private void awaitRoute(String topic) throws Exception {
         until("the route of " + topic, () -> {
             Command request =
                     Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", topic);
-            return wire.call(nameServerAddress(), request).join().code() == ResponseCode.SUCCESS;
+            return wire.call(cluster.nameServers(), request).join().code() == ResponseCode.SUCCESS;
         });
     }
 
-    private Command createTopic(BrokerGroup group, String topic) {
+    private Command createTopic(TestGroup group, String topic) {
         Command request = Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
                 .with("topic", topic)
                 .with("readQueueNums", 1)
@@ -130,7 +122,7 @@ final class ClusterFoundingIT {
         return wire.call(group.address(0), request).join();
     }
 
-    private @Nullable CatalogStatus ownedCatalogOf(BrokerGroup group) {
+    private @Nullable CatalogStatus ownedCatalogOf(TestGroup group) {
         Command answer = wire.call(group.address(0), Command.request(ClusterCode.CATALOG_STATUS))
                 .join();
         if (answer.code() != ResponseCode.SUCCESS) {

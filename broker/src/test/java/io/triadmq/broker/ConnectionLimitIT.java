@@ -1,5 +1,7 @@
 package io.triadmq.broker;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.NodeCondition;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -17,14 +19,14 @@ final class ConnectionLimitIT {
     @ValueSource(booleans = {false, true})
     void refusedConnection_raisesAnError(boolean grpc, @TempDir Path root) throws Exception {
         List<Socket> clients = new ArrayList<>();
-        try (GrpcCluster cluster = new GrpcCluster(root, 1, Map.of("maxConnections", "10"))) {
-            Broker broker = cluster.brokers().broker(0);
-            String host = cluster.brokers().address(0).split(":", -1)[0];
+        try (TestCluster cluster = GrpcGroups.cluster(root, 1, Map.of("maxConnections", "10"))) {
+            Broker broker = cluster.group(0).broker(0);
+            String host = cluster.group(0).address(0).split(":", -1)[0];
             for (int i = 0; i < 20; i++) {
                 clients.add(new Socket(host, grpc ? broker.grpcPort() : broker.port()));
             }
 
-            BrokerGroup.until("the condition", () -> broker.status().conditions().stream()
+            Waits.until("the condition", () -> broker.status().conditions().stream()
                     .filter(NodeCondition::fails)
                     .anyMatch(condition -> condition.kind().equals("connection-limit")));
         } finally {

@@ -4,8 +4,9 @@ import static io.triadmq.broker.WireClient.ok;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -25,25 +26,23 @@ final class EmptiedGroupIT {
 
     @Test
     void newGroup_hasARouteForEachOfItsTopics_andNoneOfTheFormer(@TempDir Path root) throws Exception {
-        try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
+        try (TestNameServer nameServer = new TestNameServer();
                 WireClient client = new WireClient()) {
-            String address = "127.0.0.1:" + nameServer.port();
-            try (BrokerGroup brokers = new BrokerGroup(root, NODES, Map.of("namesrvAddr", address))) {
+            String address = nameServer.address();
+            try (TestGroup brokers = TestGroup.found(root, NODES, Map.of("namesrvAddr", address))) {
                 create("Former", client, brokers.address(brokers.leader()));
-                BrokerGroup.until("the former topic", () -> hasRoute(client, address, "Former"));
+                Waits.until("the former topic", () -> hasRoute(client, address, "Former"));
 
                 for (int node = 0; node < NODES; node++) {
-                    brokers.crash(node);
+                    brokers.node(node).crash();
                     Files.move(root.resolve("n" + node), root.resolve("former-n" + node));
                 }
-                for (int node = 0; node < NODES; node++) {
-                    brokers.start(node);
-                }
+                brokers.start();
 
                 brokers.awaitFounding();
                 create("First", client, brokers.address(brokers.leader()));
                 create("Second", client, brokers.address(brokers.leader()));
-                BrokerGroup.until("the second topic", () -> hasRoute(client, address, "Second"));
+                Waits.until("the second topic", () -> hasRoute(client, address, "Second"));
                 assertTrue(hasRoute(client, address, "First"));
                 assertFalse(hasRoute(client, address, "Former"));
             }

@@ -7,14 +7,14 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.consume.PushConsumer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.RequestCode;
@@ -45,9 +45,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class FatalMessageIT {
     private static final long LONG_LEASE = 600_000;
 
-    private static NameServer nameServer;
+    private static TestNameServer nameServer;
     private static String nameServers;
-    private static BrokerGroup brokers;
+    private static TestGroup brokers;
 
     /** Of the topic and of the consumer group. */
     private final String name = "n" + UUID.randomUUID();
@@ -64,9 +64,9 @@ final class FatalMessageIT {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 60_000));
-        nameServers = "127.0.0.1:" + nameServer.port();
-        brokers = new BrokerGroup(root, 1, Map.of("namesrvAddr", nameServers));
+        nameServer = new TestNameServer();
+        nameServers = nameServer.address();
+        brokers = TestGroup.found(root, 1, Map.of("namesrvAddr", nameServers));
         brokers.settled();
     }
 

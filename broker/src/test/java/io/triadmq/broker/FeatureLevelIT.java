@@ -4,6 +4,8 @@ import static io.triadmq.broker.WireClient.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.body.UserInfo;
 import io.triadmq.protocol.command.Command;
@@ -31,13 +33,13 @@ final class FeatureLevelIT {
 
     @Test
     void newGroup_startsAtTheHighestLevel_andOnlyAnAdministratorMayFinalize(@TempDir Path root) throws Exception {
-        try (BrokerGroup group = new BrokerGroup(root, 3, SETTINGS);
+        try (TestGroup group = TestGroup.found(root, 3, SETTINGS);
                 WireClient client = new WireClient()) {
-            BrokerGroup.until("every node is at the highest level", () -> IntStream.range(0, 3)
+            Waits.until("every node is at the highest level", () -> IntStream.range(0, 3)
                     .allMatch(node -> group.broker(node).status().featureLevel() == FeatureLevel.KNOWN));
             group.settled();
             String follower = group.address(group.follower());
-            BrokerGroup.until(
+            Waits.until(
                     "the follower knows the first user",
                     () -> finalizeAs(client, follower, "root", "first").code() == ResponseCode.SUCCESS);
             assertEquals(

@@ -8,6 +8,8 @@ import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.CheckClientRequest;
 import io.triadmq.protocol.body.ConsumeFromWhere;
@@ -49,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class FilterIT {
     private static final String WANTED = "sex='女' AND age>=18";
 
-    private static BrokerGroup brokers;
+    private static TestGroup brokers;
 
     /** The subscriptions that the test's client returns for GET_CONSUMER_RUNNING_INFO. */
     private volatile Set<SubscriptionData> subscribed = Set.of();
@@ -73,11 +75,11 @@ final class FilterIT {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        brokers = new BrokerGroup(root, 3, Map.of());
+        brokers = TestGroup.found(root, 3, Map.of());
         brokers.settled();
         try (WireClient asking = new WireClient()) {
             Command template = Command.request(RequestCode.GET_TOPIC_CONFIG).with("topic", "TBW102");
-            BrokerGroup.until("the template topic", () -> {
+            Waits.until("the template topic", () -> {
                 try {
                     return asking.ask(leader(), template).code() == ResponseCode.SUCCESS;
                 } catch (Exception e) {
@@ -149,7 +151,7 @@ final class FilterIT {
 
     private static Command whenApplied(ThrowingPull pull) throws Exception {
         Command[] answer = new Command[1];
-        BrokerGroup.until("the follower has all five", () -> {
+        Waits.until("the follower has all five", () -> {
             try {
                 answer[0] = pull.ask();
                 return answer[0].fields().longOr("nextBeginOffset", 5) >= 5;
@@ -317,7 +319,7 @@ final class FilterIT {
     private void consumeAdults() throws Exception {
         heartbeat(leader(), subscription("age > 20", 7));
         try (WireClient asking = new WireClient()) {
-            BrokerGroup.until("the leader to know all members", () -> {
+            Waits.until("the leader to know all members", () -> {
                 try {
                     return !asking.members(leader(), group).isEmpty();
                 } catch (Exception e) {
@@ -334,7 +336,7 @@ final class FilterIT {
     void retriedMessage_comesAgainOnlyWhileSomebodyInTheGroupWantsIt() throws Exception {
         String retryTopic = "%RETRY%" + group;
         consumeAdults();
-        BrokerGroup.until("the retry topic", () -> {
+        Waits.until("the retry topic", () -> {
             try {
                 return ask(leader(), pull(group, retryTopic, 0, 0, 0)).code() == ResponseCode.PULL_NOT_FOUND;
             } catch (Exception e) {
@@ -377,7 +379,7 @@ final class FilterIT {
 
         List<String> retried = new ArrayList<>();
         long[] next = {0};
-        BrokerGroup.until("all three to be due", () -> {
+        Waits.until("all three to be due", () -> {
             try {
                 Command answer = ask(leader(), pull(group, "%RETRY%" + group, 0, next[0], 0));
                 retried.addAll(bodies(answer));

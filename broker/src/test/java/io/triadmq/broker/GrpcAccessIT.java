@@ -1,7 +1,7 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.GrpcCluster.allow;
-import static io.triadmq.broker.GrpcCluster.passwordOf;
+import static io.triadmq.broker.RootClient.allow;
+import static io.triadmq.broker.RootClient.passwordOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,6 +21,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.grpc.base.CallBatch;
 import io.triadmq.broker.grpc.base.CallRefusal;
 import io.triadmq.broker.grpc.base.FailureTrailers;
@@ -55,19 +57,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class GrpcAccessIT {
     private static final String OFFICE = "192.0.2.7";
 
-    private static GrpcCluster cluster;
+    private static TestCluster cluster;
     private static int follower;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        Map<String, String> settings = new HashMap<>(GrpcCluster.SECURE);
+        Map<String, String> settings = new HashMap<>(RootClient.SECURE);
         settings.put("tls.enable", "true");
-        cluster = new GrpcCluster(root, 3, settings);
-        cluster.createTopic("orders", 1);
-        cluster.createUser("shop", allow("Topic:orders", "Pub"), allow("Topic:new-*", "Pub"));
-        cluster.createUser("billing", allow("Topic:*", "Sub"), allow("Group:billing", "Sub"));
-        cluster.createUser("office", new AclInfo.Entry("Topic:orders", List.of("Pub"), List.of(OFFICE), "Allow"));
-        follower = cluster.brokers().follower();
+        cluster = GrpcGroups.cluster(root, 3, settings);
+        RootClient.createTopic(cluster, "orders", 1);
+        RootClient.createUser(cluster, "shop", allow("Topic:orders", "Pub"), allow("Topic:new-*", "Pub"));
+        RootClient.createUser(cluster, "billing", allow("Topic:*", "Sub"), allow("Group:billing", "Sub"));
+        RootClient.createUser(
+                cluster, "office", new AclInfo.Entry("Topic:orders", List.of("Pub"), List.of(OFFICE), "Allow"));
+        follower = cluster.group(0).follower();
     }
 
     @AfterAll
@@ -93,9 +96,9 @@ final class GrpcAccessIT {
 
     @Test
     void everyCall_isRefusedWithoutCredentials_andWithAWrongPassword() throws Exception {
-        for (int node : List.of(follower, cluster.brokers().leader())) {
-            GrpcClient anonymous = cluster.client(node);
-            GrpcClient guessing = cluster.client(node).signedAs("root", "guess");
+        for (int node : List.of(follower, cluster.group(0).leader())) {
+            GrpcClient anonymous = GrpcClient.of(cluster.group(0), node);
+            GrpcClient guessing = GrpcClient.of(cluster.group(0), node).signedAs("root", "guess");
             for (MethodDescriptor<?, ?> method :
                     MessagingServiceGrpc.getServiceDescriptor().getMethods()) {
                 assertUnauthorized("must be signed", statusOf(anonymous, method));
@@ -106,10 +109,10 @@ final class GrpcAccessIT {
 
     @Test
     void call_isForwardedOnlyToABrokerGroupThatHoldsTheNodeCredentials(@TempDir Path root) throws Exception {
-        try (GrpcCluster own = new GrpcCluster(root, 1, GrpcCluster.SECURE)) {
-            own.addGroup(1, GrpcCluster.SECURE).createTopic("ours", 1, "");
-            own.addGroup(1, Map.of("brokerClusterName", "Strangers")).createTopic("theirs", 1, "");
-            GrpcClient client = own.client(0, "root");
+        try (TestCluster own = GrpcGroups.cluster(root, 1, RootClient.SECURE)) {
+            RootClient.createTopic(GrpcGroups.add(own, 1, RootClient.SECURE), "ours", 1, "");
+            RootClient.createTopic(GrpcGroups.add(own, 1, Map.of("brokerClusterName", "Strangers")), "theirs", 1, "");
+            GrpcClient client = GrpcClient.of(own.group(0), 0, "root");
 
             GrpcSends.sendOk(client, GrpcSends.message("ours", "x"));
             Status refusal =
@@ -122,17 +125,18 @@ final class GrpcAccessIT {
 
     @Test
     void refusedLoginAndDeniedCall_areAudited(@TempDir Path root) throws Exception {
-        try (GrpcCluster own = new GrpcCluster(root, 1, GrpcCluster.SECURE)) {
-            own.createUser("shop");
-            own.client(0).signedAs("shop", "wrong").heartbeat();
-            own.client(0, "shop").route("invoices");
+        try (TestCluster own = GrpcGroups.cluster(root, 1, RootClient.SECURE)) {
+            RootClient.createUser(own, "shop");
+            GrpcClient.of(own.group(0), 0).signedAs("shop", "wrong").heartbeat();
+            GrpcClient.of(own.group(0), 0, "shop").route("invoices");
             Command search = new AuditQuery(0, Long.MAX_VALUE, "shop", "", "", "", 10).toRequest();
             List<String> found = new ArrayList<>();
-            for (long end = System.nanoTime() + BrokerGroup.TIMEOUT.toNanos();
+            for (long end = System.nanoTime() + Waits.TIMEOUT.toNanos();
                     found.size() < 2 && System.nanoTime() - end < 0;
                     Thread.sleep(10)) {
                 found.clear();
-                BodyCodec.decodeList(own.ask(own.brokers().address(0), search).body(), AuditRecord.class)
+                BodyCodec.decodeList(
+                                RootClient.ask(own.group(0).address(0), search).body(), AuditRecord.class)
                         .forEach(record -> found.add(record.action() + record.objects()));
             }
             assertEquals(List.of("login[]", "access[Topic:invoices]"), found);
@@ -141,7 +145,7 @@ final class GrpcAccessIT {
 
     @Test
     void telemetryWithoutCredentials_isEnded() throws Exception {
-        GrpcClient anonymous = cluster.client(follower);
+        GrpcClient anonymous = GrpcClient.of(cluster.group(0), follower);
         assertEquals(
                 io.grpc.Status.Code.UNAUTHENTICATED,
                 anonymous.telemetry(anonymous.producerSettings()).end().getCode());
@@ -157,14 +161,14 @@ final class GrpcAccessIT {
         for (String header : List.of(prefix, prefix + "xyz", "Credential=root", "Credential=")) {
             assertEquals(
                     Code.UNAUTHORIZED,
-                    cluster.client(follower)
+                    GrpcClient.of(cluster.group(0), follower)
                             .header("authorization", header)
                             .heartbeat()
                             .getCode());
         }
         assertUnauthorized(
                 "no user root",
-                cluster.client(follower, "root")
+                GrpcClient.of(cluster.group(0), follower, "root")
                         .header("x-mq-date-time", "20261226T155232Z")
                         .heartbeat());
     }
@@ -172,23 +176,25 @@ final class GrpcAccessIT {
     @Test
     void signedTextThatIsNoTime_andTheNodeCredentials_areRefused() {
         for (String time : List.of("20261226T155231Z", "2026-12-26T15:52:31Z", "2026-12-26T23:52:31.123456789+08:00")) {
-            GrpcClient client = cluster.client(follower).header("x-mq-date-time", time);
+            GrpcClient client = GrpcClient.of(cluster.group(0), follower).header("x-mq-date-time", time);
             assertEquals(
                     Statuses.OK, client.signedAs("root", passwordOf("root")).heartbeat(), time);
         }
         for (String text : List.of("rootorders", "root20261226T155231Z", "20261226T155231Zroot")) {
-            GrpcClient client = cluster.client(follower).header("x-mq-date-time", text);
+            GrpcClient client = GrpcClient.of(cluster.group(0), follower).header("x-mq-date-time", text);
             assertUnauthorized(
                     "must be a time",
                     client.signedAs("root", passwordOf("root")).heartbeat());
         }
-        assertUnauthorized("node credentials", cluster.client(follower, "node").heartbeat());
+        assertUnauthorized(
+                "node credentials",
+                GrpcClient.of(cluster.group(0), follower, "node").heartbeat());
     }
 
     @Test
     void route_needsPubOrSub_andCreatingItsTopicNeedsPub() {
-        GrpcClient shop = cluster.client(follower, "shop");
-        GrpcClient billing = cluster.client(follower, "billing");
+        GrpcClient shop = GrpcClient.of(cluster.group(0), follower, "shop");
+        GrpcClient billing = GrpcClient.of(cluster.group(0), follower, "billing");
         assertEquals(Statuses.OK, shop.route("orders").getStatus());
         assertEquals(Statuses.OK, billing.route("orders").getStatus());
         assertUnauthorized("PUB on Topic:invoices", shop.route("invoices").getStatus());
@@ -199,28 +205,28 @@ final class GrpcAccessIT {
 
     @Test
     void consumerWithoutRights_isNotRegistered() throws Exception {
-        GrpcClient billing = cluster.client(follower, "billing");
+        GrpcClient billing = GrpcClient.of(cluster.group(0), follower, "billing");
         assertEquals(
                 Statuses.OK,
                 billing.telemetry(billing.consumerSettings("billing", "orders", "*"))
                         .next()
                         .getStatus());
-        GrpcClient intruder = cluster.client(cluster.brokers().leader(), "billing");
+        GrpcClient intruder = GrpcClient.of(cluster.group(0), cluster.group(0).leader(), "billing");
         assertUnauthorized(
                 "SUB on Group:audit",
                 intruder.telemetry(intruder.consumerSettings("audit", "orders", "*"))
                         .next()
                         .getStatus());
         assertEquals(Statuses.OK, intruder.heartbeat());
-        Command members = cluster.ask(
-                cluster.brokers().address(follower),
+        Command members = RootClient.ask(
+                cluster.group(0).address(follower),
                 Command.request(RequestCode.GET_CONSUMER_CONNECTION_LIST).with("consumerGroup", "audit"));
         assertEquals(ResponseCode.CONSUMER_NOT_ONLINE, members.code());
     }
 
     /** A client whose calls claim to be forwarded for an address, signed with this node secret. */
     private static GrpcClient forwardingFor(String address, @Nullable String nodeSecret) {
-        GrpcClient client = cluster.client(follower, "office");
+        GrpcClient client = GrpcClient.of(cluster.group(0), follower, "office");
         Origin origin = new Origin(
                 client.clientId(), "JAVA", new InetSocketAddress(address, 1), client.header("authorization"), null);
         Metadata headers = Headers.forwarding(origin, Hop.GROUP, "broker-a", nodeSecret);
@@ -251,8 +257,8 @@ final class GrpcAccessIT {
 
     @Test
     void eachCallOfABatch_needsItsOwnUsersRights_andOnlyANodeSendsOne() throws Exception {
-        int leader = cluster.brokers().leader();
-        GrpcClient shop = cluster.client(leader, "shop");
+        int leader = cluster.group(0).leader();
+        GrpcClient shop = GrpcClient.of(cluster.group(0), leader, "shop");
         ByteString send = SendMessageRequest.newBuilder()
                 .addMessages(GrpcSends.message("orders", "x"))
                 .build()
@@ -262,9 +268,13 @@ final class GrpcAccessIT {
                 Status.getDefaultInstance(),
                 List.of(
                         new CallBatch.Entry(forwarded(shop, "node-secret"), send),
-                        new CallBatch.Entry(forwarded(cluster.client(leader, "billing"), "node-secret"), send),
                         new CallBatch.Entry(
-                                forwarded(cluster.client(leader).signedAs("shop", "wrong"), "node-secret"), send),
+                                forwarded(GrpcClient.of(cluster.group(0), leader, "billing"), "node-secret"), send),
+                        new CallBatch.Entry(
+                                forwarded(
+                                        GrpcClient.of(cluster.group(0), leader).signedAs("shop", "wrong"),
+                                        "node-secret"),
+                                send),
                         new CallBatch.Entry(forwarded(shop, "wrong"), send)));
         CallBatch refused = (CallBatch)
                 ClientCalls.blockingUnaryCall(shop.channel(), CallBatch.RPC.method(), CallOptions.DEFAULT, batch);
@@ -290,7 +300,9 @@ final class GrpcAccessIT {
     void clientAddressOfAForwardedCall_countsForRules_andOnlyANodeCanSetIt() {
         assertUnauthorized(
                 "has no right",
-                cluster.client(follower, "office").route("orders").getStatus());
+                GrpcClient.of(cluster.group(0), follower, "office")
+                        .route("orders")
+                        .getStatus());
         assertEquals(
                 Statuses.OK,
                 forwardingFor(OFFICE, "node-secret").route("orders").getStatus());
@@ -301,7 +313,8 @@ final class GrpcAccessIT {
         String office = forwardingFor(OFFICE, null).header(Headers.FORWARDED_FOR.name());
         GrpcClient altered = forwardingFor("192.0.2.8", "node-secret").header(Headers.FORWARDED_FOR.name(), office);
         assertUnauthorized("only from nodes", failureOf(altered));
-        GrpcClient addressOnly = cluster.client(follower, "office").header(Headers.FORWARDED_FOR.name(), office);
+        GrpcClient addressOnly =
+                GrpcClient.of(cluster.group(0), follower, "office").header(Headers.FORWARDED_FOR.name(), office);
         assertUnauthorized("has no right", addressOnly.route("orders").getStatus());
     }
 }

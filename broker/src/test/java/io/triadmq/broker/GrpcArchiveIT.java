@@ -3,6 +3,9 @@ package io.triadmq.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import apache.rocketmq.v2.Message;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.TriadCode;
 import java.nio.file.Path;
@@ -31,32 +34,32 @@ final class GrpcArchiveIT {
                 size,
                 "mappedFileSizeCommitLog",
                 size);
-        try (GrpcCluster cluster = new GrpcCluster(root, 3, settings)) {
-            BrokerGroup brokers = cluster.brokers();
-            cluster.createTopic("Orders", 1);
-            GrpcConsumer consumer = new GrpcConsumer(cluster.client(brokers.leader()), "billing", "Orders");
+        try (TestCluster cluster = GrpcGroups.cluster(root, 3, settings)) {
+            TestGroup brokers = cluster.group(0);
+            RootClient.createTopic(cluster, "Orders", 1);
+            GrpcConsumer consumer =
+                    new GrpcConsumer(GrpcClient.of(cluster.group(0), brokers.leader()), "billing", "Orders");
             assertEquals(List.of(), consumer.receive(consumer.simple()).messages()); // it starts at the end
             int behind = brokers.follower();
-            brokers.stop(behind);
+            brokers.node(behind).stop();
             List<String> sent =
                     IntStream.range(0, 240).mapToObj(Integer::toString).toList();
             for (String number : sent) {
-                cluster.group(0).admin(WireClient.send("Orders", 0, number + " ".repeat(50_000), ""));
+                RootClient.execute(cluster.group(0), WireClient.send("Orders", 0, number + " ".repeat(50_000), ""));
             }
             IntPredicate isSmall =
                     node -> brokers.broker(node).status().extensions().getArchivedOnlyBytes() >= 10 * SEGMENT_BYTES;
-            BrokerGroup.until(
+            Waits.until(
                     "the deletion",
                     () -> IntStream.range(0, 3).filter(node -> node != behind).allMatch(isSmall));
-            brokers.start(behind);
-            BrokerGroup.until("the snapshot", () -> isSmall.test(behind));
+            brokers.node(behind).start();
+            Waits.until("the snapshot", () -> isSmall.test(behind));
             brokers.settled();
-            cluster.ask(
+            RootClient.ask(
                     brokers.address(brokers.leader()),
                     Command.request(TriadCode.TRANSFER_LEADER)
                             .with("target", brokers.broker(behind).status().nodeId()));
-            BrokerGroup.until(
-                    "the transfer", () -> brokers.broker(behind).status().serving());
+            Waits.until("the transfer", () -> brokers.broker(behind).status().serving());
             brokers.settled();
 
             List<Message> received = consumer.await(sent.size(), consumer.simple());

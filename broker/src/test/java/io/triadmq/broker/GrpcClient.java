@@ -24,12 +24,16 @@ import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
+import io.triadmq.testing.TestPorts;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
@@ -66,6 +70,18 @@ final class GrpcClient implements AutoCloseable {
         headers.put("x-mq-client-id", "test@" + IDS.incrementAndGet());
         headers.put("x-mq-language", "JAVA");
         headers.put("x-mq-date-time", TIME);
+    }
+
+    /** A new client with its own id and a plain connection to a node. It closes with the broker group. */
+    static GrpcClient of(TestGroup group, int node) {
+        GrpcClient client =
+                new GrpcClient(TestPorts.OWN_HOST, GrpcGroups.port(group, node), InsecureChannelCredentials.create());
+        group.closeFirst(client::close);
+        return client;
+    }
+
+    static GrpcClient of(TestGroup group, int node, String user) {
+        return of(group, node).signedAs(user, RootClient.passwordOf(user));
     }
 
     /** As the Java SDK: TLS that accepts any certificate. */
@@ -120,7 +136,7 @@ final class GrpcClient implements AutoCloseable {
     /** With a generous deadline that starts now. */
     MessagingServiceGrpc.MessagingServiceBlockingStub stub() {
         return MessagingServiceGrpc.newBlockingStub(channel())
-                .withDeadlineAfter(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                .withDeadlineAfter(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Without a deadline. */
@@ -214,7 +230,7 @@ final class GrpcClient implements AutoCloseable {
 
         /** Waits for the server's next command. */
         TelemetryCommand next() throws InterruptedException {
-            TelemetryCommand command = commands.poll(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            TelemetryCommand command = commands.poll(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertNotNull(command, "no command came on the Telemetry stream");
             return command;
         }
@@ -233,7 +249,7 @@ final class GrpcClient implements AutoCloseable {
 
         /** Waits until the stream has ended. */
         io.grpc.Status end() throws Exception {
-            return end.get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return end.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
 
         @Override

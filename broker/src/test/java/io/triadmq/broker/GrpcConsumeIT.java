@@ -25,6 +25,8 @@ import apache.rocketmq.v2.SystemProperties;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.grpc.server.CallLimits;
 import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.Quota;
@@ -52,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The calls of gRPC consumers, with access control, on a broker group of three and a second one of one node. */
 final class GrpcConsumeIT {
-    private static GrpcCluster cluster;
+    private static TestCluster cluster;
 
     private String topic;
     private String group;
@@ -62,8 +64,8 @@ final class GrpcConsumeIT {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        cluster = new GrpcCluster(root, 3, GrpcCluster.SECURE);
-        cluster.addGroup(1, GrpcCluster.SECURE);
+        cluster = GrpcGroups.cluster(root, 3, RootClient.SECURE);
+        GrpcGroups.add(cluster, 1, RootClient.SECURE);
     }
 
     @AfterAll
@@ -75,48 +77,49 @@ final class GrpcConsumeIT {
     void createTopic(TestInfo test) throws Exception {
         topic = test.getTestMethod().orElseThrow().getName();
         group = "G-" + topic;
-        cluster.group(0).createTopic(topic, 2, "");
-        consumer = consumerAt(cluster.brokers().follower());
+        RootClient.createTopic(cluster.group(0), topic, 2, "");
+        consumer = consumerAt(cluster.group(0).follower());
     }
 
     private GrpcConsumer consumerAt(int node) {
-        return new GrpcConsumer(cluster.client(node, GrpcCluster.ROOT), group, topic);
+        return new GrpcConsumer(GrpcClient.of(cluster.group(0), node, RootClient.ROOT), group, topic);
     }
 
     private void send(int queue, String... bodies) throws Exception {
         for (String body : bodies) {
-            cluster.group(0).admin(WireClient.send(topic, queue, body, property("UNIQ_KEY", "id-" + body)));
+            RootClient.execute(
+                    cluster.group(0), WireClient.send(topic, queue, body, property("UNIQ_KEY", "id-" + body)));
         }
     }
 
     private void sendCompressed(BodyCompression compression, byte[] stored) throws Exception {
-        cluster.group(0)
-                .admin(WireClient.send(topic, 0, "", "")
-                        .with("f", compression.flags())
-                        .withBody(stored));
+        RootClient.execute(
+                cluster.group(0),
+                WireClient.send(topic, 0, "", "").with("f", compression.flags()).withBody(stored));
     }
 
     private void configureGroup(String json) throws Exception {
-        cluster.group(0)
-                .admin(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
                         .withBody(("{\"groupName\":\"" + group + "\"," + json + "}").getBytes(StandardCharsets.UTF_8)));
         cluster.group(0).awaitApplied();
     }
 
     private void awaitPolls(int count) throws Exception {
-        String leader = cluster.brokers().address(cluster.brokers().leader());
-        BrokerGroup.until(count + " waiting receives", () -> {
+        String leader = cluster.group(0).address(cluster.group(0).leader());
+        Waits.until(count + " waiting receives", () -> {
             Command info = Command.request(RequestCode.POLLING_INFO)
                     .with("consumerGroup", group)
                     .with("topic", topic);
-            return cluster.ask(leader, info).fields().requiredInt("pollingNum") == count;
+            return RootClient.ask(leader, info).fields().requiredInt("pollingNum") == count;
         });
     }
 
     private List<Message> awaitDeadLetters(int count) throws Exception {
         GrpcConsumer reader = new GrpcConsumer(consumer.client, "reader", "%DLQ%" + group);
         List<Message> found = new ArrayList<>();
-        BrokerGroup.until("the dead letters", () -> {
+        Waits.until("the dead letters", () -> {
             found.addAll(reader.receive(reader.simple()).messages());
             return found.size() >= count;
         });
@@ -124,7 +127,7 @@ final class GrpcConsumeIT {
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return future.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private Code codeOf(ReceiveMessageRequest.Builder request) {
@@ -142,7 +145,7 @@ final class GrpcConsumeIT {
                 + property("TAGS", "paid")
                 + property("KEYS", "k1 k2")
                 + property("région", "Zürich");
-        cluster.group(0).admin(WireClient.send(topic, 1, "abc", properties));
+        RootClient.execute(cluster.group(0), WireClient.send(topic, 1, "abc", properties));
 
         Message message = consumer.await(1, consumer.simple()).get(0);
 
@@ -217,7 +220,8 @@ final class GrpcConsumeIT {
     void filters_compareTagsAsText_andEvaluateSql() throws Exception {
         assertEquals("Aa".hashCode(), "BB".hashCode());
         for (String tag : List.of("Aa", "BB", "C")) {
-            cluster.group(0).admin(WireClient.send(topic, 0, tag, property("TAGS", tag) + property("name", tag)));
+            RootClient.execute(
+                    cluster.group(0), WireClient.send(topic, 0, tag, property("TAGS", tag) + property("name", tag)));
         }
 
         List<Message> byTag = consumer.await(2, filtered(FilterType.TAG, "BB || C"));
@@ -330,12 +334,12 @@ final class GrpcConsumeIT {
         }
         awaitPolls(0);
 
-        GrpcConsumer other = consumerAt(cluster.brokers().leader());
+        GrpcConsumer other = consumerAt(cluster.group(0).leader());
         assertEquals(1, attemptOf(other.await(1, other.simple().setBatchSize(1)).get(0)));
-        String node = cluster.brokers().address(cluster.brokers().follower());
-        BrokerGroup.until("a condition for the refused receives", () -> {
+        String node = cluster.group(0).address(cluster.group(0).follower());
+        Waits.until("a condition for the refused receives", () -> {
             var unused = consumer.start(consumer.simple());
-            return NodeStatus.fromJson(cluster.ask(node, Command.request(TriadCode.NODE_STATUS))
+            return NodeStatus.fromJson(RootClient.ask(node, Command.request(TriadCode.NODE_STATUS))
                             .body())
                     .conditions()
                     .stream()
@@ -372,7 +376,7 @@ final class GrpcConsumeIT {
         configureGroup("\"consumeMessageOrderly\":true");
         send(0, "a", "b", "c");
         send(1, "other");
-        GrpcConsumer second = consumerAt(cluster.brokers().leader());
+        GrpcConsumer second = consumerAt(cluster.group(0).leader());
 
         List<Message> lost = consumer.await(2, consumer.push().setBatchSize(2).setAttemptId("one"));
         List<Message> repeated = consumer.await(2, consumer.push().setAttemptId("one"));
@@ -401,15 +405,15 @@ final class GrpcConsumeIT {
         consumer.client.terminate();
 
         assertEquals(List.of(), get(poll).ok());
-        GrpcConsumer next = consumerAt(cluster.brokers().leader());
+        GrpcConsumer next = consumerAt(cluster.group(0).leader());
         // A lease that runs out would count as an attempt.
         assertEquals(1, attemptOf(next.await(1, next.simple()).get(0)));
     }
 
     @Test
     void severalBrokerGroups_areAssigned_polled_andAcknowledgedThroughOneNode() throws Exception {
-        cluster.group(1).createTopic(topic, 2, "");
-        BrokerGroup.until("both broker groups", () -> consumer.assignment().getAssignmentsCount() == 2);
+        RootClient.createTopic(cluster.group(1), topic, 2, "");
+        Waits.until("both broker groups", () -> consumer.assignment().getAssignmentsCount() == 2);
         assertEquals(List.of("broker-a/-1", "broker-b/-1"), assigned());
         // A receive leaves out another broker group that answers slowly, as it may on its first call.
         var atB = consumer.simple();
@@ -417,7 +421,7 @@ final class GrpcConsumeIT {
         assertEquals(List.of(), consumer.receive(atB).ok());
         var poll = consumer.start(consumer.simple().setLongPollingTimeout(millis(20_000)));
 
-        cluster.group(1).admin(WireClient.send(topic, 1, "b", ""));
+        RootClient.execute(cluster.group(1), WireClient.send(topic, 1, "b", ""));
         Message fromB = get(poll).ok().get(0);
         send(0, "a");
         Message fromA = consumer.await(1, consumer.simple()).get(0);
@@ -444,18 +448,18 @@ final class GrpcConsumeIT {
 
     @Test
     void everyCall_needsSubOnGroupAndTopic() throws Exception {
-        AclInfo.Entry onGroup = GrpcCluster.allow("Group:" + group, "Sub");
-        AclInfo.Entry onTopic = GrpcCluster.allow("Topic:" + topic, "Sub");
-        cluster.group(0).createUser("both", onGroup, onTopic);
-        cluster.group(0).createUser("groupOnly", onGroup);
-        cluster.group(0).createUser("topicOnly", onTopic);
+        AclInfo.Entry onGroup = RootClient.allow("Group:" + group, "Sub");
+        AclInfo.Entry onTopic = RootClient.allow("Topic:" + topic, "Sub");
+        RootClient.createUser(cluster.group(0), "both", onGroup, onTopic);
+        RootClient.createUser(cluster.group(0), "groupOnly", onGroup);
+        RootClient.createUser(cluster.group(0), "topicOnly", onTopic);
         send(0, "m");
-        int follower = cluster.brokers().follower();
-        GrpcConsumer allowed = new GrpcConsumer(cluster.client(follower, "both"), group, topic);
+        int follower = cluster.group(0).follower();
+        GrpcConsumer allowed = new GrpcConsumer(GrpcClient.of(cluster.group(0), follower, "both"), group, topic);
         Message message = allowed.await(1, allowed.simple()).get(0);
 
         for (String user : List.of("groupOnly", "topicOnly")) {
-            GrpcConsumer denied = new GrpcConsumer(cluster.client(follower, user), group, topic);
+            GrpcConsumer denied = new GrpcConsumer(GrpcClient.of(cluster.group(0), follower, user), group, topic);
             assertEquals(Code.UNAUTHORIZED, denied.assignment().getStatus().getCode());
             assertEquals(
                     Code.UNAUTHORIZED, denied.receive(denied.simple()).status().getCode());
@@ -468,9 +472,10 @@ final class GrpcConsumeIT {
 
     @Test
     void quota_slowsAConsumerDown() throws Exception {
-        cluster.group(0).admin(WireClient.send(topic, 0, "x".repeat(10_000), ""));
-        cluster.group(0)
-                .admin(Command.request(TriadCode.PUT_QUOTA)
+        RootClient.execute(cluster.group(0), WireClient.send(topic, 0, "x".repeat(10_000), ""));
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(TriadCode.PUT_QUOTA)
                         .withBody(Quota.ofTopic(topic).withConsumeBytes(1).toJson()));
 
         consumer.await(1, consumer.simple());
@@ -480,7 +485,7 @@ final class GrpcConsumeIT {
 
     @Test
     void brokerThatServesNoReads_refusesReceives() throws Exception {
-        int follower = cluster.brokers().follower();
+        int follower = cluster.group(0).follower();
         GrpcConsumer there = consumerAt(follower);
         setPermission(follower, 2);
         try {
@@ -491,8 +496,8 @@ final class GrpcConsumeIT {
     }
 
     private static void setPermission(int node, int permission) {
-        WireClient.ok(cluster.ask(
-                cluster.brokers().address(node),
+        WireClient.ok(RootClient.ask(
+                cluster.group(0).address(node),
                 Command.request(RequestCode.UPDATE_BROKER_CONFIG)
                         .withBody(("brokerPermission=" + permission).getBytes(StandardCharsets.UTF_8))));
     }

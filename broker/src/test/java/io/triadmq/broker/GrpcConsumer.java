@@ -22,6 +22,7 @@ import apache.rocketmq.v2.Status;
 import com.google.protobuf.Duration;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.triadmq.broker.fixture.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -146,7 +147,7 @@ final class GrpcConsumer {
     /** Repeats the request until it has brought so many messages. */
     List<Message> await(int count, ReceiveMessageRequest.Builder request) throws TimeoutException {
         List<Message> all = new ArrayList<>();
-        BrokerGroup.until(count + " messages", () -> {
+        Waits.until(count + " messages", () -> {
             all.addAll(receive(request.clone().setLongPollingTimeout(millis(1_000)))
                     .ok());
             return all.size() >= count;

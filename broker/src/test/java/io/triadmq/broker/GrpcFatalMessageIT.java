@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import apache.rocketmq.v2.Message;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import java.nio.charset.StandardCharsets;
@@ -29,24 +31,25 @@ final class GrpcFatalMessageIT {
     private GrpcConsumer process;
     private int crashes;
 
-    private static void prepare(GrpcCluster cluster, int retries) throws Exception {
-        cluster.createTopic("jobs", 4);
+    private static void prepare(TestCluster cluster, int retries) throws Exception {
+        RootClient.createTopic(cluster, "jobs", 4);
         String group = "{\"groupName\":\"G\",\"retryMaxTimes\":" + retries + "}";
-        cluster.group(0)
-                .admin(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
                         .withBody(group.getBytes(StandardCharsets.UTF_8)));
         for (int i = 0; i < MESSAGES; i++) {
-            cluster.group(0).admin(WireClient.send("jobs", i % 4, "m" + i, ""));
+            RootClient.execute(cluster.group(0), WireClient.send("jobs", i % 4, "m" + i, ""));
         }
     }
 
-    private void receiveOnce(GrpcCluster cluster) {
+    private void receiveOnce(TestCluster cluster) {
         List<Message> batch = process.receive(process.simple().setBatchSize(32).setInvisibleDuration(millis(1_000)))
                 .ok();
         if (GrpcConsumer.bodies(batch).contains(FATAL)) {
             crashes++;
             process.client.close();
-            process = new GrpcConsumer(cluster.client(0), "G", "jobs");
+            process = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), "G", "jobs");
         } else {
             consumed.addAll(GrpcConsumer.bodies(batch));
             batch.forEach(process::ack);
@@ -55,9 +58,9 @@ final class GrpcFatalMessageIT {
 
     @Test
     void healthyMessages_surviveAllAttemptsOfTheFatalOne(@TempDir Path root) throws Exception {
-        try (GrpcCluster cluster = new GrpcCluster(root, 1, Map.of())) {
+        try (TestCluster cluster = GrpcGroups.cluster(root, 1, Map.of())) {
             prepare(cluster, 2);
-            process = new GrpcConsumer(cluster.client(0), "G", "jobs");
+            process = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), "G", "jobs");
 
             await().atMost(Duration.ofSeconds(45))
                     .pollInterval(Duration.ofMillis(10))
@@ -72,9 +75,9 @@ final class GrpcFatalMessageIT {
 
     @Test
     void pushConsumerWhoseBackOffEqualsItsLease_leavesNoIsolatedAttempt(@TempDir Path root) throws Exception {
-        try (GrpcCluster cluster = new GrpcCluster(root, 1, Map.of())) {
+        try (TestCluster cluster = GrpcGroups.cluster(root, 1, Map.of())) {
             prepare(cluster, 1);
-            GrpcConsumer buggy = new GrpcConsumer(cluster.client(0), "G", "jobs");
+            GrpcConsumer buggy = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), "G", "jobs");
             for (Message message : buggy.await(MESSAGES, buggy.push().setInvisibleDuration(millis(5_000)))) {
                 buggy.retryAfter(message, 5_000);
             }
@@ -87,17 +90,17 @@ final class GrpcFatalMessageIT {
     @Test
     void simpleConsumerThatFailedBySilence_andWasStoppedWithOpenLeases_leavesNoIsolatedAttempt(@TempDir Path root)
             throws Exception {
-        try (GrpcCluster cluster = new GrpcCluster(root, 1, Map.of())) {
+        try (TestCluster cluster = GrpcGroups.cluster(root, 1, Map.of())) {
             prepare(cluster, 2);
-            GrpcConsumer buggy = new GrpcConsumer(cluster.client(0), "G", "jobs");
+            GrpcConsumer buggy = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), "G", "jobs");
             List<Message> failed = new ArrayList<>();
-            BrokerGroup.until("two attempts of each message", () -> {
+            Waits.until("two attempts of each message", () -> {
                 failed.addAll(buggy.receive(buggy.simple().setInvisibleDuration(millis(1_000)))
                         .ok());
                 return failed.size() >= 2 * MESSAGES;
             });
             // The receive that has brought the second attempts may have begun before the first ones expired.
-            cluster.createTopic("idle", 1);
+            RootClient.createTopic(cluster, "idle", 1);
             GrpcConsumer sameProcess = new GrpcConsumer(buggy.client, "G", "idle");
             assertEquals(List.of(), sameProcess.receive(sameProcess.simple()).ok());
             buggy.client.close();
@@ -106,8 +109,8 @@ final class GrpcFatalMessageIT {
         }
     }
 
-    private static void assertRepairHoldsAllAtOnce(GrpcCluster cluster) throws Exception {
-        GrpcConsumer repaired = new GrpcConsumer(cluster.client(0), "G", "jobs");
+    private static void assertRepairHoldsAllAtOnce(TestCluster cluster) throws Exception {
+        GrpcConsumer repaired = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), "G", "jobs");
         assertEquals(MESSAGES, repaired.await(MESSAGES, repaired.simple()).size());
     }
 }

@@ -20,6 +20,7 @@ import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
 import io.triadmq.broker.cluster.messaging.forward.LeaderRpcClient;
 import io.triadmq.broker.config.NodeIdentity;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.grpc.base.Call;
 import io.triadmq.broker.grpc.base.CallBatch;
 import io.triadmq.broker.grpc.base.CallRefusal;
@@ -68,7 +69,7 @@ final class GrpcForwardingTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final FakeLeadership leadership = new FakeLeadership();
     private final AtomicInteger localRuns = new AtomicInteger();
-    private volatile Duration holdTime = BrokerGroup.TIMEOUT;
+    private volatile Duration holdTime = Waits.TIMEOUT;
     private ScriptedGrpcNode leader;
     private GrpcTransport transport;
     private PeerChannels channels;
@@ -101,7 +102,7 @@ final class GrpcForwardingTest {
         leadership.follow(1, "n1", LEADER_ADDRESS);
         members.start(timer);
         forwarder.start();
-        BrokerGroup.until("the members", () -> members.all().size() == 3);
+        Waits.until("the members", () -> members.all().size() == 3);
     }
 
     @AfterEach
@@ -113,7 +114,7 @@ final class GrpcForwardingTest {
     }
 
     private static Call call(Hop hop) {
-        return new Call(CLIENT, hop, null, null, BrokerGroup.TIMEOUT);
+        return new Call(CLIENT, hop, null, null, Waits.TIMEOUT);
     }
 
     private CompletableFuture<Outcome<SendMessageResponse>> forward(Call call, String group, ForwardRetry retry) {
@@ -129,7 +130,7 @@ final class GrpcForwardingTest {
     }
 
     private static <T> T await(CompletableFuture<T> future) throws Exception {
-        return future.get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return future.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** The fake is not thread-safe, and the forwarder reads it on the timer thread. */
@@ -143,7 +144,7 @@ final class GrpcForwardingTest {
         ScriptedGrpcNode.Arrival arrival = leader.next();
         assertEquals(CLIENT, arrival.call().origin());
         assertEquals(Hop.LEADER, arrival.call().hop());
-        assertTrue(arrival.call().remainingMillis() < BrokerGroup.TIMEOUT.toMillis());
+        assertTrue(arrival.call().remainingMillis() < Waits.TIMEOUT.toMillis());
         arrival.answer().complete(STORED);
         assertEquals(STORED, await(result));
     }
@@ -223,7 +224,7 @@ final class GrpcForwardingTest {
     void stoppingLeader_executesNothing_andTheCallGoesToItsSuccessor() throws Exception {
         leader.unavailable = "the broker is stopping";
         var result = forward(ForwardRetry.NEVER);
-        BrokerGroup.until("a second attempt", () -> forwarder.forwardedCount() > 1);
+        Waits.until("a second attempt", () -> forwarder.forwardedCount() > 1);
         onTimer(() -> leadership.lead(2));
         assertEquals(STORED, await(result));
         assertEquals(List.of(), List.copyOf(leader.arrivals));
@@ -238,7 +239,7 @@ final class GrpcForwardingTest {
         assertEquals(STORED, await(safe));
         assertInstanceOf(Outcome.Unknown.class, await(unsafe));
         assertEquals(1, localRuns.get());
-        BrokerGroup.until("the cancellations", () -> stuck.stream().allMatch(Call::isCancelled));
+        Waits.until("the cancellations", () -> stuck.stream().allMatch(Call::isCancelled));
     }
 
     @Test
@@ -247,18 +248,14 @@ final class GrpcForwardingTest {
         var unused = forward(call, "", ForwardRetry.SAFE);
         Call atLeader = leader.next().call();
         call.cancel();
-        BrokerGroup.until(
+        Waits.until(
                 "the cancellation",
                 () -> atLeader.isCancelled() && !atLeader.asSession().isOpen());
     }
 
     private static Call callOf(String clientId) {
         return new Call(
-                new Origin(clientId, "JAVA", CLIENT.address(), null, null),
-                Hop.CLIENT,
-                null,
-                null,
-                BrokerGroup.TIMEOUT);
+                new Origin(clientId, "JAVA", CLIENT.address(), null, null), Hop.CLIENT, null, null, Waits.TIMEOUT);
     }
 
     private CompletableFuture<Outcome<SendMessageResponse>> batched(Call call, ForwardRetry retry) {
@@ -290,10 +287,10 @@ final class GrpcForwardingTest {
         for (Call call : calls) {
             ScriptedGrpcNode.Arrival arrival = leader.next();
             assertEquals(call.origin(), arrival.call().origin());
-            assertTrue(arrival.call().remainingMillis() < BrokerGroup.TIMEOUT.toMillis());
+            assertTrue(arrival.call().remainingMillis() < Waits.TIMEOUT.toMillis());
             answers.add(arrival.answer());
         }
-        BrokerGroup.until("one open call", () -> leader.server.openCalls() == 1);
+        Waits.until("one open call", () -> leader.server.openCalls() == 1);
 
         List<Outcome<SendMessageResponse>> outcomes =
                 List.of(STORED, Outcome.refused(Cause.DISK_FULL, "磁盘已满"), new Outcome.Unknown<>("no majority yet"));
@@ -360,7 +357,7 @@ final class GrpcForwardingTest {
         assertEquals(STORED, await(safe));
         assertInstanceOf(Outcome.Unknown.class, await(unsafe));
         assertEquals(1, localRuns.get());
-        BrokerGroup.until("the cancellations", () -> stuck.stream().allMatch(Call::isCancelled));
+        Waits.until("the cancellations", () -> stuck.stream().allMatch(Call::isCancelled));
     }
 
     @Test

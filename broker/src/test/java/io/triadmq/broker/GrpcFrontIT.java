@@ -30,6 +30,9 @@ import apache.rocketmq.v2.UpdateOffsetRequest;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.grpc.base.Statuses;
 import io.triadmq.protocol.body.AllProducers;
 import io.triadmq.protocol.body.BodyCodec;
@@ -76,13 +79,13 @@ final class GrpcFrontIT {
 
     private static final Set<Integer> WITHOUT_GRPC = new HashSet<>();
 
-    private static GrpcCluster cluster;
-    private static GrpcCluster.Group a;
-    private static GrpcCluster.Group b;
+    private static TestCluster cluster;
+    private static TestGroup a;
+    private static TestGroup b;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        cluster = new GrpcCluster(root, 3, node -> {
+        cluster = GrpcGroups.cluster(root, 3, node -> {
             Map<String, String> keys = new HashMap<>(Map.of(
                     "metricsExporterType", "PROM", "metricsPromExporterPort", "0", "messageDelayLevel", "2s 1m"));
             if (WITHOUT_GRPC.contains(node)) {
@@ -91,7 +94,8 @@ final class GrpcFrontIT {
             return keys;
         });
         a = cluster.group(0);
-        b = cluster.addGroup(
+        b = GrpcGroups.add(
+                cluster,
                 1,
                 Map.of(
                         "autoCreateTopicEnable",
@@ -100,7 +104,7 @@ final class GrpcFrontIT {
                         "1000",
                         "transactionTimeOut",
                         "1000"));
-        cluster.createTopic("orders", 2);
+        RootClient.createTopic(cluster, "orders", 2);
     }
 
     @AfterAll
@@ -109,7 +113,7 @@ final class GrpcFrontIT {
     }
 
     private static GrpcClient atFollower() throws Exception {
-        return a.client(a.brokers.follower());
+        return GrpcClient.of(a, a.follower());
     }
 
     /** Each queue as its broker group, its id and the ports of its endpoint. */
@@ -129,7 +133,9 @@ final class GrpcFrontIT {
     }
 
     private static List<String> ordersWithAllMembers() {
-        return orders(List.of(a.grpcPort(0), a.grpcPort(1), a.grpcPort(2)), List.of(b.grpcPort(0)));
+        return orders(
+                List.of(GrpcGroups.port(a, 0), GrpcGroups.port(a, 1), GrpcGroups.port(a, 2)),
+                List.of(GrpcGroups.port(b, 0)));
     }
 
     private static void assertStatus(Code code, String part, Status status) {
@@ -139,9 +145,9 @@ final class GrpcFrontIT {
 
     @Test
     void everyNode_givesTheSameRoute_withAllMembersOfAllBrokerGroups() throws Exception {
-        for (GrpcClient client : List.of(a.client(0), a.client(1), a.client(2), b.client(0))) {
-            BrokerGroup.until(
-                    "the whole route", () -> queues(client.route("orders")).equals(ordersWithAllMembers()));
+        for (GrpcClient client :
+                List.of(GrpcClient.of(a, 0), GrpcClient.of(a, 1), GrpcClient.of(a, 2), GrpcClient.of(b, 0))) {
+            Waits.until("the whole route", () -> queues(client.route("orders")).equals(ordersWithAllMembers()));
             for (MessageQueue queue : client.route("orders").getMessageQueuesList()) {
                 assertEquals(0, queue.getBroker().getId());
                 assertEquals(Permission.READ_WRITE, queue.getPermission());
@@ -152,14 +158,15 @@ final class GrpcFrontIT {
 
     @Test
     void nodeSdk_getsOneAddressPerBrokerGroup() throws Exception {
-        GrpcClient client = a.client(1).header("x-mq-language", "HTTP");
-        List<String> expected = orders(List.of(a.grpcPort(1)), List.of(b.grpcPort(0)));
-        BrokerGroup.until("the route", () -> queues(client.route("orders")).equals(expected));
+        GrpcClient client = GrpcClient.of(a, 1).header("x-mq-language", "HTTP");
+        List<String> expected = orders(List.of(GrpcGroups.port(a, 1)), List.of(GrpcGroups.port(b, 0)));
+        Waits.until("the route", () -> queues(client.route("orders")).equals(expected));
     }
 
     @Test
     void loadBalancer_isEchoedForEveryBrokerGroup() {
-        assertEquals(orders(List.of(443), List.of(443)), queues(a.client(0).route("orders", LOAD_BALANCER)));
+        assertEquals(
+                orders(List.of(443), List.of(443)), queues(GrpcClient.of(a, 0).route("orders", LOAD_BALANCER)));
     }
 
     @Test
@@ -167,10 +174,10 @@ final class GrpcFrontIT {
         assertStatus(
                 Code.TOPIC_NOT_FOUND,
                 "triad topic create fresh",
-                b.client(0).route("fresh").getStatus());
+                GrpcClient.of(b, 0).route("fresh").getStatus());
         GrpcClient client = atFollower();
-        BrokerGroup.until("the topic", () -> client.route("fresh").getMessageQueuesCount() == 8);
-        a.admin(Command.request(RequestCode.GET_TOPIC_CONFIG).with("topic", "fresh"));
+        Waits.until("the topic", () -> client.route("fresh").getMessageQueuesCount() == 8);
+        RootClient.execute(a, Command.request(RequestCode.GET_TOPIC_CONFIG).with("topic", "fresh"));
         assertStatus(
                 Code.ILLEGAL_TOPIC,
                 "character ' '",
@@ -179,14 +186,16 @@ final class GrpcFrontIT {
 
     @Test
     void queuePermissions_followTheTopic() throws Exception {
-        b.admin(Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
-                .with("topic", "shrunk")
-                .with("readQueueNums", 2)
-                .with("writeQueueNums", 1)
-                .with("perm", 6));
+        RootClient.execute(
+                b,
+                Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
+                        .with("topic", "shrunk")
+                        .with("readQueueNums", 2)
+                        .with("writeQueueNums", 1)
+                        .with("perm", 6));
         assertEquals(
                 List.of(Permission.READ_WRITE, Permission.READ),
-                b.client(0).route("shrunk").getMessageQueuesList().stream()
+                GrpcClient.of(b, 0).route("shrunk").getMessageQueuesList().stream()
                         .map(MessageQueue::getPermission)
                         .toList());
     }
@@ -200,14 +209,13 @@ final class GrpcFrontIT {
         assertEquals(4 << 20, answer.getSettings().getPublishing().getMaxBodySize());
         assertTrue(answer.getSettings().getBackoffPolicy().hasExponentialBackoff());
         assertEquals(Statuses.OK, client.heartbeat());
-        BrokerGroup.until(
-                "the producer in the list", () -> producers(a, "orders").contains(client.clientId() + " GO"));
+        Waits.until("the producer in the list", () -> producers(a, "orders").contains(client.clientId() + " GO"));
         assertEquals(Statuses.OK, client.terminate());
         assertFalse(producers(a, "orders").contains(client.clientId() + " GO"));
     }
 
-    private static List<String> producers(GrpcCluster.Group group, String topic) {
-        Command answer = cluster.ask(group.brokers.address(0), Command.request(RequestCode.GET_ALL_PRODUCER_INFO));
+    private static List<String> producers(TestGroup group, String topic) {
+        Command answer = RootClient.ask(group.address(0), Command.request(RequestCode.GET_ALL_PRODUCER_INFO));
         if (answer.code() != ResponseCode.SUCCESS) {
             return List.of(); // an election
         }
@@ -218,9 +226,11 @@ final class GrpcFrontIT {
 
     @Test
     void consumerOnAFollower_getsItsGroupsSettings_andIsListedUntilItsConnectionBreaks() throws Exception {
-        a.admin(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
-                .withBody("{\"groupName\":\"billing\",\"consumeMessageOrderly\":true,\"retryMaxTimes\":4}"
-                        .getBytes(StandardCharsets.UTF_8)));
+        RootClient.execute(
+                a,
+                Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+                        .withBody("{\"groupName\":\"billing\",\"consumeMessageOrderly\":true,\"retryMaxTimes\":4}"
+                                .getBytes(StandardCharsets.UTF_8)));
         GrpcClient client = atFollower();
         Settings own = client.consumerSettings("billing", "orders", "a||b");
         GrpcClient.Telemetry telemetry = client.telemetry(own);
@@ -244,27 +254,27 @@ final class GrpcFrontIT {
                         .getExponentialBackoff()
                         .getInitial()
                         .getSeconds());
-        Supplier<Command> members = () -> cluster.ask(
-                a.brokers.address(0),
+        Supplier<Command> members = () -> RootClient.ask(
+                a.address(0),
                 Command.request(RequestCode.GET_CONSUMER_CONNECTION_LIST).with("consumerGroup", "billing"));
-        BrokerGroup.until("the consumer in the list", () -> members.get().code() == ResponseCode.SUCCESS);
+        Waits.until("the consumer in the list", () -> members.get().code() == ResponseCode.SUCCESS);
         ConsumerConnection listed = BodyCodec.decode(members.get().body(), ConsumerConnection.class);
         assertEquals(client.clientId(), listed.connectionSet().iterator().next().clientId());
         assertEquals(Set.of("a", "b"), listed.subscriptionTable().get("orders").tagsSet());
 
         client.close();
-        BrokerGroup.until("the consumer to go", () -> members.get().code() == ResponseCode.CONSUMER_NOT_ONLINE);
+        Waits.until("the consumer to go", () -> members.get().code() == ResponseCode.CONSUMER_NOT_ONLINE);
     }
 
     @Test
     void producerBehindALoadBalancer_isAskedByAnotherBrokerGroup() throws Exception {
-        b.createTopic("payments", 1, "");
+        RootClient.createTopic(b, "payments", 1, "");
         GrpcClient client = atFollower();
         GrpcClient.Telemetry telemetry = client.telemetry(client.producerSettings("payments").toBuilder()
                 .setAccessPoint(LOAD_BALANCER)
                 .build());
         assertEquals(Statuses.OK, telemetry.next().getStatus());
-        BrokerGroup.until(
+        Waits.until(
                 "the producer at the other broker group",
                 () -> client.heartbeat().equals(Statuses.OK)
                         && producers(b, "payments").contains(client.clientId() + " JAVA"));
@@ -274,7 +284,7 @@ final class GrpcFrontIT {
                     + WireClient.property("PGROUP", "payments")
                     + WireClient.property("UNIQ_KEY", "half-1");
             WireClient.ok(crashing.ask(
-                    b.brokers.address(0),
+                    b.address(0),
                     WireClient.send("payments", 0, "half", properties)
                             .with("a", "payments")
                             .with("f", SysFlag.TRANSACTION_PREPARED)));
@@ -283,13 +293,13 @@ final class GrpcFrontIT {
         assertEquals("half-1", asked.getSystemProperties().getMessageId());
 
         assertEquals(Statuses.OK, client.terminate());
-        BrokerGroup.until(
+        Waits.until(
                 "the producer to go there too", () -> producers(b, "payments").isEmpty());
     }
 
     @Test
     void badSettings_getAnErrorWithValuesThatLetTheSdkStart() throws Exception {
-        GrpcClient client = a.client(0);
+        GrpcClient client = GrpcClient.of(a, 0);
         GrpcClient.Telemetry telemetry = client.telemetry(client.consumerSettings("no good", "orders", "*"));
         assertStatus(Code.ILLEGAL_CONSUMER_GROUP, "no good", telemetry.next().getStatus());
         telemetry.write(Settings.getDefaultInstance());
@@ -308,7 +318,8 @@ final class GrpcFrontIT {
 
     @Test
     void liteTopicsAndPulls_areRefusedWithTheReason() {
-        MessagingServiceGrpc.MessagingServiceBlockingStub stub = a.client(0).stub();
+        MessagingServiceGrpc.MessagingServiceBlockingStub stub =
+                GrpcClient.of(a, 0).stub();
         assertStatus(
                 Code.NOT_IMPLEMENTED,
                 "lite topics",
@@ -330,7 +341,7 @@ final class GrpcFrontIT {
         assertStatus(
                 Code.CLIENT_ID_REQUIRED,
                 "x-mq-client-id",
-                a.client(0).header("x-mq-client-id", null).heartbeat());
+                GrpcClient.of(a, 0).header("x-mq-client-id", null).heartbeat());
         MethodDescriptor<HeartbeatRequest, HeartbeatResponse> heartbeat = MessagingServiceGrpc.getHeartbeatMethod();
         MethodDescriptor.Marshaller<byte[]> raw = new MethodDescriptor.Marshaller<>() {
             @Override
@@ -344,7 +355,7 @@ final class GrpcFrontIT {
             }
         };
         HeartbeatResponse response = ClientCalls.blockingUnaryCall(
-                a.client(0).channel(),
+                GrpcClient.of(a, 0).channel(),
                 heartbeat.toBuilder(raw, heartbeat.getResponseMarshaller()).build(),
                 CallOptions.DEFAULT,
                 new byte[] {-1, -1, -1});
@@ -353,10 +364,10 @@ final class GrpcFrontIT {
 
     @Test
     void tls_isServedOnTheSamePort_withTheCertificateOfTheRemotingPort() throws Exception {
-        try (GrpcClient client = new GrpcClient(TestPorts.OWN_HOST, a.grpcPort(0), GrpcClient.trustingTls())) {
+        try (GrpcClient client = new GrpcClient(TestPorts.OWN_HOST, GrpcGroups.port(a, 0), GrpcClient.trustingTls())) {
             assertEquals(Statuses.OK, client.heartbeat());
         }
-        assertEquals(certificateAt(a.brokers.broker(0).port()), certificateAt(a.grpcPort(0)));
+        assertEquals(certificateAt(a.broker(0).port()), certificateAt(GrpcGroups.port(a, 0)));
     }
 
     private static Certificate certificateAt(int port) throws Exception {
@@ -369,13 +380,13 @@ final class GrpcFrontIT {
 
     @Test
     void statusAndMetrics_showThePort() throws Exception {
-        GrpcClient client = a.client(2);
+        GrpcClient client = GrpcClient.of(a, 2);
         assertEquals(Statuses.OK, client.heartbeat());
         assertEquals(
-                TestPorts.OWN_HOST + ":" + a.grpcPort(2),
-                a.brokers.broker(2).status().grpcAddress());
-        URI metrics = URI.create(
-                "http://" + TestPorts.OWN_HOST + ":" + a.brokers.broker(2).metricsPort() + "/metrics");
+                TestPorts.OWN_HOST + ":" + GrpcGroups.port(a, 2),
+                a.broker(2).status().grpcAddress());
+        URI metrics =
+                URI.create("http://" + TestPorts.OWN_HOST + ":" + a.broker(2).metricsPort() + "/metrics");
         String text = HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
@@ -395,57 +406,57 @@ final class GrpcFrontIT {
     @Order(Order.DEFAULT + 1)
     void leaderCrash_changesNoRoute_andCallsReachTheNewLeader() throws Exception {
         GrpcClient client = atFollower();
-        BrokerGroup.until(
-                "the whole route", () -> queues(client.route("orders")).equals(ordersWithAllMembers()));
-        int leader = a.brokers.leader();
-        WITHOUT_GRPC.add(leader);
-        a.brokers.crash(leader);
+        Waits.until("the whole route", () -> queues(client.route("orders")).equals(ordersWithAllMembers()));
+        int leader = a.leader();
+        a.node(leader).crash();
         assertEquals(ordersWithAllMembers(), queues(client.route("orders")));
-        BrokerGroup.until(
+        Waits.until(
                 "a topic from the new leader",
                 () -> client.route("after-crash").getStatus().equals(Statuses.OK));
         assertEquals(ordersWithAllMembers(), queues(client.route("orders")));
+        WITHOUT_GRPC.add(leader);
     }
 
     @Test
     @Order(Order.DEFAULT + 2)
     void plannedStop_endsStreams_andNoRouteSendsClientsToTheStoppedBrokerGroup() throws Exception {
-        GrpcClient client = b.client(0);
+        GrpcClient client = GrpcClient.of(b, 0);
         GrpcClient.Telemetry telemetry = client.telemetry(client.producerSettings("orders"));
         assertEquals(Statuses.OK, telemetry.next().getStatus());
-        b.brokers.stop(0);
+        b.node(0).stop();
         assertEquals(io.grpc.Status.Code.OK, telemetry.end().getCode());
         GrpcClient other = atFollower();
-        BrokerGroup.until("a route without the stopped node", () -> queues(other.route("orders")).stream()
-                .noneMatch(queue -> queue.contains("" + b.grpcPort(0))));
+        Waits.until("a route without the stopped node", () -> queues(other.route("orders")).stream()
+                .noneMatch(queue -> queue.contains("" + GrpcGroups.port(b, 0))));
     }
 
     @Test
     @Order(Order.DEFAULT + 3)
     void memberWithoutGrpcAndRemovedMember_leaveTheRoute() throws Exception {
         for (int node : WITHOUT_GRPC) {
-            a.brokers.start(node);
+            a.node(node).start();
         }
-        int leader = a.brokers.leader();
+        int leader = a.leader();
         List<Integer> serving = IntStream.range(0, 3)
                 .filter(node -> !WITHOUT_GRPC.contains(node))
                 .boxed()
                 .toList();
         int removed = serving.get(serving.get(0) == leader ? 1 : 0);
         int kept = serving.get(serving.get(0) == leader ? 0 : 1);
-        GrpcClient atRemoved = a.client(removed);
-        GrpcClient atKept = a.client(kept);
-        String both = "broker-a/0" + serving.stream().map(a::grpcPort).toList();
-        BrokerGroup.until("a route without the member", () -> queues(atRemoved.route("orders"))
+        GrpcClient atRemoved = GrpcClient.of(a, removed);
+        GrpcClient atKept = GrpcClient.of(a, kept);
+        String both = "broker-a/0"
+                + serving.stream().map(node -> GrpcGroups.port(a, node)).toList();
+        Waits.until("a route without the member", () -> queues(atRemoved.route("orders"))
                 .contains(both));
 
         GrpcClient.Telemetry telemetry = atRemoved.telemetry(atRemoved.producerSettings("orders"));
         Command remove = Command.request(TriadCode.REMOVE_MEMBER).with(TriadCode.MemberField.ID, "n" + removed);
-        BrokerGroup.until(
+        Waits.until(
                 "the removal",
-                () -> cluster.ask(a.brokers.address(kept), remove.copy()).code() == ResponseCode.SUCCESS);
+                () -> RootClient.ask(a.address(kept), remove.copy()).code() == ResponseCode.SUCCESS);
         assertEquals(io.grpc.Status.Code.UNAVAILABLE, telemetry.end().getCode());
-        BrokerGroup.until("a route without the removed member", () -> queues(atKept.route("orders"))
-                .contains("broker-a/0" + List.of(a.grpcPort(kept))));
+        Waits.until("a route without the removed member", () -> queues(atKept.route("orders"))
+                .contains("broker-a/0" + List.of(GrpcGroups.port(a, kept))));
     }
 }

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.TriadCode;
@@ -35,15 +38,15 @@ final class GrpcLeaseIT {
     private static final int MAX_LEASES = 16_384;
     private static final int MAX_RECEIVES = 1024;
 
-    private static GrpcCluster cluster;
-    private static BrokerGroup brokers;
+    private static TestCluster cluster;
+    private static TestGroup brokers;
 
     private String topic;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        cluster = new GrpcCluster(root, 3, Map.of());
-        brokers = cluster.brokers();
+        cluster = GrpcGroups.cluster(root, 3, Map.of());
+        brokers = cluster.group(0);
     }
 
     @AfterAll
@@ -53,22 +56,18 @@ final class GrpcLeaseIT {
 
     @BeforeEach
     void createTopic(TestInfo test) throws Exception {
-        for (int node = 0; node < 3; node++) {
-            if (!brokers.isRunning(node)) {
-                brokers.start(node);
-            }
-        }
+        brokers.start();
         brokers.settled();
         topic = test.getTestMethod().orElseThrow().getName();
-        cluster.createTopic(topic, 4);
+        RootClient.createTopic(cluster, topic, 4);
     }
 
     private GrpcConsumer consumerAt(int node) {
-        return new GrpcConsumer(cluster.client(node), "G", topic);
+        return new GrpcConsumer(GrpcClient.of(cluster.group(0), node), "G", topic);
     }
 
     private void send(String body) throws Exception {
-        cluster.group(0).admin(WireClient.send(topic, 0, body, ""));
+        RootClient.execute(cluster.group(0), WireClient.send(topic, 0, body, ""));
     }
 
     private static Message hold(GrpcConsumer consumer) throws Exception {
@@ -97,7 +96,7 @@ final class GrpcLeaseIT {
         send("held");
         Message held = hold(holder);
 
-        brokers.crash(brokers.leader());
+        brokers.node(brokers.leader()).crash();
 
         assertEquals(List.of("marker", "marker"), outlastLeases(consumerAt(follower)));
         assertEquals(Code.OK, holder.ack(held));
@@ -112,7 +111,7 @@ final class GrpcLeaseIT {
         send("held");
         Message held = hold(holder);
 
-        cluster.group(0).admin(Command.request(TriadCode.TRANSFER_LEADER));
+        RootClient.execute(cluster.group(0), Command.request(TriadCode.TRANSFER_LEADER));
         brokers.settled();
 
         assertEquals(List.of("marker", "marker"), outlastLeases(consumerAt(leader)));
@@ -127,10 +126,10 @@ final class GrpcLeaseIT {
         send("held");
         Message held = holder.await(1, holder.push()).get(0);
 
-        brokers.crash(leader);
+        brokers.node(leader).crash();
         brokers.leader();
 
-        BrokerGroup.until("the acknowledgement", () -> reconnected.ack(held) == Code.OK);
+        Waits.until("the acknowledgement", () -> reconnected.ack(held) == Code.OK);
         assertEquals(Code.INVALID_RECEIPT_HANDLE, reconnected.retryAfter(held, 0));
     }
 
@@ -168,11 +167,10 @@ final class GrpcLeaseIT {
         consumer.client.heartbeat();
         consumer.receive(consumer.push());
 
-        brokers.stop(follower);
+        brokers.node(follower).stop();
 
         assertEquals(
-                List.of(),
-                poll.get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS).ok());
+                List.of(), poll.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS).ok());
     }
 
     @Test
@@ -184,7 +182,7 @@ final class GrpcLeaseIT {
         }
 
         var first = (GrpcConsumer.Received) CompletableFuture.anyOf(polls.toArray(CompletableFuture<?>[]::new))
-                .get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                .get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
         assertEquals(Code.TOO_MANY_REQUESTS, first.status().getCode());
         assertTrue(
@@ -193,7 +191,7 @@ final class GrpcLeaseIT {
         GrpcConsumer other = consumerAt(brokers.leader());
         assertEquals(List.of(), other.receive(other.push()).ok());
         polls.forEach(poll -> poll.cancel(false));
-        BrokerGroup.until(
+        Waits.until(
                 "room for a receive",
                 () -> greedy.receive(greedy.push()).status().getCode() == Code.OK);
     }
@@ -217,10 +215,10 @@ final class GrpcLeaseIT {
 
         assertEquals(
                 Code.TOO_MANY_REQUESTS, greedy.receive(greedy.simple()).status().getCode());
-        BrokerGroup.until(
+        Waits.until(
                 "the condition",
                 () ->
-                        NodeStatus.fromJson(cluster.ask(leader, Command.request(TriadCode.NODE_STATUS))
+                        NodeStatus.fromJson(RootClient.ask(leader, Command.request(TriadCode.NODE_STATUS))
                                         .body())
                                 .conditions()
                                 .stream()
@@ -231,7 +229,7 @@ final class GrpcLeaseIT {
         assertEquals(
                 Code.OK, consumerAt(brokers.follower()).ack(handles).getStatus().getCode());
 
-        BrokerGroup.until(
+        Waits.until(
                 "room for more leases",
                 () -> !greedy.receive(greedy.simple()).messages().isEmpty());
     }

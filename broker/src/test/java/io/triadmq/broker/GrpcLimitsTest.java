@@ -22,6 +22,7 @@ import io.grpc.ClientCall;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.grpc.base.Call;
 import io.triadmq.broker.grpc.base.Statuses;
 import io.triadmq.broker.grpc.server.CallLimits;
@@ -83,7 +84,7 @@ final class GrpcLimitsTest {
     }
 
     private void awaitOpenCalls(int calls) throws Exception {
-        BrokerGroup.until(calls + " open calls", () -> node.server.openCalls() == calls);
+        Waits.until(calls + " open calls", () -> node.server.openCalls() == calls);
     }
 
     @Test
@@ -100,7 +101,7 @@ final class GrpcLimitsTest {
         assertOverloaded("this node has 5 open gRPC calls", second, 1);
         first.close();
         awaitOpenCalls(2);
-        BrokerGroup.until("the cancellation", cancelled::isCancelled);
+        Waits.until("the cancellation", cancelled::isCancelled);
         assertNotNull(open(second, 1));
     }
 
@@ -122,7 +123,7 @@ final class GrpcLimitsTest {
             receive.sendMessage(ReceiveMessageRequest.getDefaultInstance());
             receive.halfClose();
             int expected = started;
-            BrokerGroup.until("the receive", () -> node.receives.get() + refused.get() == expected);
+            Waits.until("the receive", () -> node.receives.get() + refused.get() == expected);
         }
 
         assertEquals(5, node.receives.get());
@@ -171,7 +172,7 @@ final class GrpcLimitsTest {
                 .addEntries(SendResultEntry.newBuilder().setMessageId("x".repeat(20 * KIB * KIB)))
                 .build();
         CompletableFuture<Outcome<SendMessageResponse>> answer = node.next().answer();
-        BrokerGroup.until("the server to wait for the answer", () -> answer.getNumberOfDependents() > 0);
+        Waits.until("the server to wait for the answer", () -> answer.getNumberOfDependents() > 0);
         answer.complete(Outcome.done(huge));
         assertOverloaded("unread responses", client, 1);
         assertTrue(parked.isBehind());
@@ -179,7 +180,7 @@ final class GrpcLimitsTest {
         parked.whenCaughtUp(() -> caughtUp.complete(parked.isOpen() && !parked.isBehind()));
         assertFalse(caughtUp.isDone());
         unread.cancel("the test is over", null);
-        assertTrue(caughtUp.get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        assertTrue(caughtUp.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         awaitOpenCalls(1);
         assertNotNull(open(client, 1));
     }
@@ -202,6 +203,6 @@ final class GrpcLimitsTest {
         arrival.answer().complete(STORED);
         assertEquals(
                 Statuses.OK,
-                response.get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS).getStatus());
+                response.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS).getStatus());
     }
 }

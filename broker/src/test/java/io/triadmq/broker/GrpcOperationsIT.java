@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ConsumeStats;
 import io.triadmq.protocol.catalog.TrashParts;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Retry topics, deletions and pauses under gRPC consumers. Each test has a consumer group that reads two topics. */
 @Tag("system")
 final class GrpcOperationsIT {
-    private static GrpcCluster cluster;
+    private static TestCluster cluster;
 
     private String group;
     private GrpcConsumer orders;
@@ -37,7 +39,7 @@ final class GrpcOperationsIT {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        cluster = new GrpcCluster(root, 1, Map.of());
+        cluster = GrpcGroups.cluster(root, 1, Map.of());
     }
 
     @AfterAll
@@ -48,23 +50,24 @@ final class GrpcOperationsIT {
     @BeforeEach
     void createTopics(TestInfo test) throws Exception {
         group = test.getTestMethod().orElseThrow().getName();
-        cluster.createTopic(group + "Orders", 1);
-        cluster.createTopic(group + "Refunds", 1);
-        orders = new GrpcConsumer(cluster.client(0), group, group + "Orders");
-        refunds = new GrpcConsumer(cluster.client(0), group, group + "Refunds");
+        RootClient.createTopic(cluster, group + "Orders", 1);
+        RootClient.createTopic(cluster, group + "Refunds", 1);
+        orders = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), group, group + "Orders");
+        refunds = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), group, group + "Refunds");
     }
 
     private void resend(String topic, String... bodies) throws Exception {
         for (String body : bodies) {
-            cluster.group(0)
-                    .admin(WireClient.send(
-                            "%RETRY%" + group, 0, body, WireClient.property("RETRY_TOPIC", group + topic)));
+            RootClient.execute(
+                    cluster.group(0),
+                    WireClient.send("%RETRY%" + group, 0, body, WireClient.property("RETRY_TOPIC", group + topic)));
         }
     }
 
     private void configureGroup(String json) throws Exception {
-        cluster.group(0)
-                .admin(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
                         .withBody(("{\"groupName\":\"" + group + "\"," + json + "}").getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -78,19 +81,23 @@ final class GrpcOperationsIT {
 
     private CompletableFuture<GrpcConsumer.Received> waitingReceive() throws Exception {
         var waiting = orders.start(orders.push().setLongPollingTimeout(GrpcConsumer.millis(5_000)));
-        BrokerGroup.until("the long poll", () -> {
+        Waits.until("the long poll", () -> {
             Command info = Command.request(RequestCode.POLLING_INFO)
                     .with("consumerGroup", group)
                     .with("topic", group + "Orders");
             return waiting.isDone()
-                    || cluster.ask(cluster.brokers().address(0), info).fields().requiredInt("pollingNum") == 1;
+                    || RootClient.ask(cluster.group(0).address(0), info)
+                                    .fields()
+                                    .requiredInt("pollingNum")
+                            == 1;
         });
         return waiting;
     }
 
     private void deleteOrders() throws Exception {
-        cluster.group(0)
-                .admin(Command.request(RequestCode.DELETE_TOPIC_IN_BROKER).with("topic", group + "Orders"));
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(RequestCode.DELETE_TOPIC_IN_BROKER).with("topic", group + "Orders"));
     }
 
     @Test
@@ -142,7 +149,7 @@ final class GrpcOperationsIT {
     @Test
     void staleHandleOfARetry_doesNotFailTheOtherEntriesOfAnAck() throws Exception {
         resend("Orders", "retry");
-        cluster.group(0).admin(WireClient.send(group + "Orders", 0, "plain", ""));
+        RootClient.execute(cluster.group(0), WireClient.send(group + "Orders", 0, "plain", ""));
         List<Message> both = orders.await(2, orders.simple());
         int retry = GrpcConsumer.bodies(both).indexOf("retry");
         orders.retryAfter(both.get(retry), 0);
@@ -159,12 +166,12 @@ final class GrpcOperationsIT {
     @Test
     void deletionUnderAWaitingReceive_writesFewEntries() throws Exception {
         var waiting = waitingReceive();
-        long before = cluster.brokers().broker(0).status().committedIndex();
+        long before = cluster.group(0).broker(0).status().committedIndex();
 
         deleteOrders();
 
         assertEquals(List.of(), waiting.get(60, TimeUnit.SECONDS).messages());
-        long entries = cluster.brokers().broker(0).status().committedIndex() - before;
+        long entries = cluster.group(0).broker(0).status().committedIndex() - before;
         assertTrue(entries < 10, entries + " entries");
         assertEquals(
                 Code.TOPIC_NOT_FOUND, orders.receive(orders.push()).status().getCode());
@@ -173,21 +180,22 @@ final class GrpcOperationsIT {
     @Test
     void undeletedTopic_hasItsNewNameInOldMessages() throws Exception {
         expect(orders);
-        cluster.group(0).admin(WireClient.send(group + "Orders", 0, "o1", ""));
+        RootClient.execute(cluster.group(0), WireClient.send(group + "Orders", 0, "o1", ""));
         deleteOrders();
         Command list = Command.request(ClusterCode.LIST_TRASH).with("name", group + "Orders");
         long id = BodyCodec.decode(
-                        cluster.ask(cluster.brokers().address(0), list).body(), TrashParts.class)
+                        RootClient.ask(cluster.group(0).address(0), list).body(), TrashParts.class)
                 .parts()
                 .get(0)
                 .id();
-        cluster.group(0)
-                .admin(Command.request(ClusterCode.UNDELETE)
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(ClusterCode.UNDELETE)
                         .with("name", group + "Orders")
                         .with("id", id)
                         .with("as", group + "Old"));
 
-        GrpcConsumer old = new GrpcConsumer(cluster.client(0), group, group + "Old");
+        GrpcConsumer old = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), group, group + "Old");
         Message message = expect(old, "o1").get(0);
 
         assertEquals(group + "Old", message.getTopic().getName());
@@ -198,20 +206,19 @@ final class GrpcOperationsIT {
     void deletedTopic_isNotCreatedByARouteQuery() throws Exception {
         deleteOrders();
 
-        BrokerGroup.until(
+        Waits.until(
                 "the end of the route",
                 () -> orders.client.route(group + "Orders").getStatus().getCode() == Code.TOPIC_NOT_FOUND);
 
-        cluster.createTopic(group + "Orders", 3);
-        BrokerGroup.until(
-                "the new route", () -> orders.client.route(group + "Orders").getMessageQueuesCount() == 3);
+        RootClient.createTopic(cluster, group + "Orders", 3);
+        Waits.until("the new route", () -> orders.client.route(group + "Orders").getMessageQueuesCount() == 3);
     }
 
     @Test
     void pause_holdsForAReceiveThatAlreadyWaits() throws Exception {
         var waiting = waitingReceive();
         configureGroup("\"consumeEnable\":false");
-        cluster.group(0).admin(WireClient.send(group + "Orders", 0, "o1", ""));
+        RootClient.execute(cluster.group(0), WireClient.send(group + "Orders", 0, "o1", ""));
 
         assertEquals(
                 List.of(), GrpcConsumer.bodies(waiting.get(60, TimeUnit.SECONDS).messages()));
@@ -219,7 +226,7 @@ final class GrpcOperationsIT {
 
     @Test
     void readerOfAnotherGroupsDeadLetters_getsItsRetries() throws Exception {
-        cluster.group(0).admin(WireClient.send("%DLQ%other", 0, "letter", ""));
+        RootClient.execute(cluster.group(0), WireClient.send("%DLQ%other", 0, "letter", ""));
         GrpcConsumer reader = new GrpcConsumer(orders.client, group, "%DLQ%other");
         expect(reader, "letter");
         expect(orders);
@@ -237,8 +244,9 @@ final class GrpcOperationsIT {
         assertEquals(Code.OK, orders.ack(expect(orders, "o1").get(0)));
         expect(orders);
 
-        cluster.group(0)
-                .admin(Command.request(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET)
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET)
                         .with("group", group)
                         .with("topic", "%RETRY%" + group)
                         .with("timestamp", 0)
@@ -249,18 +257,19 @@ final class GrpcOperationsIT {
 
     @Test
     void deletedConsumerGroup_isNotRevivedByALongPollOrALateCommit() throws Exception {
-        cluster.group(0).admin(WireClient.send(group + "Orders", 0, "consumed", ""));
+        RootClient.execute(cluster.group(0), WireClient.send(group + "Orders", 0, "consumed", ""));
         assertEquals(Code.OK, orders.ack(orders.await(1, orders.simple()).get(0)));
         var waiting = waitingReceive();
 
-        cluster.group(0)
-                .admin(Command.request(RequestCode.DELETE_SUBSCRIPTIONGROUP)
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(RequestCode.DELETE_SUBSCRIPTIONGROUP)
                         .with("groupName", group)
                         .with("cleanOffset", "true"));
 
         assertEquals(List.of(), GrpcConsumer.bodies(waiting.get().messages()));
-        String node = cluster.brokers().address(0);
-        cluster.ask(
+        String node = cluster.group(0).address(0);
+        RootClient.ask(
                 node,
                 Command.request(RequestCode.UPDATE_CONSUMER_OFFSET)
                         .with("consumerGroup", group)
@@ -268,8 +277,8 @@ final class GrpcOperationsIT {
                         .with("queueId", 0)
                         .with("commitOffset", 1)
                         .with(OffsetField.SAVED_BY, "gone"));
-        Command stats =
-                cluster.ask(node, Command.request(RequestCode.GET_CONSUME_STATS).with("consumerGroup", group));
+        Command stats = RootClient.ask(
+                node, Command.request(RequestCode.GET_CONSUME_STATS).with("consumerGroup", group));
         assertEquals(
                 Map.of(), BodyCodec.decode(stats.body(), ConsumeStats.class).offsetTable());
     }

@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.GrpcConfig;
 import io.triadmq.broker.config.NetworkConfig;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.grpc.base.Statuses;
 import io.triadmq.protocol.transport.TlsAcceptor;
 import io.triadmq.testing.TestPorts;
@@ -87,7 +88,7 @@ final class GrpcPortIT {
             try (Broker broker = start(asDefaultPort(config))) {
                 assertEquals(0, broker.grpcPort());
                 assertNull(broker.status().grpcAddress());
-                BrokerGroup.until("the condition", () -> broker.status().conditions().stream()
+                Waits.until("the condition", () -> broker.status().conditions().stream()
                         .anyMatch(condition -> condition.kind().equals("grpc-port-taken") && !condition.fails()));
             }
         }
@@ -100,7 +101,7 @@ final class GrpcPortIT {
                 GrpcClient tls = new GrpcClient(TestPorts.OWN_HOST, broker.grpcPort(), GrpcClient.trustingTls());
                 GrpcClient plain =
                         new GrpcClient(TestPorts.OWN_HOST, broker.grpcPort(), InsecureChannelCredentials.create())) {
-            BrokerGroup.until("a route", () -> tls.route("orders").getStatus().equals(Statuses.OK));
+            Waits.until("a route", () -> tls.route("orders").getStatus().equals(Statuses.OK));
             assertEquals(
                     tls.accessPoint(),
                     tls.route("orders").getMessageQueues(0).getBroker().getEndpoints());

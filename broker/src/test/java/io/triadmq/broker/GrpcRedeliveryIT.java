@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
+import io.triadmq.broker.fixture.TestCluster;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.message.PropertyName;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which leased messages come again, and what the broker reports about them. */
 @Tag("system")
 final class GrpcRedeliveryIT {
-    private static GrpcCluster cluster;
+    private static TestCluster cluster;
 
     /** Of the topic and of the consumer group. */
     private String name;
@@ -36,7 +37,7 @@ final class GrpcRedeliveryIT {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        cluster = new GrpcCluster(root, 1, Map.of());
+        cluster = GrpcGroups.cluster(root, 1, Map.of());
     }
 
     @AfterAll
@@ -47,12 +48,12 @@ final class GrpcRedeliveryIT {
     @BeforeEach
     void createTopic(TestInfo test) throws Exception {
         name = test.getTestMethod().orElseThrow().getName();
-        cluster.createTopic(name, 2);
+        RootClient.createTopic(cluster, name, 2);
         consumer = connect();
     }
 
     private GrpcConsumer connect() {
-        return new GrpcConsumer(cluster.client(0), name, name);
+        return new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), name, name);
     }
 
     private void orderly(int retries) throws Exception {
@@ -65,16 +66,18 @@ final class GrpcRedeliveryIT {
     }
 
     private void putGroup(String json) throws Exception {
-        cluster.group(0)
-                .admin(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
                         .withBody(json.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** A body's first letter is its message group. */
     private void send(int queue, String... bodies) throws Exception {
         for (String body : bodies) {
-            cluster.group(0)
-                    .admin(WireClient.send(
+            RootClient.execute(
+                    cluster.group(0),
+                    WireClient.send(
                             name, queue, body, WireClient.property(PropertyName.SHARDING_KEY, body.substring(0, 1))));
         }
     }
@@ -136,7 +139,7 @@ final class GrpcRedeliveryIT {
 
         assertEquals(List.of("a1", "b0"), bodies(rest));
         assertEquals(1, attemptOf(rest.get(0)));
-        GrpcConsumer dead = new GrpcConsumer(cluster.client(0), "reader", "%DLQ%" + name);
+        GrpcConsumer dead = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), "reader", "%DLQ%" + name);
         assertEquals(List.of("a0"), bodies(dead.await(1, dead.simple())));
     }
 
@@ -154,7 +157,7 @@ final class GrpcRedeliveryIT {
         Message second = next().get(0);
         assertEquals(List.of("a1"), bodies(List.of(second)));
         assertEquals(1, attemptOf(second));
-        GrpcConsumer dead = new GrpcConsumer(cluster.client(0), "reader", "%DLQ%" + name);
+        GrpcConsumer dead = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), "reader", "%DLQ%" + name);
         assertEquals(List.of("a0"), bodies(dead.await(1, dead.simple())));
     }
 
@@ -218,7 +221,7 @@ final class GrpcRedeliveryIT {
         try (WireClient wire = new WireClient()) {
             for (int round = 0; round < 20; round++) {
                 IntStream.range(0, 500)
-                        .mapToObj(i -> wire.call(cluster.brokers().address(0), WireClient.send(name, 0, "bad", "")))
+                        .mapToObj(i -> wire.call(cluster.group(0).address(0), WireClient.send(name, 0, "bad", "")))
                         .toList()
                         .forEach(answer -> WireClient.ok(answer.join()));
             }

@@ -22,6 +22,8 @@ import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.UA;
 import com.google.protobuf.ByteString;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import java.io.IOException;
@@ -53,13 +55,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class GrpcSdkFormsIT {
     private static final String LARGE = "x".repeat((4 << 20) - 100);
 
-    private GrpcCluster cluster;
+    private TestCluster cluster;
 
     @BeforeAll
     void start(@TempDir Path root) throws Exception {
-        cluster = new GrpcCluster(root, 3, GrpcCluster.SECURE);
-        cluster.addGroup(1, GrpcCluster.SECURE);
-        cluster.createTopic("Both", 1);
+        cluster = GrpcGroups.cluster(root, 3, RootClient.SECURE);
+        GrpcGroups.add(cluster, 1, RootClient.SECURE);
+        RootClient.createTopic(cluster, "Both", 1);
     }
 
     @AfterAll
@@ -72,7 +74,7 @@ final class GrpcSdkFormsIT {
     }
 
     private GrpcClient client(String language, int node) {
-        return cluster.client(node, GrpcCluster.ROOT).header("x-mq-language", language);
+        return GrpcClient.of(cluster.group(0), node, RootClient.ROOT).header("x-mq-language", language);
     }
 
     private static List<Endpoints> endpoints(GrpcClient client, String topic) {
@@ -107,7 +109,7 @@ final class GrpcSdkFormsIT {
 
     @Test
     void cpp_signsWithARegion_sendsZlibAsGzip_andGets40401WhenNothingIsLeft() throws Exception {
-        cluster.group(0).createTopic("Cpp", 1, "");
+        RootClient.createTopic(cluster.group(0), "Cpp", 1, "");
         GrpcClient cpp = client("CPP");
         cpp.header("authorization", cpp.header("authorization").replace("=root", "=root/cn-hangzhou/RocketMQ"));
         sendOk(cpp, zlib("Cpp", "text"));
@@ -127,7 +129,7 @@ final class GrpcSdkFormsIT {
     @ParameterizedTest
     @ValueSource(strings = {"DOTNET", "PYTHON"})
     void producerWithoutAStream_getsAnEndpointThatItTakesForNew_andThenItsChecks(String language) throws Exception {
-        cluster.group(1).createTopic(language, 1, "");
+        RootClient.createTopic(cluster.group(1), language, 1, "");
         GrpcClient producer = client(language);
         List<Endpoints> first = endpoints(producer, "Both");
         heartbeat(producer, ClientType.PRODUCER, "");
@@ -144,20 +146,21 @@ final class GrpcSdkFormsIT {
 
     @Test
     void consumerWithoutAStream_isListed_andKeepsItsEndpoint() throws Exception {
-        int leader = cluster.brokers().leader();
+        int leader = cluster.group(0).leader();
         GrpcClient consumer = client("DOTNET", leader);
         List<Endpoints> first = endpoints(consumer, "Both");
         heartbeat(consumer, ClientType.SIMPLE_CONSUMER, "listed");
 
-        Command list = cluster.group(0)
-                .admin(Command.request(RequestCode.GET_CONSUMER_CONNECTION_LIST).with("consumerGroup", "listed"));
+        Command list = RootClient.execute(
+                cluster.group(0),
+                Command.request(RequestCode.GET_CONSUMER_CONNECTION_LIST).with("consumerGroup", "listed"));
         assertTrue(new String(list.body(), StandardCharsets.UTF_8).contains(consumer.clientId()));
         assertEquals(first, endpoints(consumer, "Both"));
     }
 
     @Test
     void rustHalfMessage_isRefusedUntilAProducerCanBeAsked() throws Exception {
-        cluster.group(1).createTopic("Halves", 1, "");
+        RootClient.createTopic(cluster.group(1), "Halves", 1, "");
         Status refusal = GrpcSends.send(client("RUST"), half("Halves", "m", 1)).getStatus();
         assertCode(Code.PRECONDITION_FAILED, refusal);
 
@@ -184,7 +187,7 @@ final class GrpcSdkFormsIT {
 
     @Test
     void largeBody_comesAsGzip_exceptForRust() throws Exception {
-        cluster.group(0).createTopic("Large", 1, "");
+        RootClient.createTopic(cluster.group(0), "Large", 1, "");
         sendOk(client("CPP"), zlib("Large", LARGE));
 
         for (String language : List.of("DOTNET", "GO")) {
@@ -217,9 +220,9 @@ final class GrpcSdkFormsIT {
 
     @Test
     void refusedSettings_letAnOldPythonConsumerStart_inOrder() throws Exception {
-        cluster.group(0).createUser("guest");
+        RootClient.createUser(cluster.group(0), "guest");
         for (var expected : Map.of("5.0.6", Code.OK, "5.1.2", Code.UNAUTHORIZED).entrySet()) {
-            GrpcClient python = cluster.client(0, "guest").header("x-mq-language", "PYTHON");
+            GrpcClient python = GrpcClient.of(cluster.group(0), 0, "guest").header("x-mq-language", "PYTHON");
             TelemetryCommand answer = python.telemetry(python.consumerSettings("closed", "Both", "*").toBuilder()
                             .setUserAgent(
                                     UA.newBuilder().setLanguage(Language.PYTHON).setVersion(expected.getKey()))
@@ -235,8 +238,8 @@ final class GrpcSdkFormsIT {
     @Test
     @Tag("long")
     void acknowledgementsThroughAnotherNode_doNotFillTheClientsLimit() throws Exception {
-        cluster.group(0).createTopic("Fast", 1, "");
-        int leader = cluster.brokers().leader();
+        RootClient.createTopic(cluster.group(0), "Fast", 1, "");
+        int leader = cluster.group(0).leader();
         GrpcConsumer receiving = new GrpcConsumer(client("RUST", leader), "fast", "Fast");
         GrpcConsumer acknowledging = new GrpcConsumer(client("RUST", (leader + 1) % 3), "fast", "Fast");
         Set<String> ids = new HashSet<>();
@@ -258,12 +261,12 @@ final class GrpcSdkFormsIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void goRoute_leavesOutAStoppedNode_butItsAssignmentStaysTheSame() throws Exception {
-        int leader = cluster.brokers().leader();
+        int leader = cluster.group(0).leader();
         GrpcConsumer go = new GrpcConsumer(client("GO", leader), "go", "Both");
         var assignment = go.assignment();
-        cluster.brokers().stop((leader + 1) % 3);
+        cluster.group(0).node((leader + 1) % 3).stop();
 
-        BrokerGroup.until(
+        Waits.until(
                 "a route with 2 nodes",
                 () -> endpoints(go.client, "Both").get(0).getAddressesCount() == 2);
         assertEquals(assignment, go.assignment());

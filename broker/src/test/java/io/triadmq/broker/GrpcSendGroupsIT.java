@@ -18,6 +18,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.KVTable;
@@ -54,7 +56,7 @@ final class GrpcSendGroupsIT {
     /** With 2 queues in each broker group, these message groups belong to the queues 0 and 1 of broker-a, then of broker-b. */
     private static final List<String> KEYS = List.of("d", "e", "f", "g");
 
-    private GrpcCluster cluster;
+    private TestCluster cluster;
     private GrpcClient atA;
     private GrpcClient atB;
 
@@ -62,14 +64,14 @@ final class GrpcSendGroupsIT {
     void start(@TempDir Path root) throws Exception {
         Map<String, String> withoutHalves = new HashMap<>(SETTINGS);
         withoutHalves.put("rejectTransactionMessage", "true");
-        cluster = new GrpcCluster(root, 1, withoutHalves);
-        cluster.addGroup(1, SETTINGS);
+        cluster = GrpcGroups.cluster(root, 1, withoutHalves);
+        GrpcGroups.add(cluster, 1, SETTINGS);
     }
 
     @BeforeEach
     void connect() {
-        atA = cluster.group(0).client(0);
-        atB = cluster.group(1).client(0);
+        atA = GrpcClient.of(cluster.group(0), 0);
+        atB = GrpcClient.of(cluster.group(1), 0);
     }
 
     @AfterAll
@@ -92,7 +94,7 @@ final class GrpcSendGroupsIT {
 
     @Test
     void message_staysInTheBrokerGroupThatReceivedIt() throws Exception {
-        cluster.createTopic("Near", 2);
+        RootClient.createTopic(cluster, "Near", 2);
         for (int i = 0; i < 5; i++) {
             sendOk(atA, message("Near", "a"));
             sendOk(atB, message("Near", "b"));
@@ -104,7 +106,7 @@ final class GrpcSendGroupsIT {
 
     @Test
     void producerBehindOneAddress_reachesAllBrokerGroups() throws Exception {
-        cluster.createTopic("Spread", 2);
+        RootClient.createTopic(cluster, "Spread", 2);
         behindOneAddress(atA, "Spread");
         for (int i = 0; i < 40; i++) {
             sendOk(atA, message("Spread", "m"));
@@ -116,8 +118,8 @@ final class GrpcSendGroupsIT {
 
     @Test
     void retryAtAnotherBrokerGroup_isStoredOnce() throws Exception {
-        cluster.group(0).createTopic("Once", 2, "+dedup.uniqKey=10m");
-        cluster.group(1).createTopic("Once", 2, "+dedup.uniqKey=10m");
+        RootClient.createTopic(cluster.group(0), "Once", 2, "+dedup.uniqKey=10m");
+        RootClient.createTopic(cluster.group(1), "Once", 2, "+dedup.uniqKey=10m");
         for (int i = 0; i < 20; i++) {
             String id = "id-" + i;
             Message message = message("Once", id, fields -> fields.setMessageId(id));
@@ -130,7 +132,7 @@ final class GrpcSendGroupsIT {
 
     @Test
     void topicOfAnotherBrokerGroup_takesRecallsTransactionsAndChecks() throws Exception {
-        cluster.group(1).createTopic("Far", 2, "");
+        RootClient.createTopic(cluster.group(1), "Far", 2, "");
         GrpcClient.Telemetry stream = behindOneAddress(atA, "Far");
 
         String handle = sendOk(atA, delayed("Far", "never", 600_000)).getRecallHandle();
@@ -146,7 +148,7 @@ final class GrpcSendGroupsIT {
 
     @Test
     void restrictionOfABrokerGroup_holdsForSendsFromAnotherOne() throws Exception {
-        cluster.group(0).createTopic("NoHalves", 2, "");
+        RootClient.createTopic(cluster.group(0), "NoHalves", 2, "");
 
         assertEquals(Code.FORBIDDEN, codeOf(atA, half("NoHalves", "h", 1)));
         assertEquals(Code.FORBIDDEN, codeOf(atB, half("NoHalves", "h", 1)));
@@ -155,9 +157,9 @@ final class GrpcSendGroupsIT {
 
     @Test
     void orderedTopic_usesTheQueuesOfItsEntry() throws Exception {
-        cluster.createTopic("Entry", 2);
-        WireClient.ok(cluster.ask(
-                cluster.nameServerAddress(),
+        RootClient.createTopic(cluster, "Entry", 2);
+        WireClient.ok(RootClient.ask(
+                cluster.nameServers(),
                 Command.request(RequestCode.PUT_KV_CONFIG)
                         .with("namespace", "ORDER_TOPIC_CONFIG")
                         .with("key", "Entry")
@@ -171,9 +173,9 @@ final class GrpcSendGroupsIT {
 
     @Test
     void messageGroups_followALayoutChange_withoutAFailedSend() throws Exception {
-        cluster.group(0).createTopic("Growing", 1, "");
+        RootClient.createTopic(cluster.group(0), "Growing", 1, "");
         KEYS.forEach(key -> sendOk(atB, fifo("Growing", key)));
-        try (Admin admin = new Admin(cluster.nameServerAddress(), Duration.ofMinutes(1))) {
+        try (Admin admin = new Admin(cluster.nameServers(), Duration.ofMinutes(1))) {
             CompletableFuture<?> change = CompletableFuture.runAsync(
                     () -> admin.layouts().change("Growing", Map.of("broker-a", 2, "broker-b", 2), Duration.ofHours(1)));
             while (!change.isDone()) {
@@ -190,47 +192,48 @@ final class GrpcSendGroupsIT {
     @Test
     @Order(Integer.MAX_VALUE - 1)
     void drainedBrokerGroup_passesItsSendsOn() throws Exception {
-        cluster.createTopic("Moving", 2);
-        cluster.group(1).createTopic("Stuck", 2, "");
+        RootClient.createTopic(cluster, "Moving", 2);
+        RootClient.createTopic(cluster.group(1), "Stuck", 2, "");
         drain(false);
         try {
-            BrokerGroup.until("a stored message", () -> codeOf(atB, message("Moving", "m")) == Code.OK);
+            Waits.until("a stored message", () -> codeOf(atB, message("Moving", "m")) == Code.OK);
 
             assertEquals(List.of("m"), bodies(stored(0, "Moving")));
             assertEquals(List.of(), stored(1, "Moving"));
             assertEquals(Code.FORBIDDEN, codeOf(atA, message("Stuck", "m")));
         } finally {
             drain(true);
-            BrokerGroup.until("the end of the drain", () -> codeOf(atA, message("Stuck", "m")) == Code.OK);
+            Waits.until("the end of the drain", () -> codeOf(atA, message("Stuck", "m")) == Code.OK);
         }
     }
 
     private void drain(boolean undo) throws Exception {
-        cluster.group(1)
-                .admin(Command.request(TriadCode.DRAIN_GROUP).withBody(new DrainOrder(undo, 0, List.of()).toJson()));
+        RootClient.execute(
+                cluster.group(1),
+                Command.request(TriadCode.DRAIN_GROUP).withBody(new DrainOrder(undo, 0, List.of()).toJson()));
     }
 
     @Test
     @Order(Integer.MAX_VALUE)
     void messageGroups_keepTheirQueuesWhileABrokerGroupIsDown() throws Exception {
-        cluster.createTopic("Stable", 2);
-        cluster.createTopic("Unseen", 2);
+        RootClient.createTopic(cluster, "Stable", 2);
+        RootClient.createTopic(cluster, "Unseen", 2);
         KEYS.forEach(key -> sendOk(atA, fifo("Stable", key)));
         KEYS.forEach(key -> sendOk(atB, fifo("Stable", key)));
         assertEquals(List.of("d", "d", "e", "e"), bodies(stored(0, "Stable")));
         assertEquals(List.of("f", "f", "g", "g"), bodies(stored(1, "Stable")));
-        BrokerGroup.until("broker-b among the expected broker groups", () -> {
-            Command expected = cluster.ask(cluster.nameServerAddress(), Command.request(TriadCode.EXPECTED_GROUPS));
+        Waits.until("broker-b among the expected broker groups", () -> {
+            Command expected = RootClient.ask(cluster.nameServers(), Command.request(TriadCode.EXPECTED_GROUPS));
             return BodyCodec.decode(expected.body(), KVTable.class).table().containsKey("broker-b");
         });
 
-        cluster.group(1).brokers.crash(0);
-        BrokerGroup.until(
+        cluster.group(1).node(0).crash();
+        Waits.until(
                 "routes without broker-b",
                 () -> atA.route("Stable").getMessageQueuesCount() == 2
                         && atA.route("Unseen").getMessageQueuesCount() == 2);
 
-        BrokerGroup.until(
+        Waits.until(
                 "the refusal of a key of broker-b", () -> codeOf(atA, fifo("Unseen", "f")) == Code.HA_NOT_AVAILABLE);
         sendOk(atA, message("Unseen", "without a message group"));
         sendOk(atA, fifo("Unseen", "e"));

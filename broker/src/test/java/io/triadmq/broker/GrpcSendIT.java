@@ -3,8 +3,6 @@ package io.triadmq.broker;
 import static apache.rocketmq.v2.TransactionResolution.COMMIT;
 import static apache.rocketmq.v2.TransactionResolution.ROLLBACK;
 import static apache.rocketmq.v2.TransactionResolution.TRANSACTION_RESOLUTION_UNSPECIFIED;
-import static io.triadmq.broker.GrpcCluster.ROOT;
-import static io.triadmq.broker.GrpcCluster.allow;
 import static io.triadmq.broker.GrpcSends.assertCode;
 import static io.triadmq.broker.GrpcSends.at;
 import static io.triadmq.broker.GrpcSends.bodies;
@@ -19,6 +17,8 @@ import static io.triadmq.broker.GrpcSends.nextCheck;
 import static io.triadmq.broker.GrpcSends.recall;
 import static io.triadmq.broker.GrpcSends.send;
 import static io.triadmq.broker.GrpcSends.sendOk;
+import static io.triadmq.broker.RootClient.ROOT;
+import static io.triadmq.broker.RootClient.allow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,6 +30,8 @@ import apache.rocketmq.v2.RecoverOrphanedTransactionCommand;
 import apache.rocketmq.v2.SendMessageResponse;
 import apache.rocketmq.v2.SendResultEntry;
 import com.google.protobuf.ByteString;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.Quota;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
@@ -60,25 +62,25 @@ final class GrpcSendIT {
     private static final int MAX_BODY = 256 * 1024;
     private static final int HOUR_SECONDS = 3_600;
 
-    private GrpcCluster cluster;
+    private TestCluster cluster;
     private GrpcClient leader;
     private GrpcClient follower;
 
     @BeforeAll
     void start(@TempDir Path root) throws Exception {
-        Map<String, String> settings = new HashMap<>(GrpcCluster.SECURE);
+        Map<String, String> settings = new HashMap<>(RootClient.SECURE);
         settings.put("maxMessageSize", Integer.toString(MAX_BODY));
         settings.put("syncFlushTimeout", "60000");
         settings.put("transactionCheckInterval", "1000");
         settings.put("transactionCheckMax", "1000");
-        cluster = new GrpcCluster(root, 3, settings);
+        cluster = GrpcGroups.cluster(root, 3, settings);
     }
 
     @BeforeEach
     void connect() throws Exception {
-        cluster.brokers().settled();
-        leader = cluster.client(cluster.brokers().leader(), ROOT);
-        follower = cluster.client(cluster.brokers().follower(), ROOT);
+        cluster.group(0).settled();
+        leader = GrpcClient.of(cluster.group(0), cluster.group(0).leader(), ROOT);
+        follower = GrpcClient.of(cluster.group(0), cluster.group(0).follower(), ROOT);
     }
 
     @AfterAll
@@ -92,7 +94,7 @@ final class GrpcSendIT {
 
     @Test
     void message_reachesRemotingConsumerWithIdKeysPropertiesAndBody() throws Exception {
-        cluster.createTopic("Plain", 1);
+        RootClient.createTopic(cluster, "Plain", 1);
         Message sent = message("Plain", "Grüße", fields -> fields.setTag("paid")
                         .addKeys("order-1")
                         .addKeys("user-2")
@@ -121,7 +123,7 @@ final class GrpcSendIT {
 
     @Test
     void bodiesLabelledGzip_areReadableForRemotingConsumers() throws Exception {
-        cluster.createTopic("Packed", 1);
+        RootClient.createTopic(cluster, "Packed", 1);
         String text = "compress me ".repeat(500);
         byte[] plain = text.getBytes(StandardCharsets.UTF_8);
         Message zlib = encoded(BodyCompression.ZLIB.compress(plain));
@@ -155,7 +157,7 @@ final class GrpcSendIT {
 
     @Test
     void severalMessages_areStoredTogetherOrNotAtAll() throws Exception {
-        cluster.createTopic("Several", 4);
+        RootClient.createTopic(cluster, "Several", 4);
         Message[] three = {message("Several", "a"), message("Several", "b"), message("Several", "c")};
         Message large = message("Several", "x".repeat(MAX_BODY / 2));
 
@@ -178,7 +180,7 @@ final class GrpcSendIT {
 
     @Test
     void refusals_haveTheSameCodeOnLeaderAndFollower() throws Exception {
-        cluster.group(0).createTopic("OnlyFifo", 1, "+message.type=FIFO");
+        RootClient.createTopic(cluster.group(0), "OnlyFifo", 1, "+message.type=FIFO");
         for (GrpcClient client : List.of(leader, follower)) {
             assertEquals(Code.TOPIC_NOT_FOUND, codeOf(client, message("Missing", "m")));
             assertEquals(Code.TOPIC_NOT_FOUND, codeOf(client, fifo("Missing", "g")));
@@ -192,7 +194,7 @@ final class GrpcSendIT {
 
     @Test
     void messageGroup_goesToTheQueueOfItsShardingKeyFromEveryNode() throws Exception {
-        cluster.createTopic("Ordered", 4);
+        RootClient.createTopic(cluster, "Ordered", 4);
         for (int i = 0; i < 8; i++) {
             String group = "account-" + i;
             sendOk(leader, message("Ordered", "1", fields -> fields.setMessageGroup(group)
@@ -211,7 +213,7 @@ final class GrpcSendIT {
 
     @Test
     void priority_choosesTheQueue() throws Exception {
-        cluster.group(0).createTopic("Urgent", 3, "+message.type=PRIORITY");
+        RootClient.createTopic(cluster.group(0), "Urgent", 3, "+message.type=PRIORITY");
         for (int priority : new int[] {9, 1, 0}) {
             sendOk(follower, message("Urgent", "p" + priority, fields -> fields.setPriority(priority)));
         }
@@ -223,14 +225,14 @@ final class GrpcSendIT {
 
     @Test
     void delayedMessage_isDeliveredUnlessRecalled() throws Exception {
-        cluster.createTopic("Later", 1);
+        RootClient.createTopic(cluster, "Later", 1);
         Message never = delayed("Later", "never", 600_000);
         String handle = sendOk(leader, never).getRecallHandle();
         String tooLate = sendOk(follower, delayed("Later", "soon", 300)).getRecallHandle();
 
         Command pull = WireClient.pull("reader", "Later", 0, 0, 1_000);
-        String address = cluster.brokers().address(cluster.brokers().leader());
-        BrokerGroup.until("the delivery", () -> !WireClient.bodies(cluster.ask(address, pull))
+        String address = cluster.group(0).address(cluster.group(0).leader());
+        Waits.until("the delivery", () -> !WireClient.bodies(RootClient.ask(address, pull))
                 .isEmpty());
         assertEquals(List.of("soon"), bodies(stored("Later", 1)));
 
@@ -244,7 +246,7 @@ final class GrpcSendIT {
 
     @Test
     void transaction_endsOnAnyNodeAndKeepsItsFirstResolution() throws Exception {
-        cluster.createTopic("Paid", 1);
+        RootClient.createTopic(cluster, "Paid", 1);
         String kept = sendOk(leader, half("Paid", "kept", HOUR_SECONDS)).getTransactionId();
         String dropped = sendOk(follower, half("Paid", "dropped", HOUR_SECONDS)).getTransactionId();
 
@@ -265,7 +267,7 @@ final class GrpcSendIT {
 
     @Test
     void check_reachesAProducerOnAFollowerThatOnlySentTheHalfMessage() throws Exception {
-        cluster.createTopic("Open", 1);
+        RootClient.createTopic(cluster, "Open", 1);
         GrpcClient.Telemetry stream = follower.telemetry(follower.producerSettings());
         stream.next();
         Message sent = half("Open", "open", 1).toBuilder()
@@ -286,7 +288,7 @@ final class GrpcSendIT {
 
     @Test
     void check_reachesAnotherProducerWhoseSettingsNameTheTopic() throws Exception {
-        cluster.createTopic("Orphan", 1);
+        RootClient.createTopic(cluster, "Orphan", 1);
         String id = sendOk(follower, half("Orphan", "orphan", 1)).getTransactionId();
         follower.terminate();
 
@@ -298,17 +300,18 @@ final class GrpcSendIT {
 
     @Test
     void user_needsPubOnTheTopicThatTheMessageReallyHas() throws Exception {
-        cluster.createTopic("Mine", 1);
-        cluster.createTopic("Theirs", 1);
-        cluster.createUser("ann", allow("Topic:Mine", "Pub"));
-        GrpcClient ann = cluster.client(cluster.brokers().follower(), "ann");
+        RootClient.createTopic(cluster, "Mine", 1);
+        RootClient.createTopic(cluster, "Theirs", 1);
+        RootClient.createUser(cluster, "ann", allow("Topic:Mine", "Pub"));
+        GrpcClient ann = GrpcClient.of(cluster.group(0), cluster.group(0).follower(), "ann");
         String handle = sendOk(leader, delayed("Theirs", "d", 600_000)).getRecallHandle();
         // A remoting producer whose producer group has the name of Ann's topic.
         Command halfOfOthers = WireClient.send(
                         "Theirs", 0, "h", WireClient.property("CHECK_IMMUNITY_TIME_IN_SECONDS", "3600"))
                 .with("a", "Mine")
                 .with("f", SysFlag.TRANSACTION_PREPARED);
-        String foreign = cluster.group(0).admin(halfOfOthers).fields().get("queueOffset") + "@broker-a";
+        String foreign =
+                RootClient.execute(cluster.group(0), halfOfOthers).fields().get("queueOffset") + "@broker-a";
 
         assertEquals(Code.UNAUTHORIZED, codeOf(ann, message("Theirs", "m")));
         assertEquals(Code.BAD_REQUEST, codeOf(ann, message("Mine", "m"), message("Theirs", "m")));
@@ -325,12 +328,13 @@ final class GrpcSendIT {
 
     @Test
     void quotaOfTheUser_alsoHoldsBehindAFollower() throws Exception {
-        cluster.createTopic("Metered", 1);
-        cluster.createUser("bob", allow("Topic:Metered", "Pub"));
-        cluster.group(0)
-                .admin(Command.request(TriadCode.PUT_QUOTA)
+        RootClient.createTopic(cluster, "Metered", 1);
+        RootClient.createUser(cluster, "bob", allow("Topic:Metered", "Pub"));
+        RootClient.execute(
+                cluster.group(0),
+                Command.request(TriadCode.PUT_QUOTA)
                         .withBody(Quota.ofUser("bob").withSendBytes(1).toJson()));
-        GrpcClient bob = cluster.client(cluster.brokers().follower(), "bob");
+        GrpcClient bob = GrpcClient.of(cluster.group(0), cluster.group(0).follower(), "bob");
 
         sendOk(bob, message("Metered", "x".repeat(10_000)));
 
@@ -340,35 +344,35 @@ final class GrpcSendIT {
 
     @Test
     void closedTopic_refusesSendsUntilItIsOpened() throws Exception {
-        cluster.createTopic("Closed", 2);
+        RootClient.createTopic(cluster, "Closed", 2);
         Message plain = message("Closed", "m");
 
         writes(RequestCode.WIPE_WRITE_PERM_OF_BROKER);
-        BrokerGroup.until("the refusal", () -> codeOf(follower, plain) == Code.FORBIDDEN);
+        Waits.until("the refusal", () -> codeOf(follower, plain) == Code.FORBIDDEN);
         assertEquals(Code.FORBIDDEN, codeOf(follower, fifo("Closed", "g")));
 
         writes(RequestCode.ADD_WRITE_PERM_OF_BROKER);
-        BrokerGroup.until("a stored message", () -> codeOf(follower, plain) == Code.OK);
+        Waits.until("a stored message", () -> codeOf(follower, plain) == Code.OK);
     }
 
     private void writes(int code) {
         WireClient.ok(
-                cluster.ask(cluster.nameServerAddress(), Command.request(code).with("topic", "Closed")));
+                RootClient.ask(cluster.nameServers(), Command.request(code).with("topic", "Closed")));
     }
 
     @Test
     void retry_isStoredOnceAcrossALeaderChange() throws Exception {
-        cluster.group(0).createTopic("Once", 8, "+dedup.uniqKey=10m");
+        RootClient.createTopic(cluster.group(0), "Once", 8, "+dedup.uniqKey=10m");
         Message plain = message("Once", "plain");
         Message half = half("Once", "half", HOUR_SECONDS);
         SendResultEntry first = sendOk(leader, plain);
         String transaction = sendOk(leader, half).getTransactionId();
 
-        int old = cluster.brokers().leader();
-        GrpcClient survivor = cluster.client(cluster.brokers().follower(), ROOT);
-        cluster.brokers().crash(old);
+        int old = cluster.group(0).leader();
+        GrpcClient survivor = GrpcClient.of(cluster.group(0), cluster.group(0).follower(), ROOT);
+        cluster.group(0).node(old).crash();
         try {
-            BrokerGroup.until("an answer to the retry", () -> codeOf(survivor, plain) == Code.OK);
+            Waits.until("an answer to the retry", () -> codeOf(survivor, plain) == Code.OK);
 
             assertEquals(first, sendOk(survivor, plain));
             assertEquals(transaction, sendOk(survivor, half).getTransactionId());
@@ -377,8 +381,8 @@ final class GrpcSendIT {
                     List.of("half", "plain"),
                     bodies(stored("Once", 8)).stream().sorted().toList());
         } finally {
-            cluster.brokers().start(old);
-            cluster.group(0).awaitServing();
+            cluster.group(0).node(old).start();
+            RootClient.awaitServing(cluster.group(0));
         }
     }
 }

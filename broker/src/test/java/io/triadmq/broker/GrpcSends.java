@@ -20,6 +20,8 @@ import apache.rocketmq.v2.TransactionResolution;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.message.StoredMessage;
 import java.nio.charset.StandardCharsets;
@@ -123,8 +125,8 @@ final class GrpcSends {
     }
 
     /** What a remoting consumer gets from the topic's queues in one broker group, queue by queue. */
-    static List<StoredMessage> stored(GrpcCluster cluster, int group, String topic, int queues) throws Exception {
-        BrokerGroup brokers = cluster.group(group).brokers;
+    static List<StoredMessage> stored(TestCluster cluster, int group, String topic, int queues) throws Exception {
+        TestGroup brokers = cluster.group(group);
         List<StoredMessage> all = new ArrayList<>();
         for (int queue = 0; queue < queues; queue++) {
             int first = all.size();
@@ -132,7 +134,8 @@ final class GrpcSends {
             do {
                 // An order barrier would hold an ordinary consumer group.
                 Command pull = WireClient.pull("TOOLS_CONSUMER", topic, queue, all.size() - first, 0);
-                records = cluster.ask(brokers.address(brokers.leader()), pull).body();
+                records =
+                        RootClient.ask(brokers.address(brokers.leader()), pull).body();
             } while (records != null && all.addAll(StoredMessage.decodeAll(records)));
         }
         return all;

@@ -1,11 +1,11 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.GrpcCluster.ROOT;
-import static io.triadmq.broker.GrpcCluster.allow;
 import static io.triadmq.broker.GrpcConsumer.bodies;
 import static io.triadmq.broker.GrpcSends.assertCode;
 import static io.triadmq.broker.GrpcSends.message;
 import static io.triadmq.broker.GrpcSends.sendOk;
+import static io.triadmq.broker.RootClient.ROOT;
+import static io.triadmq.broker.RootClient.allow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +18,8 @@ import apache.rocketmq.v2.RecoverOrphanedTransactionCommand;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.TransactionResolution;
 import apache.rocketmq.v2.UA;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ConsumerConnection;
 import io.triadmq.protocol.body.LockBatchRequest;
@@ -45,16 +47,16 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("system")
 final class GrpcSettingsIT {
-    private static GrpcCluster cluster;
+    private static TestCluster cluster;
     private static int follower;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        Map<String, String> settings = new HashMap<>(GrpcCluster.SECURE);
+        Map<String, String> settings = new HashMap<>(RootClient.SECURE);
         settings.put("messageDelayLevel", "1h");
         settings.put("transactionCheckInterval", "1000");
-        cluster = new GrpcCluster(root, 3, settings);
-        follower = cluster.brokers().follower();
+        cluster = GrpcGroups.cluster(root, 3, settings);
+        follower = cluster.group(0).follower();
     }
 
     @AfterAll
@@ -63,7 +65,7 @@ final class GrpcSettingsIT {
     }
 
     private static GrpcClient in(String namespace) {
-        return cluster.client(follower, ROOT).header("x-mq-namespace", namespace);
+        return GrpcClient.of(cluster.group(0), follower, ROOT).header("x-mq-namespace", namespace);
     }
 
     private static Message in(String namespace, Message message) {
@@ -74,7 +76,7 @@ final class GrpcSettingsIT {
 
     private static void createTopics(String... topics) throws Exception {
         for (String topic : topics) {
-            cluster.group(0).createTopic(topic, 1, "");
+            RootClient.createTopic(cluster.group(0), topic, 1, "");
         }
     }
 
@@ -83,7 +85,7 @@ final class GrpcSettingsIT {
     }
 
     private static Command ask(Command request) {
-        return cluster.ask(cluster.brokers().address(follower), request);
+        return RootClient.ask(cluster.group(0).address(follower), request);
     }
 
     private static Command putGroup(String json) {
@@ -97,7 +99,7 @@ final class GrpcSettingsIT {
     }
 
     private static boolean warns(int node, String kind, String text) {
-        return cluster.brokers().broker(node).status().conditions().stream()
+        return cluster.group(0).broker(node).status().conditions().stream()
                 .anyMatch(each -> each.kind().equals(kind) && each.problem().contains(text));
     }
 
@@ -127,8 +129,8 @@ final class GrpcSettingsIT {
     @Test
     void rights_areCheckedOnTheNameWithItsNamespace() throws Exception {
         createTopics("test%pay");
-        cluster.group(0).createUser("tester", allow("Topic:test%*", "Pub"), allow("Topic:pay", "Pub"));
-        GrpcClient tester = cluster.client(follower, "tester");
+        RootClient.createUser(cluster.group(0), "tester", allow("Topic:test%*", "Pub"), allow("Topic:pay", "Pub"));
+        GrpcClient tester = GrpcClient.of(cluster.group(0), follower, "tester");
 
         assertEquals(Code.UNAUTHORIZED, GrpcSends.codeOf(tester, in("prod", message("pay", "x"))));
         sendOk(tester, in("test", message("pay", "x")));
@@ -159,25 +161,25 @@ final class GrpcSettingsIT {
     @Order(Integer.MAX_VALUE) // A switch ends the Telemetry streams.
     void ignoredNamespaces_raiseAWarning_andTheSwitchReachesEveryBrokerGroup() throws Exception {
         createTopics("old", "prod%old");
-        BrokerGroup.until("feature level 4", () -> {
+        Waits.until("feature level 4", () -> {
             Command answer = separate("false,checked");
             assertTrue(answer.code() == ResponseCode.SUCCESS || answer.remark().contains("level"), answer.remark());
             return answer.code() == ResponseCode.SUCCESS;
         });
         String added;
         try {
-            added = cluster.addGroup(1, GrpcCluster.SECURE).brokers.address(0);
+            added = GrpcGroups.add(cluster, 1, RootClient.SECURE).address(0);
             awaitSetting(added, false);
-            awaitSetting(cluster.brokers().address(follower), false);
+            awaitSetting(cluster.group(0).address(follower), false);
             sendOk(in("prod"), message("old", "before"));
-            BrokerGroup.until("the warning", () -> warns(follower, "grpc-namespaces-ignored", "prod"));
+            Waits.until("the warning", () -> warns(follower, "grpc-namespaces-ignored", "prod"));
             assertTrue(separate("true").remark().contains("1 no-consumer in old"));
             assertTrue(separate("yes").remark().contains("expected true or false"));
         } finally {
             WireClient.ok(separate("true,checked"));
         }
         awaitSetting(added, true);
-        BrokerGroup.until("the end of the warning", () -> !warns(follower, "grpc-namespaces-ignored", ""));
+        Waits.until("the end of the warning", () -> !warns(follower, "grpc-namespaces-ignored", ""));
         sendOk(in("prod"), message("old", "after"));
 
         assertEquals(List.of("before"), stored("old"));
@@ -190,8 +192,8 @@ final class GrpcSettingsIT {
     }
 
     private static void awaitSetting(String address, boolean value) throws Exception {
-        BrokerGroup.until("the setting at " + address, () -> new String(
-                        cluster.ask(address, Command.request(RequestCode.GET_BROKER_CONFIG))
+        Waits.until("the setting at " + address, () -> new String(
+                        RootClient.ask(address, Command.request(RequestCode.GET_BROKER_CONFIG))
                                 .body(),
                         StandardCharsets.UTF_8)
                 .contains("separateGrpcNamespaces=" + value));
@@ -225,7 +227,7 @@ final class GrpcSettingsIT {
                 .with("offset", failed.position())
                 .with("delayLevel", 0)));
 
-        BrokerGroup.until(
+        Waits.until(
                 "the retry, an hour before the delay level",
                 () -> ask(WireClient.pull("hasty", "%RETRY%hasty", 0, 0, 0)).code() == ResponseCode.SUCCESS);
     }
@@ -233,16 +235,16 @@ final class GrpcSettingsIT {
     @Test
     void settingWithoutEffect_isNamedInAWarning_untilItIsRemoved() throws Exception {
         WireClient.ok(putGroup("{'groupName':'odd','attributes':{'+priority.factor':'50'}}"));
-        cluster.group(0).createTopic("odd", 1, "+queue.type=BatchCQ");
-        int leader = cluster.brokers().leader();
-        BrokerGroup.until(
+        RootClient.createTopic(cluster.group(0), "odd", 1, "+queue.type=BatchCQ");
+        int leader = cluster.group(0).leader();
+        Waits.until(
                 "the warnings",
                 () -> warns(leader, "setting-ignored", "priority.factor=50")
                         && warns(leader, "setting-ignored", "queue.type=BatchCQ"));
 
         WireClient.ok(putGroup("{'groupName':'odd','attributes':{'-priority.factor':''}}"));
 
-        BrokerGroup.until("the end of the warning", () -> !warns(leader, "setting-ignored", "priority.factor"));
+        Waits.until("the end of the warning", () -> !warns(leader, "setting-ignored", "priority.factor"));
     }
 
     @Test
@@ -252,7 +254,7 @@ final class GrpcSettingsIT {
                 .setUserAgent(UA.newBuilder().setLanguage(Language.JAVA).setVersion("5.2.2"))
                 .build();
         assertCode(Code.OK, client.telemetry(settings).next().getStatus());
-        BrokerGroup.until("the member", () -> members().code() == ResponseCode.SUCCESS);
+        Waits.until("the member", () -> members().code() == ResponseCode.SUCCESS);
 
         Command info = runningInfo(client.clientId());
 
@@ -283,7 +285,7 @@ final class GrpcSettingsIT {
         WireClient.ok(putPauses("selfTimed", "15000"));
         createTopics("timed");
         cluster.group(0).awaitApplied();
-        int leader = cluster.brokers().leader();
+        int leader = cluster.group(0).leader();
         GrpcClient client = in("");
         client.telemetry(client.consumerSettings("selfTimed", "timed", "*").toBuilder()
                         .setClientType(ClientType.SIMPLE_CONSUMER)
@@ -302,7 +304,7 @@ final class GrpcSettingsIT {
                 .withBody(new LockBatchRequest("selfTimed", "orderly", Set.of(new MessageQueue("timed", "any", 0)))
                         .toJson())));
 
-        BrokerGroup.until(
+        Waits.until(
                 "the warnings",
                 () -> warns(follower, "setting-ignored", "simple gRPC consumers of selfTimed")
                         && warns(leader, "setting-ignored", "POP consumers of selfTimed")

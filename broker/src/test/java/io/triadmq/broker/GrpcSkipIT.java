@@ -1,13 +1,15 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.BrokerGroup.until;
 import static io.triadmq.broker.GrpcConsumer.bodies;
+import static io.triadmq.broker.fixture.Waits.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
@@ -37,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class GrpcSkipIT {
     private static final long AN_HOUR = 3_600_000;
 
-    private static GrpcCluster cluster;
+    private static TestCluster cluster;
     private static Admin admin;
     private static int metricsPort;
 
@@ -49,7 +51,7 @@ final class GrpcSkipIT {
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
         metricsPort = TestPorts.ownPort();
-        cluster = new GrpcCluster(
+        cluster = GrpcGroups.cluster(
                 root,
                 1,
                 Map.of(
@@ -59,7 +61,7 @@ final class GrpcSkipIT {
                         TestPorts.OWN_HOST,
                         "metricsPromExporterPort",
                         Integer.toString(metricsPort)));
-        admin = new Admin(cluster.nameServerAddress(), BrokerGroup.TIMEOUT);
+        admin = new Admin(cluster.nameServers(), Waits.TIMEOUT);
     }
 
     @AfterAll
@@ -71,15 +73,16 @@ final class GrpcSkipIT {
     @BeforeEach
     void createTopic(TestInfo test) throws Exception {
         name = test.getTestMethod().orElseThrow().getName();
-        cluster.createTopic(name, 1);
+        RootClient.createTopic(cluster, name, 1);
         admin.consumerGroups().put(new GroupSpec(name, true, true, 16, true));
-        consumer = new GrpcConsumer(cluster.client(0), name, name);
+        consumer = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), name, name);
     }
 
     private void send(String... bodies) throws Exception {
         for (String body : bodies) {
-            cluster.group(0)
-                    .admin(WireClient.send(
+            RootClient.execute(
+                    cluster.group(0),
+                    WireClient.send(
                             name, 0, body, WireClient.property(PropertyName.SHARDING_KEY, body.substring(0, 1))));
         }
     }
@@ -120,7 +123,7 @@ final class GrpcSkipIT {
     }
 
     private void awaitAdvice(String advice) throws Exception {
-        until(advice, () -> cluster.brokers().broker(0).status().conditions().stream()
+        until(advice, () -> cluster.group(0).broker(0).status().conditions().stream()
                 .anyMatch(condition -> condition.subject().startsWith(name)
                         && condition.advice().contains(advice)));
     }

@@ -1,8 +1,9 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.BrokerGroup.until;
+import static io.triadmq.broker.fixture.Waits.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestCluster;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogDelivery;
@@ -26,11 +27,11 @@ final class LargeCatalogIT {
 
     @Test
     void change_reachesEveryMember_andANewMemberGetsTheWholeCatalog(@TempDir Path root) throws Exception {
-        try (GrpcCluster cluster = new GrpcCluster(root, 1, Map.of());
+        try (TestCluster cluster = GrpcGroups.cluster(root, 1, Map.of());
                 WireClient wire = new WireClient()) {
-            cluster.addGroup(1, Map.of());
-            cluster.addGroup(1, Map.of());
-            String owner = cluster.group(0).brokers.address(0);
+            GrpcGroups.add(cluster, 1, Map.of());
+            GrpcGroups.add(cluster, 1, Map.of());
+            String owner = cluster.group(0).address(0);
             until("three members", () -> status(cluster, owner).members().size() == 3);
             long began = System.nanoTime();
             for (int from = 0; from < TOPICS; from += IN_FLIGHT) {
@@ -43,9 +44,8 @@ final class LargeCatalogIT {
 
             for (int round = 0; round < 5; round++) {
                 began = System.nanoTime();
-                Command answer = cluster.ask(
-                        cluster.group(2).brokers.address(0),
-                        creation("Last" + round).with(CatalogDelivery.AWAIT, "true"));
+                Command answer = RootClient.ask(
+                        cluster.group(2).address(0), creation("Last" + round).with(CatalogDelivery.AWAIT, "true"));
                 System.out.printf("a change is in all broker groups and routes after %d ms%n", millisSince(began));
                 assertEquals(
                         Set.of("broker-a", "broker-b", "broker-c"),
@@ -53,7 +53,7 @@ final class LargeCatalogIT {
             }
 
             began = System.nanoTime();
-            String newcomer = cluster.addGroup(1, Map.of()).brokers.address(0);
+            String newcomer = GrpcGroups.add(cluster, 1, Map.of()).address(0);
             until(
                     "the new member's copy",
                     () -> status(cluster, newcomer).members().size() == 4);
@@ -75,9 +75,9 @@ final class LargeCatalogIT {
                 .withBody(new TopicUpdate(parts, TopicUpdate.KeyOrder.IF_ORDERED, 0, false).toJson());
     }
 
-    private static CatalogStatus status(GrpcCluster cluster, String address) {
+    private static CatalogStatus status(TestCluster cluster, String address) {
         return BodyCodec.decode(
-                WireClient.ok(cluster.ask(address, Command.request(ClusterCode.CATALOG_STATUS)))
+                WireClient.ok(RootClient.ask(address, Command.request(ClusterCode.CATALOG_STATUS)))
                         .body(),
                 CatalogStatus.class);
     }

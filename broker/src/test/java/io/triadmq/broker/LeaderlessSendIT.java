@@ -3,11 +3,12 @@ package io.triadmq.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Message;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -20,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class LeaderlessSendIT {
     @Test
     void sendThatNobodyCouldExecute_isCertainlyNotStored(@TempDir Path root) throws Exception {
-        try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000))) {
-            String address = "127.0.0.1:" + nameServer.port();
-            try (BrokerGroup brokers = new BrokerGroup(root, 3, Map.of("namesrvAddr", address));
+        try (TestNameServer nameServer = new TestNameServer()) {
+            String address = nameServer.address();
+            try (TestGroup brokers = TestGroup.found(root, 3, Map.of("namesrvAddr", address));
                     Producer producer = Producer.builder("plain")
                             .nameServers(address)
                             .withoutIdempotence()
@@ -32,10 +33,10 @@ final class LeaderlessSendIT {
                 int last = brokers.follower();
                 for (int node = 0; node < 3; node++) {
                     if (node != last) {
-                        brokers.crash(node);
+                        brokers.node(node).crash();
                     }
                 }
-                BrokerGroup.until(
+                Waits.until(
                         "nobody leads",
                         () -> brokers.broker(last).leadership().current().leaderAddress() == null);
 

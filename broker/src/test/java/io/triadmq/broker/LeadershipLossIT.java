@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.body.MessageQueue;
 import io.triadmq.protocol.command.Command;
@@ -33,15 +35,15 @@ import org.junit.jupiter.api.io.TempDir;
 final class LeadershipLossIT {
     private static final String TOPIC = "T";
 
-    private BrokerGroup group;
+    private TestGroup group;
     private WireClient client;
 
     @BeforeEach
     void start(@TempDir Path root) throws Exception {
-        group = new BrokerGroup(root, 3, Map.of("syncFlushTimeout", "1000"));
+        group = TestGroup.found(root, 3, Map.of("syncFlushTimeout", "1000"));
         client = new WireClient();
         group.settled();
-        BrokerGroup.until("a stored message", () -> {
+        Waits.until("a stored message", () -> {
             try {
                 return client.ask(group.address(group.leader()), send(TOPIC, 0, "m0", ""))
                                 .code()
@@ -66,10 +68,10 @@ final class LeadershipLossIT {
         Map<String, CompletableFuture<Command>> asked = new LinkedHashMap<>();
         asked.put("parked pull", client.call(address, pull("G", TOPIC, 0, 1, 25_000)));
 
-        group.crash((leader + 1) % 3);
-        group.crash((leader + 2) % 3);
+        group.node((leader + 1) % 3).crash();
+        group.node((leader + 2) % 3).crash();
         askEverything(address, "while it still leads", asked);
-        BrokerGroup.until(
+        Waits.until(
                 "the step down",
                 () -> !group.broker(leader).leadership().current().leading());
         Command waited = client.ask(address, pull("G", TOPIC, 0, 1, 5_000));

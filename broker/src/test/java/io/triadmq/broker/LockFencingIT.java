@@ -5,6 +5,8 @@ import static io.triadmq.broker.WireClient.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.body.LockBatchResponse;
@@ -33,17 +35,17 @@ final class LockFencingIT {
     /** Covers the highest offset that the tests commit, because the broker refuses an offset beyond the queue's end. */
     private static final int MESSAGES = 9;
 
-    private BrokerGroup group;
+    private TestGroup group;
     private WireClient a;
     private WireClient b;
 
     @BeforeEach
     void start(@TempDir Path root) throws Exception {
-        group = new BrokerGroup(root, 3, Map.of());
+        group = TestGroup.found(root, 3, Map.of());
         a = new WireClient();
         b = new WireClient();
         group.settled();
-        BrokerGroup.until("the template topic", this::sends);
+        Waits.until("the template topic", this::sends);
         for (int i = 1; i < MESSAGES; i++) {
             a.sendOk(leader(), TOPIC, 0, "m");
         }
@@ -126,7 +128,7 @@ final class LockFencingIT {
         assertEquals(0, lock(b, "b"), "held by another");
         ok(a.ask(leader(), save(1).with(OffsetField.LOCK_EPOCH, first)));
 
-        group.crash(group.leader());
+        group.node(group.leader()).crash();
         group.settled();
 
         assertEquals(0, lock(b, "b"), "the new leader knows the lock");
@@ -175,7 +177,7 @@ final class LockFencingIT {
             ok(b.ask(leader(), lockRequest(RequestCode.UNLOCK_BATCH_MQ, clientId)));
         }
         ok(b.ask(leader(), save(2)));
-        group.crash(group.leader());
+        group.node(group.leader()).crash();
         group.settled();
 
         String follower = group.address(group.follower());
@@ -195,7 +197,7 @@ final class LockFencingIT {
         assertEquals(
                 ResponseCode.PULL_OFFSET_MOVED,
                 b.ask(follower, pullThatSaves(2)).code());
-        BrokerGroup.until("the owner's offset", () -> savedIs(2));
+        Waits.until("the owner's offset", () -> savedIs(2));
         assertEquals(
                 ResponseCode.PULL_OFFSET_MOVED,
                 a.ask(follower, pullThatSaves(9)).code());

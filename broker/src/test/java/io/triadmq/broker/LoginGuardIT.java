@@ -1,8 +1,11 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.BrokerGroup.until;
+import static io.triadmq.broker.fixture.Waits.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.RequestCode;
@@ -23,14 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class LoginGuardIT {
 
     private final WireClient wire = new WireClient();
-    private GrpcCluster cluster;
-    private GrpcCluster.Group a;
+    private TestCluster cluster;
+    private TestGroup a;
 
     @BeforeEach
     void start(@TempDir Path root) throws Exception {
-        cluster = new GrpcCluster(root, 1, GrpcCluster.SECURE);
+        cluster = GrpcGroups.cluster(root, 1, RootClient.SECURE);
         a = cluster.group(0);
-        a.createUser("alice", GrpcCluster.allow("Cluster:DefaultCluster", "Get"));
+        RootClient.createUser(a, "alice", RootClient.allow("Cluster:DefaultCluster", "Get"));
     }
 
     @AfterEach
@@ -39,42 +42,40 @@ final class LoginGuardIT {
         cluster.close();
     }
 
-    private Command logIn(GrpcCluster.Group group, int node) {
+    private Command logIn(TestGroup group, int node) {
         Command request = Command.request(RequestCode.GET_BROKER_CONFIG);
-        return wire.call(
-                        group.brokers.address(node),
-                        RequestSignature.sign(request, "alice", GrpcCluster.passwordOf("alice")))
+        return wire.call(group.address(node), RequestSignature.sign(request, "alice", RootClient.passwordOf("alice")))
                 .join();
     }
 
-    private void awaitLogin(GrpcCluster.Group group, int node) throws Exception {
-        Waiter.within(BrokerGroup.TIMEOUT)
+    private void awaitLogin(TestGroup group, int node) throws Exception {
+        Waiter.within(Waits.TIMEOUT)
                 .until(
                         () -> "a login, but got " + logIn(group, node) + " from "
-                                + group.brokers.broker(node).status(),
+                                + group.broker(node).status(),
                         () -> logIn(group, node).code() == ResponseCode.SUCCESS);
     }
 
     @Test
     void newBrokerGroup_servesTheClustersUsers_whileTheOwnerIsDown() throws Exception {
-        GrpcCluster.Group b = cluster.addGroup(1, GrpcCluster.SECURE);
+        TestGroup b = GrpcGroups.add(cluster, 1, RootClient.SECURE);
         awaitLogin(b, 0);
-        b.createTopic("Orders", 1, "");
-        a.brokers.stop(0);
+        RootClient.createTopic(b, "Orders", 1, "");
+        a.node(0).stop();
 
-        awaitLogin(cluster.addGroup(1, GrpcCluster.SECURE), 0);
+        awaitLogin(GrpcGroups.add(cluster, 1, RootClient.SECURE), 0);
     }
 
     @Test
     void nodeThatRestartsWithoutAMajorityAndWithoutTheOwner_servesLogins() throws Exception {
-        GrpcCluster.Group b = cluster.addGroup(3, GrpcCluster.SECURE);
-        b.createTopic("Orders", 1, "");
-        int last = b.brokers.follower();
+        TestGroup b = GrpcGroups.add(cluster, 3, RootClient.SECURE);
+        RootClient.createTopic(b, "Orders", 1, "");
+        int last = b.follower();
         awaitLogin(b, last);
-        a.brokers.stop(0);
-        Waiter.within(BrokerGroup.TIMEOUT).until("a crash without an entry in flight", () -> crashAll(b, last));
+        a.node(0).stop();
+        Waiter.within(Waits.TIMEOUT).until("a crash without an entry in flight", () -> crashAll(b, last));
 
-        b.brokers.start(last);
+        b.node(last).start();
 
         awaitLogin(b, last);
     }
@@ -83,42 +84,38 @@ final class LoginGuardIT {
      * Crashes all nodes, and returns whether the last one had applied its whole log. A leader writes entries of its own at any time. A
      * node with an uncommitted entry refuses logins until it has a leader, because that entry could revoke a right.
      */
-    private static boolean crashAll(GrpcCluster.Group group, int last) throws Exception {
-        BrokerGroup brokers = group.brokers;
-        for (int node = 0; node < 3; node++) {
-            if (!brokers.isRunning(node)) {
-                brokers.start(node);
-            }
-        }
+    private static boolean crashAll(TestGroup group, int last) throws Exception {
+        TestGroup brokers = group;
+        brokers.start();
         group.awaitApplied();
         int leader = brokers.leader();
         // A follower goes first, so that no election adds an entry.
         int first = (last + 1) % 3 == leader ? (last + 2) % 3 : (last + 1) % 3;
-        brokers.crash(first);
-        brokers.crash(3 - last - first);
+        brokers.node(first).crash();
+        brokers.node(3 - last - first).crash();
         until(
                 "the end of the leader's term",
                 () -> brokers.broker(last).status().leaderId() == null);
         NodeStatus status = brokers.broker(last).status();
-        brokers.crash(last);
+        brokers.node(last).crash();
         return status.appliedIndex() == status.lastIndex();
     }
 
     @Test
     void loginsWaitForCatalog_refusesOnlyBetweenARestartAndTheOwnersReturn() throws Exception {
-        Map<String, String> settings = new HashMap<>(GrpcCluster.SECURE);
+        Map<String, String> settings = new HashMap<>(RootClient.SECURE);
         settings.put("loginsWaitForCatalog", "true");
-        GrpcCluster.Group b = cluster.addGroup(1, settings);
-        b.createTopic("Orders", 1, "");
+        TestGroup b = GrpcGroups.add(cluster, 1, settings);
+        RootClient.createTopic(b, "Orders", 1, "");
         awaitLogin(b, 0);
-        a.brokers.stop(0);
+        a.node(0).stop();
         assertEquals(ResponseCode.SUCCESS, logIn(b, 0).code());
 
-        b.brokers.stop(0);
-        b.brokers.start(0);
+        b.node(0).stop();
+        b.node(0).start();
         until("the refusal", () -> String.valueOf(logIn(b, 0).remark()).contains("loginsWaitForCatalog=true"));
 
-        a.brokers.start(0);
+        a.node(0).start();
         awaitLogin(b, 0);
     }
 }

@@ -1,5 +1,7 @@
 package io.triadmq.broker;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -18,14 +20,14 @@ final class MachineNameIT {
 
     @Test
     void leader_leavesTheMachineOfAnotherLeader_whateverTheAddressesSay() throws Exception {
-        try (GrpcCluster cluster = new GrpcCluster(root, 3, MachineNameIT::on)) {
-            int crowded = cluster.brokers().leader();
+        try (TestCluster cluster = GrpcGroups.cluster(root, 3, MachineNameIT::on)) {
+            int crowded = cluster.group(0).leader();
 
-            cluster.addGroup(1, on(crowded));
+            GrpcGroups.add(cluster, 1, on(crowded));
 
-            BrokerGroup.until("a node on another machine leads", () -> IntStream.range(0, 3)
+            Waits.until("a node on another machine leads", () -> IntStream.range(0, 3)
                     .anyMatch(node -> node != crowded
-                            && cluster.brokers().broker(node).status().serving()));
+                            && cluster.group(0).broker(node).status().serving()));
         }
     }
 }

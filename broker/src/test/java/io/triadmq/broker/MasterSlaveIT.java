@@ -1,29 +1,24 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.BrokerGroup.until;
+import static io.triadmq.broker.fixture.Waits.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.ConfigException;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
-import io.triadmq.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,74 +28,36 @@ import org.junit.jupiter.api.io.TempDir;
 final class MasterSlaveIT {
     private static final String TOPIC = "orders";
 
-    private static NameServer nameServer;
-
     @TempDir
     Path root;
 
-    private final String group = "b" + Long.toHexString(System.nanoTime());
     private final WireClient wire = new WireClient();
-    private final Map<String, Map<String, String>> files = new HashMap<>();
-    private final Map<String, Broker> running = new HashMap<>();
+    private TestCluster cluster;
+    private TestGroup group;
 
-    @BeforeAll
-    static void startNameServer() throws IOException {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-    }
-
-    @AfterAll
-    static void stopNameServer() {
-        nameServer.close();
+    @BeforeEach
+    void startNameServer() throws IOException {
+        cluster = new TestCluster(root);
+        group = cluster.addEmpty("broker-a");
     }
 
     @AfterEach
     void stop() {
         wire.close();
-        running.values().forEach(Broker::kill);
+        cluster.close();
     }
 
-    /** Starts a node with its former keys and these. */
-    private Broker start(String node, String... keysAndValues) throws IOException {
-        if (!files.containsKey(node)) {
-            files.put(
-                    node,
-                    new HashMap<>(Map.of(
-                            "brokerName",
-                            group,
-                            "brokerClusterName",
-                            "of-" + group,
-                            "namesrvAddr",
-                            "127.0.0.1:" + nameServer.port(),
-                            "bindAddress",
-                            TestPorts.OWN_HOST,
-                            "listenPort",
-                            Integer.toString(TestPorts.ownPort()),
-                            "raftPort",
-                            Integer.toString(TestPorts.ownPort()),
-                            "vipChannelEnable",
-                            "false",
-                            "storePathRootDir",
-                            root.resolve(node).toString(),
-                            "mappedFileSizeCommitLog",
-                            Integer.toString(1 << 20))));
-        }
-        Map<String, String> keys = files.get(node);
-        for (int i = 0; i < keysAndValues.length; i += 2) {
-            keys.put(keysAndValues[i], keysAndValues[i + 1]);
-        }
-        Broker broker = Broker.start(BrokerConfig.of(keys, root), cause -> {
-            throw new AssertionError("broken", cause);
-        });
-        running.put(node, broker);
-        return broker;
+    /** Starts a node with its former lines and these. */
+    private Broker start(String node, String... lines) throws IOException {
+        return group.nodeWithoutPeers(node).start(lines);
     }
 
     private Broker startSlave(String node, int brokerId) throws IOException {
-        return start(node, "brokerRole", "SLAVE", "brokerId", Integer.toString(brokerId));
+        return start(node, "brokerRole=SLAVE", "brokerId=" + brokerId);
     }
 
     private void kill(String node) {
-        running.remove(node).kill();
+        group.node(node).kill();
     }
 
     private int send(Broker to, String body) {
@@ -150,7 +107,7 @@ final class MasterSlaveIT {
     void syncPair_stopsWritesWithoutTheSlave_andFailsOverWithAThirdNode() throws Exception {
         Broker slave = startSlave("slave", 1);
         awaitCondition(slave, "slave-not-joined", "start its master");
-        Broker master = start("master", "brokerRole", "SYNC_MASTER", "brokerId", "0");
+        Broker master = start("master", "brokerRole=SYNC_MASTER", "brokerId=0");
         awaitVoters(master, "n0", "n1");
         store(master, "a");
         assertFalse(awaitCondition(master, "no-failover", "both nodes vote").fails());
@@ -169,15 +126,14 @@ final class MasterSlaveIT {
                 () -> restarted.status().serving() || third.status().serving());
         store(third, "b");
 
-        Broker wiped =
-                start("master", "storePathRootDir", root.resolve("new-disk").toString());
+        Broker wiped = start("master", "storePathRootDir=" + root.resolve("new-disk"));
         awaitMessages(wiped, "a", "b");
         assertEquals(third.status().groupId(), wiped.status().groupId());
     }
 
     @Test
     void asyncSlave_staysALearner_restartsWithoutTheMaster_andVotesWithAThirdNode() throws Exception {
-        Broker master = start("master", "brokerRole", "ASYNC_MASTER", "brokerId", "0");
+        Broker master = start("master", "brokerRole=ASYNC_MASTER", "brokerId=0");
         store(master, "a");
         Broker slave = startSlave("slave", 1);
         awaitMessages(slave, "a");
@@ -199,7 +155,7 @@ final class MasterSlaveIT {
         master = start("master");
         awaitCondition(startSlave("twin", 1), "slave-not-joined", "a brokerId of its own");
         kill("twin");
-        start("twin", "brokerId", "2");
+        start("twin", "brokerId=2");
         awaitVoters(master, "n0", "n1", "n2");
     }
 
@@ -221,27 +177,28 @@ final class MasterSlaveIT {
     void withAuthentication_onlyASlaveWithTheNodeCredentialsJoins() throws Exception {
         String key = "innerClientAuthenticationCredentials";
         String right = "{\"accessKey\":\"node\",\"secretKey\":\"the right secret\"}";
-        Broker master = start("master", "brokerRole", "SYNC_MASTER", "authorizationEnabled", "true", key, right);
+        Broker master = start("master", "brokerRole=SYNC_MASTER", "authorizationEnabled=true", key + "=" + right);
         Broker stranger =
-                start("slave", "brokerId", "1", "authorizationEnabled", "true", key, right.replace("right", "wrong"));
+                start("slave", "brokerId=1", "authorizationEnabled=true", key + "=" + right.replace("right", "wrong"));
         awaitCondition(stranger, "slave-not-joined", key);
         assertEquals(Set.of("n0"), master.status().peers().keySet());
 
         kill("slave");
-        start("slave", key, right);
+        start("slave", key + "=" + right);
         awaitVoters(master, "n0", "n1");
     }
 
     @Test
     void storeOfAGroupOfOne_keepsItsGroupUnderABrokerId_andIsRefusedToASlave() throws Exception {
         store(start("alone"), "a");
-        running.remove("alone").close();
+        group.node("alone").stop();
 
-        Broker again = start("alone", "brokerId", "1");
+        Broker again = start("alone", "brokerId=1");
         store(again, "b");
         awaitMessages(again, "a", "b");
         assertEquals(List.of("n0"), again.status().voters());
 
+        group.node("alone").stop();
         ConfigException refused = assertThrows(ConfigException.class, () -> startSlave("alone", 1));
         assertTrue(refused.getMessage().contains("its own storePathRootDir"), refused.getMessage());
     }

@@ -8,6 +8,8 @@ import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.KVTable;
 import io.triadmq.protocol.command.Command;
@@ -64,11 +66,11 @@ final class MetricsIT {
     void scrape_showsTrafficBacklogsAndTheNodesRole(@TempDir Path root) throws Exception {
         long start = System.currentTimeMillis();
         Map<String, String> settings = Map.of("metricsExporterType", "PROM", "metricsPromExporterPort", "0");
-        try (BrokerGroup group = new BrokerGroup(root, 1, settings);
+        try (TestGroup group = TestGroup.found(root, 1, settings);
                 WireClient client = new WireClient()) {
             group.leader();
             String broker = group.address(0);
-            BrokerGroup.until("the template topic", () -> {
+            Waits.until("the template topic", () -> {
                 try {
                     return client.ask(broker, send(TOPIC, 0, "12345", property("TAGS", "A")))
                                     .code()
@@ -92,9 +94,9 @@ final class MetricsIT {
 
             try (WireClient another = new WireClient()) {
                 ok(another.ask(broker, heartbeat("c2", "billing", TOPIC, "A")));
-                BrokerGroup.until("the conflict", () -> conflicts(group.broker(0)) == 1);
+                Waits.until("the conflict", () -> conflicts(group.broker(0)) == 1);
             }
-            BrokerGroup.until("its end", () -> conflicts(group.broker(0)) == 0);
+            Waits.until("its end", () -> conflicts(group.broker(0)) == 0);
 
             List<String> lines = scrape(group.broker(0));
             int recordBytes =

@@ -7,6 +7,7 @@ import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.testing.TestPorts;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ final class MovedBrokerIT {
     }
 
     private static void sendOnceItLeads(WireClient client, Broker broker, String body) throws Exception {
-        BrokerGroup.until("the template topic", () -> {
+        Waits.until("the template topic", () -> {
             try {
                 return client.ask(address(broker), send(TOPIC, 0, body, "")).code() == ResponseCode.SUCCESS;
             } catch (Exception e) {

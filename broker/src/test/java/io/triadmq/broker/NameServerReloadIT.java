@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.lifecycle.NameServerReload;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ClusterInfo;
 import io.triadmq.protocol.command.Command;
@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class NameServerReloadIT {
     private final WireClient client = new WireClient();
-    private NameServer first;
-    private NameServer second;
+    private TestNameServer first;
+    private TestNameServer second;
     private int raftPort;
     private int edits;
     private Path root;
@@ -45,8 +45,8 @@ final class NameServerReloadIT {
         root = directory;
         raftPort = TestPorts.ownPort();
         file = directory.resolve("broker.conf");
-        first = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-        second = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
+        first = new TestNameServer();
+        second = new TestNameServer();
     }
 
     @AfterEach
@@ -74,13 +74,9 @@ final class NameServerReloadIT {
         Files.setLastModifiedTime(file, FileTime.fromMillis(1_700_000_000_000L + 1000L * edits++));
     }
 
-    private static String addressOf(NameServer server) {
-        return "127.0.0.1:" + server.port();
-    }
-
-    private boolean knows(NameServer server) {
+    private boolean knows(TestNameServer server) {
         try {
-            Command answer = client.ask(addressOf(server), Command.request(RequestCode.GET_BROKER_CLUSTER_INFO));
+            Command answer = client.ask(server.address(), Command.request(RequestCode.GET_BROKER_CLUSTER_INFO));
             return answer.code() == ResponseCode.SUCCESS
                     && BodyCodec.decode(answer.body(), ClusterInfo.class)
                             .brokerAddrTable()
@@ -96,29 +92,29 @@ final class NameServerReloadIT {
 
     @Test
     void changedList_isUsedWithinSeconds_andABadFileChangesNothing() throws Exception {
-        write(addressOf(first), "");
+        write(first.address(), "");
         try (Broker broker = Broker.start(load(), cause -> {
             throw new AssertionError("broken", cause);
         })) {
             NameServerReload reload = new NameServerReload(file, true, this::load, broker::setNameServers);
             reload.start(broker.node().discoveryThread());
-            BrokerGroup.until("the broker at the first NameServer", () -> knows(first));
+            Waits.until("the broker at the first NameServer", () -> knows(first));
             assertFalse(knows(second));
 
-            write(addressOf(second), "maxMessageSize=many");
+            write(second.address(), "maxMessageSize=many");
             reload.look();
-            write(addressOf(first) + ";" + addressOf(second), "");
-            BrokerGroup.until("the broker at the second NameServer", () -> knows(second));
+            write(first.address() + ";" + second.address(), "");
+            Waits.until("the broker at the second NameServer", () -> knows(second));
 
-            write(addressOf(second), "");
-            BrokerGroup.until("the first NameServer to be left", () -> !knows(first));
+            write(second.address(), "");
+            Waits.until("the first NameServer to be left", () -> !knows(first));
         }
-        BrokerGroup.until("the stopped broker to be gone", () -> !knows(second));
+        Waits.until("the stopped broker to be gone", () -> !knows(second));
     }
 
     @Test
     void settingChangedByATool_holdsAfterARestart() throws Exception {
-        write(addressOf(first), "# ours\nenablePropertyFilter = true");
+        write(first.address(), "# ours\nenablePropertyFilter = true");
         try (Broker broker = Broker.start(load(), cause -> {
             throw new AssertionError("broken", cause);
         })) {

@@ -1,5 +1,7 @@
 package io.triadmq.broker;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -12,16 +14,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a single broker with a real CommitLog, over real sockets. */
 final class OneNodeBrokerIT {
-    private static BrokerGroup group;
+    private static TestGroup group;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        group = new BrokerGroup(root, 1, Map.of());
+        group = TestGroup.found(root, 1, Map.of());
         group.leader();
         String broker = group.address(0);
         try (WireClient client = new WireClient()) {
             // The template topic is created right after the election.
-            BrokerGroup.until("the template topic", () -> {
+            Waits.until("the template topic", () -> {
                 try {
                     return client.ask(
                                             broker,

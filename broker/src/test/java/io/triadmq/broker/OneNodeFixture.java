@@ -1,5 +1,6 @@
 package io.triadmq.broker;
 
+import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.protocol.command.Command;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -10,13 +11,13 @@ import org.junit.jupiter.api.TestInfo;
 abstract class OneNodeFixture {
     static final Duration LESS_THAN_THE_LEASE = Duration.ofSeconds(40);
 
-    final BrokerGroup group;
+    final TestGroup group;
     final String broker;
 
     WireClient client;
     String topic;
 
-    OneNodeFixture(BrokerGroup group) {
+    OneNodeFixture(TestGroup group) {
         this.group = group;
         this.broker = group.address(0);
     }

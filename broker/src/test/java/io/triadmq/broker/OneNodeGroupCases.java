@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.body.LockBatchResponse;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Offsets, resets, locks and members of consumer groups. {@link OneNodeBrokerIT} runs these tests. */
 abstract class OneNodeGroupCases extends OneNodeFixture {
-    OneNodeGroupCases(BrokerGroup group) {
+    OneNodeGroupCases(TestGroup group) {
         super(group);
     }
 
@@ -86,7 +88,7 @@ abstract class OneNodeGroupCases extends OneNodeFixture {
     void resetOfAStockTool_setsAllQueuesByTime() throws Exception {
         client.sendOk(broker, topic, 0, "before");
         long between = 1 + storeTime(ok(client.ask(broker, pull("g", topic, 0, 0, 0))));
-        BrokerGroup.until("the clock moves on", () -> System.currentTimeMillis() >= between);
+        Waits.until("the clock moves on", () -> System.currentTimeMillis() >= between);
         client.sendOk(broker, topic, 0, "after");
         String consumers = "G-" + topic;
         ok(client.ask(broker, saveOffset(consumers, 2, false)));
@@ -136,7 +138,7 @@ abstract class OneNodeGroupCases extends OneNodeFixture {
         assertEquals("0", moved.fields().get("nextBeginOffset"));
 
         assertEquals(List.of("a", "b"), bodies(ok(client.ask(broker, pull(consumers, topic, 0, 0, 0)))));
-        BrokerGroup.until("what the member consumes now is saved", () -> {
+        Waits.until("what the member consumes now is saved", () -> {
             answer(saveOffset(consumers, 1, false));
             return "1".equals(answer(queryOffset(consumers)).fields().get("offset"));
         });
@@ -332,7 +334,7 @@ abstract class OneNodeGroupCases extends OneNodeFixture {
 
             killed.disconnect(broker);
 
-            BrokerGroup.until(
+            Waits.until(
                     "the queue of the killed one",
                     LESS_THAN_THE_LEASE,
                     () -> client.lock(broker, consumers, "stays", first));
@@ -373,7 +375,7 @@ abstract class OneNodeGroupCases extends OneNodeFixture {
         Command told = assertNotNull(client.pushed.poll(10, TimeUnit.SECONDS));
         assertEquals(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, told.code());
         assertEquals(consumers, told.fields().get("consumerGroup"));
-        BrokerGroup.until("the list without c2", () -> {
+        Waits.until("the list without c2", () -> {
             try {
                 return client.members(broker, consumers).equals(List.of("c1"));
             } catch (Exception e) {
@@ -381,6 +383,6 @@ abstract class OneNodeGroupCases extends OneNodeFixture {
             }
         });
         Command retry = Command.request(RequestCode.GET_TOPIC_CONFIG).with("topic", "%RETRY%" + consumers);
-        BrokerGroup.until("the retry topic", () -> answer(retry).code() == ResponseCode.SUCCESS);
+        Waits.until("the retry topic", () -> answer(retry).code() == ResponseCode.SUCCESS);
     }
 }

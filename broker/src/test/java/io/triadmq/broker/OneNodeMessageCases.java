@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Sends and pulls. {@link OneNodeBrokerIT} runs these tests. */
 abstract class OneNodeMessageCases extends OneNodeFixture {
-    OneNodeMessageCases(BrokerGroup group) {
+    OneNodeMessageCases(TestGroup group) {
         super(group);
     }
 

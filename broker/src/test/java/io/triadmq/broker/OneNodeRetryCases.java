@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.MessageQueue;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Retries and dead letters. {@link OneNodeBrokerIT} runs these tests. */
 abstract class OneNodeRetryCases extends OneNodeFixture {
-    OneNodeRetryCases(BrokerGroup group) {
+    OneNodeRetryCases(TestGroup group) {
         super(group);
     }
 
@@ -34,7 +36,7 @@ abstract class OneNodeRetryCases extends OneNodeFixture {
         ok(client.ask(broker, sendBack(position, 1)));
 
         String retryTopic = "%RETRY%G-" + topic;
-        BrokerGroup.until("the retry topic", () -> topicExists(retryTopic));
+        Waits.until("the retry topic", () -> topicExists(retryTopic));
         Command pulled = ok(client.ask(broker, pull("G-" + topic, retryTopic, 0, 0, 15_000)));
         assertEquals(List.of("hard"), bodies(pulled));
         byte[] record = assertNotNull(pulled.body());
@@ -56,10 +58,10 @@ abstract class OneNodeRetryCases extends OneNodeFixture {
             ok(client.ask(broker, sendBack(position, 1)));
         }
         Command retries = pull("G", "%RETRY%G-" + topic, 0, 0, 0);
-        BrokerGroup.until("the last retry", () -> bodies(answer(retries)).contains("failed 0"));
+        Waits.until("the last retry", () -> bodies(answer(retries)).contains("failed 0"));
         assertEquals(List.of("failed -3", "failed 0"), bodies(answer(retries)));
         Command dead = pull("G", "%DLQ%G-" + topic, 0, 0, 0);
-        BrokerGroup.until("the dead letter", () -> bodies(answer(dead)).contains("failed " + Integer.MAX_VALUE));
+        Waits.until("the dead letter", () -> bodies(answer(dead)).contains("failed " + Integer.MAX_VALUE));
     }
 
     @Test
@@ -88,7 +90,7 @@ abstract class OneNodeRetryCases extends OneNodeFixture {
                 broker,
                 sendBack(OffsetMessageId.parse(last.fields().required("msgId")).position(), 1)));
         Command retries = pull("G", "%RETRY%G-" + topic, 0, 0, 0);
-        BrokerGroup.until("the last retry", () -> bodies(answer(retries)).contains("last"));
+        Waits.until("the last retry", () -> bodies(answer(retries)).contains("last"));
         assertEquals(List.of("hopeless", "last"), bodies(answer(retries)));
     }
 

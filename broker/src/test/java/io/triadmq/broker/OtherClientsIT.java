@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.ConsumerConnection;
@@ -47,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * share a client id, and messages that a consumer forwards with their system properties.
  */
 final class OtherClientsIT {
-    private static BrokerGroup brokers;
+    private static TestGroup brokers;
     private static String address;
     private static int topics;
 
@@ -57,7 +59,7 @@ final class OtherClientsIT {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        brokers = new BrokerGroup(root, 1, Map.of("enablePropertyFilter", "true"));
+        brokers = TestGroup.found(root, 1, Map.of("enablePropertyFilter", "true"));
         address = brokers.address(brokers.leader());
     }
 
@@ -320,10 +322,10 @@ final class OtherClientsIT {
                             .withBody(new LockBatchRequest(group, id, Set.of(queue)).toJson())));
             assertFalse(second.lock(address, group, "another", queue));
             assertTrue(client.lock(address, group, id, queue));
-            BrokerGroup.until("the condition", () -> status().contains("duplicate-client-id") && status().contains(id));
+            Waits.until("the condition", () -> status().contains("duplicate-client-id") && status().contains(id));
 
             client.disconnect(address);
-            BrokerGroup.until("the second consumer's turn", () -> second.lock(address, group, id, queue));
+            Waits.until("the second consumer's turn", () -> second.lock(address, group, id, queue));
         }
     }
 

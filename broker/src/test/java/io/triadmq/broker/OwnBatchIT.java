@@ -2,14 +2,15 @@ package io.triadmq.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.SendResult;
 import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,12 +41,12 @@ final class OwnBatchIT {
 
     @Test
     void leaderDiesUnderBatches_eachIsStoredOnceAsAWhole(@TempDir Path root) throws Exception {
-        try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000))) {
-            String address = "127.0.0.1:" + nameServer.port();
-            try (BrokerGroup brokers = new BrokerGroup(root, 3, Map.of("namesrvAddr", address));
+        try (TestNameServer nameServer = new TestNameServer()) {
+            String address = nameServer.address();
+            try (TestGroup brokers = TestGroup.found(root, 3, Map.of("namesrvAddr", address));
                     Producer producer = Producer.builder("shop")
                             .nameServers(address)
-                            .sendTimeout(BrokerGroup.TIMEOUT)
+                            .sendTimeout(Waits.TIMEOUT)
                             .build()) {
                 brokers.settled();
                 MessageQueue queue = producer.send(message(0)).messageQueue();
@@ -53,15 +54,15 @@ final class OwnBatchIT {
                 for (int i = 0; i < BATCHES; i++) {
                     if (i == BATCHES / 2) {
                         // At the crash, most earlier batches are in flight or queued. The later batches find no leader.
-                        sends.get(BATCHES / 20).get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-                        brokers.crash(brokers.leader());
+                        sends.get(BATCHES / 20).get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                        brokers.node(brokers.leader()).crash();
                     }
                     sends.add(producer.sendAsync(batch(1 + i * SIZE)));
                 }
 
                 long next = 1;
                 for (CompletableFuture<List<SendResult>> send : sends) {
-                    for (SendResult result : send.get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                    for (SendResult result : send.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                         assertEquals(next++, result.queueOffset());
                     }
                 }
@@ -79,7 +80,7 @@ final class OwnBatchIT {
             assertEquals(count, consumer.endOffset(queue));
             int next = 0;
             while (next < count) {
-                for (ReceivedMessage message : consumer.poll(BrokerGroup.TIMEOUT)) {
+                for (ReceivedMessage message : consumer.poll(Waits.TIMEOUT)) {
                     assertEquals(Integer.toString(next++), new String(message.body(), StandardCharsets.UTF_8));
                 }
             }

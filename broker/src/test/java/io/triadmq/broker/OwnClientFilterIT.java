@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Filter;
 import io.triadmq.client.Message;
@@ -11,8 +14,6 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,16 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
 final class OwnClientFilterIT {
     private static final String TOPIC = "people";
 
-    private static NameServer nameServer;
+    private static TestNameServer nameServer;
     private static String address;
-    private static BrokerGroup brokers;
+    private static TestGroup brokers;
 
     /** Twenty people with their age as body, every second one from Köln. */
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-        address = "127.0.0.1:" + nameServer.port();
-        brokers = new BrokerGroup(root, 1, Map.of("namesrvAddr", address));
+        nameServer = new TestNameServer();
+        address = nameServer.address();
+        brokers = TestGroup.found(root, 1, Map.of("namesrvAddr", address));
         brokers.settled();
         try (Producer producer = Producer.builder("registry")
                 .nameServers(address)
@@ -67,7 +68,7 @@ final class OwnClientFilterIT {
                 PullConsumer.builder("pulling").nameServers(address).build()) {
             consumer.assign(consumer.queues(TOPIC), Filter.sql("city = '北京' AND age > 20"));
             List<String> ages = new ArrayList<>();
-            long end = System.nanoTime() + BrokerGroup.TIMEOUT.toNanos();
+            long end = System.nanoTime() + Waits.TIMEOUT.toNanos();
             while (ages.size() < 5 && System.nanoTime() - end < 0) {
                 consumer.poll(Duration.ofSeconds(1)).forEach(message -> ages.add(age(message)));
             }

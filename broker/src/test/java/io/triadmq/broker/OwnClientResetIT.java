@@ -2,6 +2,9 @@ package io.triadmq.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -9,8 +12,6 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -28,9 +29,9 @@ final class OwnClientResetIT {
 
     @Test
     void groupThatIsReset_consumesAgain_andSavesHowFarItIsThen(@TempDir Path root) throws Exception {
-        try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000))) {
-            String address = "127.0.0.1:" + nameServer.port();
-            try (BrokerGroup brokers = new BrokerGroup(root, 1, Map.of("namesrvAddr", address))) {
+        try (TestNameServer nameServer = new TestNameServer()) {
+            String address = nameServer.address();
+            try (TestGroup brokers = TestGroup.found(root, 1, Map.of("namesrvAddr", address))) {
                 brokers.settled();
                 MessageQueue queue = new MessageQueue(TOPIC, brokers.name(), 0);
                 send(address, queue);
@@ -62,12 +63,12 @@ final class OwnClientResetIT {
                             consumed.addAndGet(messages.size());
                             return ConcurrentListener.Result.SUCCESS;
                         })) {
-            BrokerGroup.until("the first time", () -> consumed.get() == MESSAGES && saved(admin, queue) == MESSAGES);
+            Waits.until("the first time", () -> consumed.get() == MESSAGES && saved(admin, queue) == MESSAGES);
 
             assertEquals(0, admin.consumerGroups().reset(GROUP, TOPIC, 0).get(queue));
 
-            BrokerGroup.until("the second time", () -> consumed.get() == 2 * MESSAGES);
-            BrokerGroup.until("its offset", () -> saved(admin, queue) == MESSAGES);
+            Waits.until("the second time", () -> consumed.get() == 2 * MESSAGES);
+            Waits.until("its offset", () -> saved(admin, queue) == MESSAGES);
         }
     }
 

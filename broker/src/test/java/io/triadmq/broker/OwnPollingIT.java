@@ -2,13 +2,14 @@ package io.triadmq.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +47,9 @@ final class OwnPollingIT {
 
     @Test
     void queues_passFromMemberToMember_withoutLossOrRepetition(@TempDir Path root) throws Exception {
-        try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000))) {
-            String address = "127.0.0.1:" + nameServer.port();
-            try (BrokerGroup brokers = new BrokerGroup(root, 1, Map.of("namesrvAddr", address));
+        try (TestNameServer nameServer = new TestNameServer()) {
+            String address = nameServer.address();
+            try (TestGroup brokers = TestGroup.found(root, 1, Map.of("namesrvAddr", address));
                     Producer producer = Producer.builder("shop")
                             .nameServers(address)
                             .sendTimeout(Duration.ofSeconds(60))
@@ -57,24 +58,24 @@ final class OwnPollingIT {
                 send(producer, 0, 40);
                 int queues = producer.queues(TOPIC).size();
                 try (PullConsumer first = join(address)) {
-                    BrokerGroup.until("the first messages", () -> {
+                    Waits.until("the first messages", () -> {
                         poll(first);
                         return received.size() == 40;
                     });
                     try (PullConsumer second = join(address)) {
-                        BrokerGroup.until("fair shares", () -> {
+                        Waits.until("fair shares", () -> {
                             poll(first, second);
                             return first.assignment().size() == queues / 2
                                     && second.assignment().size() == queues / 2;
                         });
                         send(producer, 40, 80);
-                        BrokerGroup.until("messages of both", () -> {
+                        Waits.until("messages of both", () -> {
                             poll(first, second);
                             return received.size() == 80;
                         });
                     }
                     send(producer, 80, 120);
-                    BrokerGroup.until("messages of all queues", () -> {
+                    Waits.until("messages of all queues", () -> {
                         poll(first);
                         return received.size() == 120;
                     });

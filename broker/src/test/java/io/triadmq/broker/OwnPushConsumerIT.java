@@ -3,6 +3,9 @@ package io.triadmq.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -12,8 +15,6 @@ import io.triadmq.client.consume.AllocationStrategy;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,18 +30,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the broker features that only TriadMQ's push consumer uses. */
 @Tag("system")
 final class OwnPushConsumerIT {
-    private static NameServer nameServer;
+    private static TestNameServer nameServer;
     private static String address;
-    private static BrokerGroup brokers;
+    private static TestGroup brokers;
 
     private final List<String> received = new CopyOnWriteArrayList<>();
 
     /** The only delay level is 1 hour, so a retry arrives during a test only if the listener chose its delay. */
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-        address = "127.0.0.1:" + nameServer.port();
-        brokers = new BrokerGroup(root, 1, Map.of("namesrvAddr", address, "messageDelayLevel", "1h"));
+        nameServer = new TestNameServer();
+        address = nameServer.address();
+        brokers = TestGroup.found(root, 1, Map.of("namesrvAddr", address, "messageDelayLevel", "1h"));
         brokers.settled();
     }
 
@@ -78,7 +79,7 @@ final class OwnPushConsumerIT {
         };
         send("retried", "m");
         try (PushConsumer consumer = builder("retried").start(second)) {
-            BrokerGroup.until("the second attempt", () -> calls.size() == 2);
+            Waits.until("the second attempt", () -> calls.size() == 2);
         }
         assertTrue(calls.get(1) - calls.get(0) >= chosen.toNanos(), "too early");
     }
@@ -105,7 +106,7 @@ final class OwnPushConsumerIT {
 
     private void awaitReceived(String... expected) throws Exception {
         // The timeout is shorter than the 60 s after which an unreleased lock expires.
-        BrokerGroup.until("the next message", Duration.ofSeconds(30), () -> received.size() >= expected.length);
+        Waits.until("the next message", Duration.ofSeconds(30), () -> received.size() >= expected.length);
         assertEquals(List.of(expected), received);
     }
 

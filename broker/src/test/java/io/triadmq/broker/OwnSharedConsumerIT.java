@@ -3,6 +3,9 @@ package io.triadmq.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Filter;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -15,8 +18,6 @@ import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.consume.SharedConsumerBuilder;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,25 +43,25 @@ final class OwnSharedConsumerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int QUEUES_OF_EACH_GROUP = 2;
 
-    private static NameServer nameServer;
+    private static TestNameServer nameServer;
     private static String address;
-    private static final List<BrokerGroup> BROKERS = new ArrayList<>();
+    private static final List<TestGroup> BROKERS = new ArrayList<>();
 
     private final ConcurrentLinkedQueue<String> received = new ConcurrentLinkedQueue<>();
     private String topic;
 
     @BeforeAll
     static void startBrokers(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-        address = "127.0.0.1:" + nameServer.port();
+        nameServer = new TestNameServer();
+        address = nameServer.address();
         for (String name : List.of("a", "b")) {
-            BROKERS.add(new BrokerGroup(root.resolve(name), 1, Map.of("namesrvAddr", address)));
+            BROKERS.add(TestGroup.found(root.resolve(name), 1, Map.of("namesrvAddr", address)));
         }
-        for (BrokerGroup group : BROKERS) {
+        for (TestGroup group : BROKERS) {
             group.settled();
         }
         try (Admin admin = new Admin(address, TIMEOUT)) {
-            BrokerGroup.until(
+            Waits.until(
                     "one catalog",
                     () -> admin.catalog().status().values().stream()
                                     .flatMap(Optional::stream)
@@ -72,7 +73,7 @@ final class OwnSharedConsumerIT {
 
     @AfterAll
     static void stopBrokers() {
-        BROKERS.forEach(BrokerGroup::close);
+        BROKERS.forEach(TestGroup::close);
         BROKERS.clear();
         nameServer.close();
     }
@@ -81,7 +82,7 @@ final class OwnSharedConsumerIT {
     void createTopic(TestInfo test) throws Exception {
         topic = test.getTestMethod().orElseThrow().getName();
         try (Admin admin = new Admin(address, TIMEOUT)) {
-            BrokerGroup.until("the topic on both groups", () -> {
+            Waits.until("the topic on both groups", () -> {
                 admin.putTopic(TopicSpec.of(topic, QUEUES_OF_EACH_GROUP));
                 return admin.topic(topic)
                         .map(layout -> layout.writeQueues().size() == 2 * QUEUES_OF_EACH_GROUP)
@@ -149,7 +150,7 @@ final class OwnSharedConsumerIT {
                 : take(message);
         try (SharedConsumer one = builder().start(listener);
                 SharedConsumer other = builder().start(listener)) {
-            BrokerGroup.until("all messages", () -> received.size() >= 50);
+            Waits.until("all messages", () -> received.size() >= 50);
         }
         for (int key = 0; key < 5; key++) {
             String prefix = key + "-";
@@ -176,7 +177,7 @@ final class OwnSharedConsumerIT {
             }
         }
         try (SharedConsumer consumer = builder().threads(1).takeBatch(1).start(this::take)) {
-            BrokerGroup.until("all messages", () -> received.size() >= 8);
+            Waits.until("all messages", () -> received.size() >= 8);
         }
         assertEquals(List.of("9", "3", "2", "2", "1", "1", "0", "0"), List.copyOf(received));
     }
@@ -185,11 +186,11 @@ final class OwnSharedConsumerIT {
     void messagesOfAllQueuesAndGroups_comeOnce_andNotAgainToTheNextMember() throws Exception {
         send("m", 100);
         try (SharedConsumer consumer = builder().start(this::take)) {
-            BrokerGroup.until("all messages", () -> received.size() >= 100);
+            Waits.until("all messages", () -> received.size() >= 100);
         }
         try (SharedConsumer consumer = builder().start(this::take)) {
             send("n", 4);
-            BrokerGroup.until("later messages", () -> received.size() >= 104);
+            Waits.until("later messages", () -> received.size() >= 104);
         }
         TreeSet<String> all = names("m", 0, 100);
         all.addAll(names("n", 0, 4));
@@ -202,7 +203,7 @@ final class OwnSharedConsumerIT {
         try (SharedConsumer consumer =
                 builder().startPosition(StartPosition.last()).start(this::take)) {
             send("new", 4);
-            BrokerGroup.until("the new messages", () -> received.size() >= 4);
+            Waits.until("the new messages", () -> received.size() >= 4);
         }
         assertEachOnce(names("new", 0, 4));
     }
@@ -217,7 +218,7 @@ final class OwnSharedConsumerIT {
                     : SharedListener.Result.SUCCESS;
         };
         try (SharedConsumer consumer = builder().start(second)) {
-            BrokerGroup.until("second attempts", () -> received.size() >= 4);
+            Waits.until("second attempts", () -> received.size() >= 4);
         }
         assertEachOnce(new TreeSet<>(List.of("m0 attempt 0", "m0 attempt 1", "m1 attempt 0", "m1 attempt 1")));
     }
@@ -230,11 +231,11 @@ final class OwnSharedConsumerIT {
             return text(message).equals("m0") ? SharedListener.Result.DEAD_LETTER : SharedListener.Result.SUCCESS;
         };
         try (SharedConsumer consumer = builder().start(picky)) {
-            BrokerGroup.until("both messages", () -> received.size() >= 2);
+            Waits.until("both messages", () -> received.size() >= 2);
         }
         List<String> letters = new ArrayList<>();
         try (Admin admin = new Admin(address, TIMEOUT)) {
-            BrokerGroup.until("the dead letter", () -> {
+            Waits.until("the dead letter", () -> {
                 admin.deadLetters().browse("group-of-" + topic, letter -> letters.add(text(letter)));
                 return !letters.isEmpty();
             });
@@ -255,16 +256,16 @@ final class OwnSharedConsumerIT {
             return SharedListener.Result.SUCCESS;
         };
         SharedConsumer leaving = builder().threads(2).start(slow);
-        BrokerGroup.until("two messages", () -> received.size() == 2);
+        Waits.until("two messages", () -> received.size() == 2);
         Thread closer = new Thread(leaving::close, "closer");
         closer.start();
         try (SharedConsumer heir = builder().start(this::take)) {
-            BrokerGroup.until("what waited there", () -> received.size() == 20);
+            Waits.until("what waited there", () -> received.size() == 20);
             assertTrue(closer.isAlive(), "it waits for its listener");
             closing.countDown();
             closer.join(TIMEOUT.toMillis());
             send("n", 1);
-            BrokerGroup.until("one more", () -> received.size() >= 21);
+            Waits.until("one more", () -> received.size() >= 21);
         }
         TreeSet<String> all = names("m", 0, 20);
         all.add("n0");
@@ -284,9 +285,9 @@ final class OwnSharedConsumerIT {
         SharedConsumerBuilder impatient =
                 builder().threads(1).invisibleTime(Duration.ofSeconds(1)).consumeTimeout(Duration.ofMillis(100));
         try (SharedConsumer hung = impatient.start(hanging)) {
-            BrokerGroup.until("the first attempt", () -> received.size() == 1);
+            Waits.until("the first attempt", () -> received.size() == 1);
             try (SharedConsumer other = builder().start(this::take)) {
-                BrokerGroup.until("the second attempt", () -> received.size() == 2);
+                Waits.until("the second attempt", () -> received.size() == 2);
             }
             end.countDown();
         }
@@ -298,7 +299,7 @@ final class OwnSharedConsumerIT {
         send("m", 12);
         try (SharedConsumer consumer =
                 builder().subscribe(topic, Filter.sql("number >= 8")).start(this::take)) {
-            BrokerGroup.until("what it wants", () -> received.size() >= 4);
+            Waits.until("what it wants", () -> received.size() >= 4);
         }
         assertEachOnce(names("m", 8, 12));
     }

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
@@ -15,8 +18,6 @@ import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.command.ResponseCode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -32,16 +33,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the admin client against a broker with automatic creation of topics and consumer groups turned off. */
 final class OwnToolsIT {
-    private static NameServer nameServer;
-    private static BrokerGroup brokers;
+    private static TestNameServer nameServer;
+    private static TestGroup brokers;
     private static Admin admin;
     private static Producer producer;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-        String address = "127.0.0.1:" + nameServer.port();
-        brokers = new BrokerGroup(
+        nameServer = new TestNameServer();
+        String address = nameServer.address();
+        brokers = TestGroup.found(
                 root,
                 1,
                 Map.of(
@@ -52,8 +53,8 @@ final class OwnToolsIT {
                         "autoCreateSubscriptionGroup",
                         "false"));
         brokers.settled();
-        admin = new Admin(address, BrokerGroup.TIMEOUT);
-        BrokerGroup.until("the group at the NameServer", () -> !admin.groups().isEmpty());
+        admin = new Admin(address, Waits.TIMEOUT);
+        Waits.until("the group at the NameServer", () -> !admin.groups().isEmpty());
         producer = Producer.builder("writers")
                 .nameServers(address)
                 .sendTimeout(Duration.ofSeconds(60))
@@ -70,7 +71,7 @@ final class OwnToolsIT {
 
     private static MessageQueue create(TopicSpec topic) throws Exception {
         admin.putTopic(topic);
-        BrokerGroup.until("the route", () -> admin.topic(topic.name()).isPresent());
+        Waits.until("the route", () -> admin.topic(topic.name()).isPresent());
         return new MessageQueue(topic.name(), brokers.name(), 0);
     }
 
@@ -120,7 +121,7 @@ final class OwnToolsIT {
         create(TopicSpec.of("later", 1));
         create(TopicSpec.of("%RETRY%late", 1));
         producer.send(new Message("later", new byte[10_000]).withDelay(Duration.ofSeconds(3)));
-        BrokerGroup.until("the delayed message", () -> !browse("later").isEmpty());
+        Waits.until("the delayed message", () -> !browse("later").isEmpty());
         admin.deadLetters().resend("late", browse("later").get(0));
         List<ReceivedMessage> resent = browse("%RETRY%late");
         assertEquals(1, resent.size());

@@ -3,10 +3,11 @@ package io.triadmq.broker;
 import static io.triadmq.broker.WireClient.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.command.Command;
@@ -20,19 +21,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which topic settings the admin client changes, and which it preserves. */
 final class OwnTopicsIT {
-    private static NameServer nameServer;
-    private static BrokerGroup brokers;
+    private static TestNameServer nameServer;
+    private static TestGroup brokers;
     private static Admin admin;
     private static WireClient client;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-        String address = "127.0.0.1:" + nameServer.port();
-        brokers = new BrokerGroup(root, 1, Map.of("namesrvAddr", address));
+        nameServer = new TestNameServer();
+        String address = nameServer.address();
+        brokers = TestGroup.found(root, 1, Map.of("namesrvAddr", address));
         brokers.settled();
-        admin = new Admin(address, BrokerGroup.TIMEOUT);
-        BrokerGroup.until("the group at the NameServer", () -> !admin.groups().isEmpty());
+        admin = new Admin(address, Waits.TIMEOUT);
+        Waits.until("the group at the NameServer", () -> !admin.groups().isEmpty());
         client = new WireClient();
     }
 

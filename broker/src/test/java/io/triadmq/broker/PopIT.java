@@ -7,6 +7,8 @@ import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -38,7 +40,7 @@ final class PopIT {
     private static final String GROUP = "G";
     private static final long LONG = 60_000;
 
-    private static BrokerGroup group;
+    private static TestGroup group;
     private static WireClient client;
 
     private String topic;
@@ -49,7 +51,7 @@ final class PopIT {
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
         // The ratio covers roughly 100 KB of the log. A queue that starts further back no longer counts as young.
-        group = new BrokerGroup(root, 3, Map.of("accessMessageInMemoryMaxRatio", "0.00001"));
+        group = TestGroup.found(root, 3, Map.of("accessMessageInMemoryMaxRatio", "0.00001"));
         client = new WireClient();
         group.settled();
     }
@@ -63,7 +65,7 @@ final class PopIT {
     @BeforeEach
     void createTopic(TestInfo test) throws Exception {
         topic = test.getTestMethod().orElseThrow().getName();
-        BrokerGroup.until(
+        Waits.until(
                 "the topic",
                 () -> ask(Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
                                         .with("topic", topic)
@@ -258,7 +260,7 @@ final class PopIT {
         sendAll(0, "m", 1);
         assertEquals(0, taken(ask(pop(0, 1, 1, 15_000))).get(0).reconsumeTimes());
         assertEquals(1, taken(ask(pop(0, 1, 1, 15_000))).get(0).reconsumeTimes());
-        BrokerGroup.until("the dead letter", () -> {
+        Waits.until("the dead letter", () -> {
             assertEquals(List.of(), taken(ask(pop(0, 1, 1, 0))));
             return bodies(ask(WireClient.pull("dead", "%DLQ%" + GROUP, 0, 0, 0)))
                     .equals(List.of("m0"));
@@ -271,7 +273,7 @@ final class PopIT {
     void waitingConsumer_isAnsweredWhenAMessageComes_andOnlyWithWhatItWants() throws Exception {
         Command odd = pop(-1, 32, LONG, 15_000).with("exp", "odd");
         CompletableFuture<Command> waiting = client.call(group.address(group.follower()), odd);
-        BrokerGroup.until("it waits", () -> !"0"
+        Waits.until("it waits", () -> !"0"
                 .equals(ok(ask(Command.request(RequestCode.POLLING_INFO)
                                 .with("consumerGroup", GROUP)
                                 .with("topic", topic)
@@ -293,7 +295,7 @@ final class PopIT {
             ok(ask(send(topic, 0, "m" + i, property("number", Integer.toString(i)))));
         }
         heartbeat("number > 3");
-        BrokerGroup.until("the leader to know all members", () -> !members().isEmpty());
+        Waits.until("the leader to know all members", () -> !members().isEmpty());
         List<Taken> first = taken(ask(popBy("number > 3", 500)));
         assertEquals(List.of("m4", "m5"), first.stream().map(Taken::body).toList());
         heartbeat("number > 4");
@@ -308,7 +310,7 @@ final class PopIT {
     void messageThatComesAgain_isNotFinishedForAMemberThatIsNotKnownYet() throws Exception {
         ok(ask(send(topic, 0, "m0", property("number", "0"))));
         heartbeat("number = 1");
-        BrokerGroup.until("the leader to know all members", () -> !members().isEmpty());
+        Waits.until("the leader to know all members", () -> !members().isEmpty());
         try (WireClient unknown = new WireClient()) {
             Command wanted = popBy("number = 0", 1);
             assertEquals(List.of("m0"), bodies(unknown.ask(group.address(group.leader()), wanted)));
@@ -463,9 +465,9 @@ final class PopIT {
         List<Taken> first = taken(ask(pop(0, 10, 8_000, 0)));
         first.subList(0, 5).forEach(this::ack);
         int leader = group.leader();
-        group.crash(leader);
+        group.node(leader).crash();
         List<String> rest = new ArrayList<>();
-        BrokerGroup.until("the rest", () -> {
+        Waits.until("the rest", () -> {
             for (Taken message : taken(ask(pop(0, 32, LONG, 1_000)))) {
                 rest.add(message.body());
                 ack(message);
@@ -475,7 +477,7 @@ final class PopIT {
         assertEquals(new TreeSet<>(IntStream.range(5, 20).mapToObj(i -> "m" + i).toList()), new TreeSet<>(rest));
         assertEquals(15, rest.size());
         assertEquals("20", savedOffset(0));
-        group.start(leader);
+        group.node(leader).start();
         group.settled();
     }
 }

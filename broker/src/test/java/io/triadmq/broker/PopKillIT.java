@@ -3,6 +3,8 @@ package io.triadmq.broker;
 import static io.triadmq.broker.WireClient.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -43,10 +45,10 @@ final class PopKillIT {
 
     @Test
     void leadersCrash_acknowledgedMessagesStayAway_andTheOthersCome(@TempDir Path root) throws Exception {
-        try (BrokerGroup group = new BrokerGroup(root, 3, Map.of());
+        try (TestGroup group = TestGroup.found(root, 3, Map.of());
                 WireClient client = new WireClient()) {
             group.settled();
-            BrokerGroup.until("the topic", () -> sent(client, group.address(0), 0));
+            Waits.until("the topic", () -> sent(client, group.address(0), 0));
             for (int i = 1; i < COUNT; i++) {
                 ok(client.ask(group.address(0), WireClient.send(TOPIC, 0, "m" + i, "")));
             }
@@ -58,13 +60,13 @@ final class PopKillIT {
             }
             for (int kill = 1; kill <= 2; kill++) {
                 int enough = kill * COUNT / 4;
-                BrokerGroup.until(enough + " messages", () -> acknowledged.size() >= enough);
+                Waits.until(enough + " messages", () -> acknowledged.size() >= enough);
                 int leader = group.leader();
-                group.crash(leader);
+                group.node(leader).crash();
                 group.leader();
-                group.start(leader);
+                group.node(leader).start();
             }
-            BrokerGroup.until("the last message", () -> finished(client, group));
+            Waits.until("the last message", () -> finished(client, group));
             over.set(true);
             for (Future<?> consumer : consumers) {
                 consumer.get(60, TimeUnit.SECONDS);
@@ -88,7 +90,7 @@ final class PopKillIT {
         }
     }
 
-    private static boolean finished(WireClient client, BrokerGroup group) {
+    private static boolean finished(WireClient client, TestGroup group) {
         try {
             Command answer = client.ask(
                     group.address(group.leader()),
@@ -103,7 +105,7 @@ final class PopKillIT {
     }
 
     /** Pops from a random node, as a client with a stale route does, and omits about 20% of the acknowledgements. */
-    private void consume(BrokerGroup group, Random random) {
+    private void consume(TestGroup group, Random random) {
         try (WireClient client = new WireClient()) {
             while (!over.get()) {
                 String address = group.address(random.nextInt(3));

@@ -6,6 +6,8 @@ import static io.triadmq.broker.WireClient.property;
 import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import java.io.IOException;
@@ -33,7 +35,7 @@ final class PopRetentionIT {
 
     private static final int NODES = 3;
 
-    /** The number of segments to expire. {@link BrokerGroup} sets their size to 1 MiB. */
+    /** The number of segments to expire. {@link TestGroup} sets their size to 1 MiB. */
     private static final int SEGMENTS = 3;
 
     /** The invisible time. It outlasts the deletion of the segments, even on a slow machine. */
@@ -83,7 +85,7 @@ final class PopRetentionIT {
 
     @Test
     void heldMessage_comesAgainAfterItsSegmentIsGone_alsoFromTheNextLeader() throws Exception {
-        try (BrokerGroup group = new BrokerGroup(root, NODES, Map.of());
+        try (TestGroup group = TestGroup.found(root, NODES, Map.of());
                 WireClient client = new WireClient()) {
             group.settled();
             for (String topic : List.of(TOPIC, UNREAD)) {
@@ -106,7 +108,7 @@ final class PopRetentionIT {
                 ok(client.ask(group.address(group.leader()), send(UNREAD, 0, filler, "")));
             }
             ageLog();
-            BrokerGroup.until("the old segments to go, everywhere", () -> IntStream.range(0, NODES)
+            Waits.until("the old segments to go, everywhere", () -> IntStream.range(0, NODES)
                     .allMatch(node -> {
                         try {
                             ok(client.ask(group.address(node), Command.request(RequestCode.DELETE_EXPIRED_COMMITLOG)));
@@ -115,9 +117,9 @@ final class PopRetentionIT {
                         }
                         return group.broker(node).status().minPosition() > 1 << 20;
                     }));
-            group.crash(group.leader());
+            group.node(group.leader()).crash();
             ok(client.ask(group.address(group.leader()), giveBack(held, group.name())));
-            BrokerGroup.until("the message", () -> {
+            Waits.until("the message", () -> {
                 try {
                     Command answer = client.ask(group.address(group.leader()), pop(1));
                     return answer.body() != null && bodies(answer).equals(List.of("held"));

@@ -1,10 +1,12 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.BrokerGroup.until;
+import static io.triadmq.broker.fixture.Waits.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import apache.rocketmq.v2.Code;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.broker.testing.disk.ForgetfulDisk;
 import io.triadmq.protocol.catalog.CatalogDelivery;
 import io.triadmq.protocol.command.ClusterCode;
@@ -33,20 +35,20 @@ final class PowerCutIT {
     Path root;
 
     private ForgetfulDisk disk;
-    private GrpcCluster cluster;
-    private GrpcCluster.Group a;
-    private GrpcCluster.Group b;
+    private TestCluster cluster;
+    private TestGroup a;
+    private TestGroup b;
 
     @BeforeEach
     void start() throws Exception {
-        Map<String, String> settings = new HashMap<>(GrpcCluster.SECURE);
+        Map<String, String> settings = new HashMap<>(RootClient.SECURE);
         settings.put("flushIntervalCommitLog", "60000");
         disk = new ForgetfulDisk(root, 1);
-        cluster = new GrpcCluster(disk.root(), 1, settings);
+        cluster = GrpcGroups.cluster(disk.root(), 1, settings);
         a = cluster.group(0);
-        a.createTopic("broker-a-orders", 1, "+message.type=FIFO");
-        b = cluster.addGroup(3, settings);
-        b.createTopic("broker-b-orders", 1, "+message.type=FIFO");
+        RootClient.createTopic(a, "broker-a-orders", 1, "+message.type=FIFO");
+        b = GrpcGroups.add(cluster, 3, settings);
+        RootClient.createTopic(b, "broker-b-orders", 1, "+message.type=FIFO");
     }
 
     @AfterEach
@@ -58,11 +60,11 @@ final class PowerCutIT {
 
     @Test
     void eachBrokerGroup_servesLoginsAndKeyedSendsAlone_andKeepsTheLastRevocation() throws Exception {
-        a.createUser("leaver", GrpcCluster.allow("Topic:*", "Pub"));
+        RootClient.createUser(a, "leaver", RootClient.allow("Topic:*", "Pub"));
         until("the user's first send", () -> sendAs("leaver", b, 0) == ResponseCode.SUCCESS);
-        a.admin(Command.request(RequestCode.AUTH_DELETE_USER).with("username", "leaver"));
-        until("the revocation in both broker groups", () -> CatalogDelivery.of(cluster.ask(
-                        a.brokers.address(0),
+        RootClient.execute(a, Command.request(RequestCode.AUTH_DELETE_USER).with("username", "leaver"));
+        until("the revocation in both broker groups", () -> CatalogDelivery.of(RootClient.ask(
+                        a.address(0),
                         Command.request(ClusterCode.CATALOG_STATUS).with(CatalogDelivery.AWAIT, "true")))
                 .reached()
                 .equals(Set.of("broker-a", "broker-b")));
@@ -72,30 +74,28 @@ final class PowerCutIT {
         cutPower();
 
         assertServesAlone(a, 1);
-        a.createTopic("created-without-broker-b", 1, "");
+        RootClient.createTopic(a, "created-without-broker-b", 1, "");
     }
 
-    private void assertServesAlone(GrpcCluster.Group group, int nodes) throws Exception {
-        for (int node = 0; node < nodes; node++) {
-            group.brokers.start(node);
-        }
+    private void assertServesAlone(TestGroup group, int nodes) throws Exception {
+        group.start();
         for (int each = 0; each < nodes; each++) {
             int node = each;
             until("a login at " + group.name(), () -> {
                 assertNotEquals(ResponseCode.SUCCESS, sendAs("leaver", group, node));
-                return sendAs(GrpcCluster.ROOT, group, node) == ResponseCode.SUCCESS;
+                return sendAs(RootClient.ROOT, group, node) == ResponseCode.SUCCESS;
             });
             assertEquals(ResponseCode.NO_PERMISSION, sendAs("leaver", group, node));
         }
-        GrpcClient client = group.client(group.brokers.leader(), GrpcCluster.ROOT);
+        GrpcClient client = GrpcClient.of(group, group.leader(), RootClient.ROOT);
         until(
                 "a keyed send at " + group.name(),
                 () -> GrpcSends.codeOf(client, GrpcSends.fifo(group.name() + "-orders", "key")) == Code.OK);
     }
 
-    private int sendAs(String user, GrpcCluster.Group group, int node) {
+    private int sendAs(String user, TestGroup group, int node) {
         Command send = WireClient.send(group.name() + "-orders", 0, user, "");
-        return wire.call(group.brokers.address(node), RequestSignature.sign(send, user, GrpcCluster.passwordOf(user)))
+        return wire.call(group.address(node), RequestSignature.sign(send, user, RootClient.passwordOf(user)))
                 .join()
                 .code();
     }
@@ -103,8 +103,8 @@ final class PowerCutIT {
     /** The machines share one disk, so they lose power at the same moment. */
     private void cutPower() throws IOException {
         disk.cutPowerLosingAllUnsynced();
-        a.brokers.close();
-        b.brokers.close();
+        a.close();
+        b.close();
         disk.restart();
     }
 }

@@ -7,6 +7,8 @@ import static io.triadmq.broker.WireClient.pull;
 import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.ConsumeFromWhere;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.ConsumerData;
@@ -31,16 +33,15 @@ final class PullSwitchesIT {
     private static final String TOPIC = "people";
     private static final String GROUP = "adults";
 
-    private static BrokerGroup brokers;
+    private static TestGroup brokers;
     private static WireClient client;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        brokers = new BrokerGroup(root, 1, Map.of("longPollingEnable", "false", "filterSupportRetry", "false"));
+        brokers = TestGroup.found(root, 1, Map.of("longPollingEnable", "false", "filterSupportRetry", "false"));
         brokers.settled();
         client = new WireClient();
-        BrokerGroup.until(
-                "a stored message", () -> ask(send(TOPIC, 0, "m0", "")).code() == ResponseCode.SUCCESS);
+        Waits.until("a stored message", () -> ask(send(TOPIC, 0, "m0", "")).code() == ResponseCode.SUCCESS);
     }
 
     @AfterAll
@@ -79,9 +80,8 @@ final class PullSwitchesIT {
         ok(ask(Command.request(RequestCode.HEART_BEAT)
                 .withBody(new HeartbeatData("c1", List.of(), List.of(member)).toJson())));
         String retries = "%RETRY%" + GROUP;
-        BrokerGroup.until(
-                "the retry topic", () -> ask(pull(GROUP, retries, 0, 0, 0)).code() == ResponseCode.PULL_NOT_FOUND);
-        BrokerGroup.until(
+        Waits.until("the retry topic", () -> ask(pull(GROUP, retries, 0, 0, 0)).code() == ResponseCode.PULL_NOT_FOUND);
+        Waits.until(
                 "the member",
                 () -> ask(Command.request(RequestCode.GET_CONSUMER_LIST_BY_GROUP)
                                         .with("consumerGroup", GROUP))

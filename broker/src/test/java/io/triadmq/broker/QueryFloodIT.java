@@ -5,6 +5,7 @@ import static io.triadmq.broker.WireClient.property;
 import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -28,7 +29,7 @@ final class QueryFloodIT {
 
     @Test
     void manySearches_delayNeitherSendsNorRetriesNorOffsetsNorOperators(@TempDir Path root) throws Exception {
-        try (BrokerGroup group = new BrokerGroup(root, 1, Map.of());
+        try (TestGroup group = TestGroup.found(root, 1, Map.of());
                 WireClient client = new WireClient();
                 WireClient searcher = new WireClient()) {
             group.leader();

@@ -1,18 +1,19 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.BrokerGroup.until;
 import static io.triadmq.broker.WireClient.ok;
+import static io.triadmq.broker.fixture.Waits.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.consume.PushConsumer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
@@ -39,18 +40,18 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReadingWithoutMajorityIT {
     private static final String TOPIC = "orders";
 
-    private static NameServer nameServer;
+    private static TestNameServer nameServer;
     private static String nameServers;
-    private static BrokerGroup brokers;
+    private static TestGroup brokers;
     private static WireClient wire;
     private static String survivor;
 
     /** The survivor has 5 messages and offset 2. The others have 8 messages and offset 7. */
     @BeforeAll
     static void loseTheMajority(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-        nameServers = "127.0.0.1:" + nameServer.port();
-        brokers = new BrokerGroup(root, 3, Map.of("namesrvAddr", nameServers, "electionTimeout", "1000"));
+        nameServer = new TestNameServer();
+        nameServers = nameServer.address();
+        brokers = TestGroup.found(root, 3, Map.of("namesrvAddr", nameServers, "electionTimeout", "1000"));
         wire = new WireClient();
         brokers.settled();
         int last = brokers.follower();
@@ -65,14 +66,14 @@ final class ReadingWithoutMajorityIT {
         fill(other, 0, 5, 2);
         long applied = brokers.broker(brokers.leader()).status().lastIndex();
         until("the follower has it", () -> brokers.broker(last).status().appliedIndex() >= applied);
-        brokers.stop(last);
+        brokers.node(last).stop();
         fill(other, 5, 8, 7);
         for (int node = 0; node < 3; node++) {
             if (node != last) {
-                brokers.crash(node);
+                brokers.node(node).crash();
             }
         }
-        brokers.start(last);
+        brokers.node(last).start();
         until("the survivor answers", () -> code(query("push")) == ResponseCode.SUCCESS);
     }
 
@@ -157,7 +158,7 @@ final class ReadingWithoutMajorityIT {
             MessageQueue queue = new MessageQueue(TOPIC, brokers.name(), 0);
             consumer.assign(List.of(queue));
 
-            assertEquals(2, consumer.poll(BrokerGroup.TIMEOUT).get(0).queueOffset());
+            assertEquals(2, consumer.poll(Waits.TIMEOUT).get(0).queueOffset());
             assertThrows(RequestFailedException.class, () -> consumer.committed(queue));
         }
     }

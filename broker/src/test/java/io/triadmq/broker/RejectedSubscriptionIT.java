@@ -4,6 +4,9 @@ import static io.triadmq.broker.WireClient.heartbeat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.SharedListener;
@@ -11,8 +14,6 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
 import java.nio.file.Path;
@@ -35,11 +36,9 @@ final class RejectedSubscriptionIT {
         };
     }
 
-    private static BrokerGroup brokers(Path root, NameServer nameServer) throws Exception {
-        return new BrokerGroup(
-                root,
-                1,
-                Map.of("namesrvAddr", "127.0.0.1:" + nameServer.port(), "subscription.rejectConflicts", "true"));
+    private static TestGroup brokers(Path root, TestNameServer nameServer) throws Exception {
+        return TestGroup.found(
+                root, 1, Map.of("namesrvAddr", nameServer.address(), "subscription.rejectConflicts", "true"));
     }
 
     private static PushConsumer member(String address) {
@@ -52,10 +51,10 @@ final class RejectedSubscriptionIT {
     @Test
     @Tag("system")
     void memberThatIsRefusedForANewTopic_leavesItsQueuesToTheOthers(@TempDir Path root) throws Exception {
-        try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-                BrokerGroup brokers = brokers(root, nameServer)) {
+        try (TestNameServer nameServer = new TestNameServer();
+                TestGroup brokers = brokers(root, nameServer)) {
             brokers.settled();
-            String address = "127.0.0.1:" + nameServer.port();
+            String address = nameServer.address();
             try (Producer producer = Producer.builder("shop")
                     .nameServers(address)
                     .sendTimeout(Duration.ofSeconds(30))
@@ -63,11 +62,11 @@ final class RejectedSubscriptionIT {
                 producer.send(new Message("orders", new byte[1]));
             }
             try (PushConsumer first = member(address)) {
-                BrokerGroup.until("its queues", () -> first.assignment().size() > 1);
+                Waits.until("its queues", () -> first.assignment().size() > 1);
                 try (PushConsumer second = member(address)) {
-                    BrokerGroup.until("its share", () -> !second.assignment().isEmpty());
+                    Waits.until("its share", () -> !second.assignment().isEmpty());
                     second.subscribe("invoices", "*");
-                    BrokerGroup.until("nothing at the one that is refused", () -> second.assignment()
+                    Waits.until("nothing at the one that is refused", () -> second.assignment()
                             .isEmpty());
                 }
             }
@@ -79,22 +78,22 @@ final class RejectedSubscriptionIT {
     void memberThatIsRefused_takesNoSharedMessagesEither(@TempDir Path root) throws Exception {
         AtomicInteger all = new AtomicInteger();
         AtomicInteger some = new AtomicInteger();
-        try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-                BrokerGroup brokers = brokers(root, nameServer)) {
+        try (TestNameServer nameServer = new TestNameServer();
+                TestGroup brokers = brokers(root, nameServer)) {
             brokers.settled();
-            String address = "127.0.0.1:" + nameServer.port();
+            String address = nameServer.address();
             try (Producer producer = Producer.builder("shop")
                             .nameServers(address)
                             .sendTimeout(Duration.ofSeconds(30))
                             .build();
                     SharedConsumer first = shared(address, "*", all)) {
                 producer.send(new Message("orders", "open", new byte[1]));
-                BrokerGroup.until("the first message", () -> all.get() == 1);
+                Waits.until("the first message", () -> all.get() == 1);
                 try (SharedConsumer unwanted = shared(address, "paid", some)) {
                     for (int i = 0; i < 40; i++) {
                         producer.send(new Message("orders", i % 2 == 0 ? "paid" : "open", new byte[1]));
                     }
-                    BrokerGroup.until("all messages", () -> all.get() == 41);
+                    Waits.until("all messages", () -> all.get() == 41);
                     assertEquals(0, some.get());
                 }
             }
@@ -116,10 +115,10 @@ final class RejectedSubscriptionIT {
     void noMessageIsMissed_whileAConsumerWithAnotherSubscriptionIsThere(@TempDir Path root) throws Exception {
         AtomicInteger all = new AtomicInteger();
         AtomicInteger some = new AtomicInteger();
-        try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-                BrokerGroup brokers = brokers(root, nameServer)) {
+        try (TestNameServer nameServer = new TestNameServer();
+                TestGroup brokers = brokers(root, nameServer)) {
             brokers.settled();
-            String address = "127.0.0.1:" + nameServer.port();
+            String address = nameServer.address();
             try (Producer producer = Producer.builder("shop")
                     .nameServers(address)
                     .sendTimeout(Duration.ofSeconds(30))
@@ -129,7 +128,7 @@ final class RejectedSubscriptionIT {
                         .nameServers(address)
                         .subscribe("orders", "*")
                         .start(counting(all));
-                BrokerGroup.until("its queues", () -> first.assignment().size() > 1);
+                Waits.until("its queues", () -> first.assignment().size() > 1);
                 try (PushConsumer second = PushConsumer.builder("billing")
                         .nameServers(address)
                         .subscribe("orders", "paid")
@@ -143,12 +142,12 @@ final class RejectedSubscriptionIT {
                     for (int i = 0; i < 40; i++) {
                         producer.send(new Message("orders", i % 2 == 0 ? "paid" : "open", new byte[1]));
                     }
-                    BrokerGroup.until("all messages", () -> all.get() == 40);
+                    Waits.until("all messages", () -> all.get() == 40);
                     assertEquals(0, some.get());
 
                     first.close();
                     producer.send(new Message("orders", "paid", new byte[1]));
-                    BrokerGroup.until("its turn", () -> some.get() == 1);
+                    Waits.until("its turn", () -> some.get() == 1);
                 } finally {
                     first.close();
                 }

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.HeartbeatData;
 import io.triadmq.protocol.body.ProducerData;
 import io.triadmq.protocol.command.Command;
@@ -27,11 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests request-reply messaging when the requester and the replier are connected to different nodes. */
 final class RepliesIT {
-    private static BrokerGroup group;
+    private static TestGroup group;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        group = new BrokerGroup(root, 3, Map.of());
+        group = TestGroup.found(root, 3, Map.of());
         group.settled();
     }
 
@@ -57,7 +60,7 @@ final class RepliesIT {
      */
     private static Command replied(WireClient replier, String address, Command reply) throws Exception {
         Command[] answer = {null};
-        BrokerGroup.until("a way to the requester", () -> {
+        Waits.until("a way to the requester", () -> {
             try {
                 answer[0] = replier.ask(address, reply);
                 return answer[0].code() == ResponseCode.SUCCESS;
@@ -107,7 +110,7 @@ final class RepliesIT {
         String leader = group.address(group.leader());
         try (WireClient requester = new WireClient();
                 WireClient replier = new WireClient()) {
-            BrokerGroup.until("the template topic", () -> {
+            Waits.until("the template topic", () -> {
                 try {
                     Command request = send("Asked", 0, "question", property("REPLY_TO_CLIENT", "silent"));
                     return requester.ask(leader, request).code() == ResponseCode.SUCCESS;
@@ -124,15 +127,15 @@ final class RepliesIT {
     @Test
     @Tag("system")
     void reply_reachesARequesterOfAnotherBrokerGroupOnce(@TempDir Path root) throws Exception {
-        try (GrpcCluster cluster = new GrpcCluster(root, 3, Map.of());
+        try (TestCluster cluster = GrpcGroups.cluster(root, 3, Map.of());
                 WireClient replier = new WireClient()) {
-            String other = cluster.addGroup(1, Map.of()).brokers.address(0);
-            for (int at : List.of(cluster.brokers().leader(), cluster.brokers().follower())) {
+            String other = GrpcGroups.add(cluster, 1, Map.of()).address(0);
+            for (int at : List.of(cluster.group(0).leader(), cluster.group(0).follower())) {
                 String clientId = "requester-" + at;
                 try (WireClient requester = new WireClient()) {
                     HeartbeatData alive = new HeartbeatData(clientId, List.of(new ProducerData("PG")), List.of());
                     ok(requester.ask(
-                            cluster.brokers().address(at),
+                            cluster.group(0).address(at),
                             Command.request(RequestCode.HEART_BEAT).withBody(alive.toJson())));
 
                     replied(replier, other, reply(clientId, "answer"));

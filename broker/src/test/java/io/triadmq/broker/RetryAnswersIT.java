@@ -6,6 +6,8 @@ import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -25,15 +27,15 @@ import org.junit.jupiter.api.io.TempDir;
 final class RetryAnswersIT {
     private static final String TOPIC = "T";
 
-    private BrokerGroup group;
+    private TestGroup group;
     private WireClient client;
 
     @BeforeEach
     void start(@TempDir Path root) throws Exception {
-        group = new BrokerGroup(root, 3, Map.of());
+        group = TestGroup.found(root, 3, Map.of());
         client = new WireClient();
         group.settled();
-        BrokerGroup.until("the topic", this::createsTopic);
+        Waits.until("the topic", this::createsTopic);
     }
 
     @AfterEach
@@ -83,7 +85,7 @@ final class RetryAnswersIT {
         Command half = ok(client.ask(leader(), half(1)));
         String before = leader();
 
-        group.crash(group.leader());
+        group.node(group.leader()).crash();
         group.settled();
 
         assertNotEquals(before, leader());
@@ -108,7 +110,7 @@ final class RetryAnswersIT {
         ok(client.ask(leader(), unnumbered(0, "between")));
         ok(client.ask(leader(), numbered(2)));
 
-        group.crash(group.leader());
+        group.node(group.leader()).crash();
         group.settled();
 
         Command fence = Command.request(TriadCode.FENCE_PRODUCER)

@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.remoting.RequestTable;
 import io.triadmq.protocol.audit.AuditCode;
 import io.triadmq.protocol.body.AclInfo;
@@ -60,14 +62,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The rights of normal users in a group of three, through a follower and on the leader. */
 final class RightsIT {
-    private static BrokerGroup group;
+    private static TestGroup group;
     private static WireClient client;
     private static String follower;
     private static String leader;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        group = new BrokerGroup(
+        group = TestGroup.found(
                 root,
                 3,
                 Map.of(
@@ -83,7 +85,7 @@ final class RightsIT {
         follower = group.address(group.follower());
         leader = group.address(group.leader());
         client = new WireClient();
-        BrokerGroup.until("the first user", () -> mayListTopics("root"));
+        Waits.until("the first user", () -> mayListTopics("root"));
         user("nobody");
         user("shop", allow("Topic:orders", "Pub"));
         user("billing", allow("Topic:orders", "Sub"), allow("Group:billing", "Sub"));
@@ -91,7 +93,7 @@ final class RightsIT {
         user("cleaner", allow("Group:billing", "Delete"));
         user("auditor", allow("*", "Get"));
         // Nodes apply in log order, so the last user's rule stands for all of them.
-        BrokerGroup.until("the follower knows all users", () -> mayListTopics("auditor"));
+        Waits.until("the follower knows all users", () -> mayListTopics("auditor"));
         ok(as("root", send("orders", 0, "first", property("KEYS", "k1") + property("UNIQ_KEY", "u1"))));
     }
 
@@ -149,7 +151,7 @@ final class RightsIT {
                 .with("max", 9);
 
         for (String node : List.of(follower, leader)) {
-            BrokerGroup.until("the reader finds the message", () -> text(at(node, "reader", search.get()))
+            Waits.until("the reader finds the message", () -> text(at(node, "reader", search.get()))
                     .contains("foundAt"));
             assertFalse(text(ok(at(node, "billing", search.get().with("topic", "orders"))))
                     .matches(".*(foundAt|stories).*"));
@@ -169,7 +171,7 @@ final class RightsIT {
                 .with("failures", 3)
                 .with("failure", "no VAT rate")
                 .withBody(new LockBatchRequest("tax", "stalled", Set.of()).toJson());
-        BrokerGroup.until("the error is shown", () -> {
+        Waits.until("the error is shown", () -> {
             at(leader, "root", stall.get());
             return text(at(leader, "auditor", Command.request(TriadCode.NODE_STATUS)))
                     .contains("no VAT rate");
@@ -217,8 +219,7 @@ final class RightsIT {
         }
 
         for (String node : List.of(follower, leader)) {
-            BrokerGroup.until(
-                    "both half messages", () -> abandoned(node, "root").size() == 2);
+            Waits.until("both half messages", () -> abandoned(node, "root").size() == 2);
             assertEquals(List.of("orders"), abandoned(node, "shop"), node.equals(leader) ? "leader" : "follower");
             assertEquals(List.of(), abandoned(node, "nobody"));
         }
@@ -281,7 +282,7 @@ final class RightsIT {
                                     .withBody(new HeartbeatData("s", List.of(new ProducerData("checked")), List.of())
                                             .toJson()))));
 
-            BrokerGroup.until(
+            Waits.until(
                     "the shop is asked about all",
                     () -> shop.pushed.stream()
                                     .map(check -> check.fields().get("commitLogOffset"))
@@ -303,8 +304,7 @@ final class RightsIT {
                         .with("perm", 6)));
         ok(as("root", send("merger-plans", 1, "unreadable", "")));
         Command status = Command.request(TriadCode.NODE_STATUS);
-        BrokerGroup.until(
-                "the condition", () -> text(at(leader, "auditor", status)).contains("merger-plans has 1 message"));
+        Waits.until("the condition", () -> text(at(leader, "auditor", status)).contains("merger-plans has 1 message"));
 
         for (Command answer : List.of(
                 client.ask(leader, status),
@@ -337,13 +337,13 @@ final class RightsIT {
     void partsOfABundle_areAuthenticatedAuthorizedAndChargedOneByOne() throws Exception {
         user("bundler", allow("Topic:orders", "Pub"), allow("Topic:scarce", "Pub"));
         ok(as("root", send("scarce", 0, "creates the topic", "")));
-        BrokerGroup.until(
+        Waits.until(
                 "the quota",
                 () -> as("root", putQuota(Quota.ofTopic("scarce").withSendBytes(1)))
                                 .code()
                         == ResponseCode.SUCCESS);
         ok(at(leader, "root", send("scarce", 0, "x".repeat(10_000), "")));
-        BrokerGroup.until(
+        Waits.until(
                 "the follower knows the user",
                 () -> as("bundler", send("orders", 3, "alone", "")).code() == ResponseCode.SUCCESS);
 
@@ -394,12 +394,12 @@ final class RightsIT {
     @Test
     void userQuota_holdsThroughAFollower_andARefusedSendIsNotStored() throws Exception {
         user("greedy", allow("Topic:metered", "Pub"));
-        BrokerGroup.until(
+        Waits.until(
                 "feature level 3",
                 () -> as("root", putQuota(Quota.ofUser("greedy").withSendBytes(1)))
                                 .code()
                         == ResponseCode.SUCCESS);
-        BrokerGroup.until(
+        Waits.until(
                 "the first send",
                 () -> as("greedy", send("metered", 0, "x".repeat(1000), "")).code() == ResponseCode.SUCCESS);
 
@@ -424,7 +424,7 @@ final class RightsIT {
     void consumeQuota_refusesPullsAndPops_butStillSavesTheOffset() throws Exception {
         ok(as("root", send("slow", 0, "x".repeat(1000), "")));
         ok(as("root", send("slow", 0, "second", "")));
-        BrokerGroup.until(
+        Waits.until(
                 "feature level 3",
                 () -> as("root", putQuota(Quota.ofTopic("slow").withConsumeBytes(1)))
                                 .code()
@@ -446,7 +446,7 @@ final class RightsIT {
                 .with("consumerGroup", "g")
                 .with("topic", "slow")
                 .with("queueId", 0);
-        BrokerGroup.until("the saved offset", () -> as("root", saved).fields().longOr("offset", 0) == 1);
+        Waits.until("the saved offset", () -> as("root", saved).fields().longOr("offset", 0) == 1);
     }
 
     private static Command putQuota(Quota quota) {
@@ -485,7 +485,7 @@ final class RightsIT {
                 .with("consumerGroup", "billing");
         try (WireClient consumer = new WireClient()) {
             ok(consumer.ask(leader, signed("billing", heartbeat("c1", "billing", "orders", "*"))));
-            BrokerGroup.until("the member is listed", () -> isMember("c1"));
+            Waits.until("the member is listed", () -> isMember("c1"));
             assertRefused("SUB on Group:billing", at(leader, "nobody", unregister));
             ok(at(leader, "billing", unregister));
             assertTrue(isMember("c1"), "another connection has unregistered it");

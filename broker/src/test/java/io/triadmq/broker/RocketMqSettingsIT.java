@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.lifecycle.StartCheck;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicRouteData;
 import io.triadmq.protocol.command.Command;
@@ -32,20 +32,20 @@ final class RocketMqSettingsIT {
 
     private static Map<String, String> settings;
     private static WireClient client;
-    private static NameServer nameServer;
+    private static TestNameServer nameServer;
     private static Broker broker;
 
     @BeforeAll
     static void start() throws Exception {
         client = new WireClient();
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 60_000));
+        nameServer = new TestNameServer();
         settings = Map.of(
                 "brokerName", "01-代理.east",
                 "brokerClusterName", "订单.prod",
                 "bindAddress", TestPorts.OWN_HOST,
                 "listenPort", "0",
                 "mappedFileSizeCommitLog", "1048576",
-                "namesrvAddr", "127.0.0.1:" + nameServer.port(),
+                "namesrvAddr", nameServer.address(),
                 "fetchNameSrvAddrByDnsLookup", "true",
                 "brokerPermission", "4",
                 "rejectTransactionMessage", "true",
@@ -53,7 +53,7 @@ final class RocketMqSettingsIT {
         broker = Broker.start(BrokerConfig.of(settings, root), cause -> {
             throw new AssertionError("broken", cause);
         });
-        BrokerGroup.until("the default topics", () -> permission("TBW102") >= 0);
+        Waits.until("the default topics", () -> permission("TBW102") >= 0);
     }
 
     @AfterAll
@@ -75,7 +75,7 @@ final class RocketMqSettingsIT {
     /** In the NameServer's route; -1 while there is none. */
     private static int permission(String topic) {
         Command answer = client.call(
-                        "127.0.0.1:" + nameServer.port(),
+                        nameServer.address(),
                         Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC)
                                 .with("topic", topic)
                                 .with("acceptStandardJsonOnly", "true"))
@@ -101,13 +101,13 @@ final class RocketMqSettingsIT {
         assertEquals(List.of("sent on an old route"), WireClient.bodies(ask(WireClient.pull("G", "Plain", 0, 0, 0))));
 
         ok(change("brokerPermission=2"));
-        BrokerGroup.until("a write-only route", () -> permission("Plain") == 2);
+        Waits.until("a write-only route", () -> permission("Plain") == 2);
         assertEquals(
                 ResponseCode.NO_PERMISSION,
                 ask(WireClient.pull("G", "Plain", 0, 0, 0)).code());
 
         ok(change("brokerPermission=6"));
-        BrokerGroup.until("the template's own permission", () -> permission("TBW102") == 7);
+        Waits.until("the template's own permission", () -> permission("TBW102") == 7);
         ok(ask(WireClient.send("Ordered", 0, "m", "")));
     }
 

@@ -1,8 +1,11 @@
 package io.triadmq.broker;
 
-import static io.triadmq.broker.BrokerGroup.until;
+import static io.triadmq.broker.fixture.Waits.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.OrderlyListener;
@@ -11,8 +14,6 @@ import io.triadmq.client.SharedListener;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.testing.Waiter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,8 +36,8 @@ final class RolloutClientsIT {
     private static final int KEYS = 8;
     private static final int MESSAGES = 100;
 
-    private static NameServer nameServer;
-    private static BrokerGroup brokers;
+    private static TestNameServer nameServer;
+    private static TestGroup brokers;
     private static Producer producer;
 
     enum Kind {
@@ -47,8 +48,8 @@ final class RolloutClientsIT {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-        brokers = new BrokerGroup(
+        nameServer = new TestNameServer();
+        brokers = TestGroup.found(
                 root,
                 1,
                 Map.of(
@@ -70,7 +71,7 @@ final class RolloutClientsIT {
     }
 
     private static String address() {
-        return "127.0.0.1:" + nameServer.port();
+        return nameServer.address();
     }
 
     @ParameterizedTest
@@ -115,7 +116,7 @@ final class RolloutClientsIT {
     /** A consumer's start waits only 3 s for its first heartbeat. */
     private static void awaitBothMembers(Kind kind) {
         try (WireClient client = new WireClient()) {
-            Waiter.within(BrokerGroup.TIMEOUT)
+            Waiter.within(Waits.TIMEOUT)
                     .until(
                             "both members",
                             () -> client.members(brokers.address(0), "billing-" + kind)

@@ -8,6 +8,7 @@ import apache.rocketmq.v2.ReceiveMessageResponse;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendMessageResponse;
 import io.triadmq.broker.config.AccessConfig;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.grpc.base.Call;
 import io.triadmq.broker.grpc.base.CallTable;
 import io.triadmq.broker.grpc.base.Rpc;
@@ -89,7 +90,7 @@ final class ScriptedGrpcNode implements AutoCloseable {
     }
 
     Arrival next() throws InterruptedException {
-        Arrival arrival = arrivals.poll(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        Arrival arrival = arrivals.poll(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertNotNull(arrival, "no call arrived");
         return arrival;
     }

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.ClusterKeyFile;
 import io.triadmq.broker.config.ConfigException;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.UserInfo;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeCondition;
@@ -26,8 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +58,7 @@ final class SealedPasswordsIT {
     @Test
     void newCluster_neverWritesAPassword_andRotatesItsKeyNodeByNode() throws Exception {
         useKeys(1);
-        try (BrokerGroup group = new BrokerGroup(stores(), 3, settings)) {
+        try (TestGroup group = TestGroup.found(stores(), 3, settings)) {
             createAlice(group);
             String shown = new String(
                     Objects.requireNonNull(
@@ -69,11 +69,11 @@ final class SealedPasswordsIT {
 
             useKeys(2, 1);
             restart(group, 0);
-            BrokerGroup.until("the warning about the new key", () -> !keyConditions(group, 0)
+            Waits.until("the warning about the new key", () -> !keyConditions(group, 0)
                     .isEmpty());
             restart(group, 1);
             restart(group, 2);
-            BrokerGroup.until("the new key has sealed all users", () -> keyConditions(group, 0)
+            Waits.until("the new key has sealed all users", () -> keyConditions(group, 0)
                     .isEmpty());
 
             useKeys(2);
@@ -88,15 +88,15 @@ final class SealedPasswordsIT {
     @Test
     void existingUsers_areSealed_andLeaveTheStateFiles() throws Exception {
         Path state = stores().resolve("n0").resolve("state");
-        try (BrokerGroup group = new BrokerGroup(stores(), 1, settings)) {
+        try (TestGroup group = TestGroup.found(stores(), 1, settings)) {
             createAlice(group);
-            group.stop(0);
+            group.node(0).stop();
             assertNotEquals(List.of(), filesWith(state, ALICE));
 
             useKeys(1);
-            group.start(0);
+            group.node(0).start();
 
-            BrokerGroup.until(
+            Waits.until(
                     "the state holds no password", () -> filesWith(state, ALICE).isEmpty());
             awaitAlice(group, 0);
         }
@@ -107,9 +107,9 @@ final class SealedPasswordsIT {
     @Test
     void nodeWithAWrongOrNoKey_stopsWithOneError_andLosesNothing() throws Exception {
         useKeys(1);
-        try (BrokerGroup group = new BrokerGroup(stores(), 1, settings)) {
+        try (TestGroup group = TestGroup.found(stores(), 1, settings)) {
             createAlice(group);
-            group.stop(0);
+            group.node(0).stop();
 
             useKeys(9);
             assertTrue(reasonToStop(group).contains("n0's clusterKeyFile holds only"));
@@ -117,16 +117,14 @@ final class SealedPasswordsIT {
             assertTrue(reasonToStop(group).contains("n0 has no clusterKeyFile"));
 
             useKeys(1);
-            group.start(0);
+            group.node(0).start();
             awaitAlice(group, 0);
         }
     }
 
-    private static String reasonToStop(BrokerGroup group) throws Exception {
-        CompletableFuture<Throwable> stopped = new CompletableFuture<>();
-        group.start(0, stopped::complete);
-        Throwable reason = stopped.get(BrokerGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        group.stop(0);
+    private static String reasonToStop(TestGroup group) throws Exception {
+        group.node(0).start();
+        Throwable reason = group.node(0).awaitExit();
         return String.valueOf(assertInstanceOf(ConfigException.class, reason).getMessage());
     }
 
@@ -146,37 +144,37 @@ final class SealedPasswordsIT {
         settings.put(ClusterKeyFile.KEY, file.toString());
     }
 
-    private void restart(BrokerGroup group, int node) throws Exception {
-        group.stop(node);
-        group.start(node);
+    private void restart(TestGroup group, int node) throws Exception {
+        group.node(node).stop();
+        group.node(node).start();
         group.settled();
         awaitAlice(group, node);
     }
 
-    private static List<NodeCondition> keyConditions(BrokerGroup group, int node) {
+    private static List<NodeCondition> keyConditions(TestGroup group, int node) {
         return group.broker(node).status().conditions().stream()
                 .filter(condition -> condition.kind().startsWith("cluster-key"))
                 .toList();
     }
 
-    private void createAlice(BrokerGroup group) throws Exception {
+    private void createAlice(TestGroup group) throws Exception {
         Command create = Command.request(RequestCode.AUTH_CREATE_USER)
                 .with("username", "alice")
                 .withBody(new UserInfo("alice", ALICE, UserInfo.SUPER, null).toJson());
-        BrokerGroup.until(
+        Waits.until(
                 "root creates a user", () -> as(group, 0, "root", ROOT, create).code() == ResponseCode.SUCCESS);
         awaitAlice(group, 0);
     }
 
-    private void awaitAlice(BrokerGroup group, int node) throws Exception {
+    private void awaitAlice(TestGroup group, int node) throws Exception {
         Command request = Command.request(RequestCode.AUTH_LIST_USER);
-        BrokerGroup.until(
+        Waits.until(
                 "n" + node + " serves alice",
                 () -> as(group, node, "alice", ALICE, request).code() == ResponseCode.SUCCESS);
     }
 
     /** A node that has just restarted may not be reachable yet. */
-    private Command as(BrokerGroup group, int node, String user, String password, Command request) {
+    private Command as(TestGroup group, int node, String user, String password, Command request) {
         return client.call(group.address(node), RequestSignature.sign(request, user, password))
                 .exceptionally(failure -> Command.response(request, ResponseCode.SYSTEM_ERROR, failure.toString()))
                 .join();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.store.entry.EntryAnswer;
 import io.triadmq.broker.testing.MemoryCommitLog;
 import io.triadmq.protocol.command.Command;
@@ -74,7 +75,7 @@ final class SendHandlerIT {
                 });
         try (WireClient client = new WireClient()) {
             Command template = Command.request(RequestCode.GET_TOPIC_CONFIG).with("topic", SystemTopic.TEMPLATE);
-            BrokerGroup.until("the template topic", () -> {
+            Waits.until("the template topic", () -> {
                 try {
                     return client.ask(broker.clientAddress(), template).code() == ResponseCode.SUCCESS;
                 } catch (Exception e) {
@@ -287,7 +288,7 @@ final class SendHandlerIT {
             for (int i = 0; i < 2 * MAX_IN_FLIGHT / MAX_BODY; i++) {
                 sent.add(client.call(address, send(topic, 0, "x".repeat(MAX_BODY), "")));
             }
-            BrokerGroup.until("a refusal", () -> sent.stream().anyMatch(CompletableFuture::isDone));
+            Waits.until("a refusal", () -> sent.stream().anyMatch(CompletableFuture::isDone));
         }
         int busy = 0;
         for (CompletableFuture<Command> each : sent) {
@@ -321,7 +322,7 @@ final class SendHandlerIT {
             assertEquals(
                     TriadCode.OUTCOME_UNKNOWN, ours.get(30, TimeUnit.SECONDS).code());
         }
-        BrokerGroup.until("the message that was not lost", () -> stored(1).equals(List.of("y")));
+        Waits.until("the message that was not lost", () -> stored(1).equals(List.of("y")));
     }
 
     private List<String> stored(int queueId) {

@@ -5,6 +5,8 @@ import static io.triadmq.broker.WireClient.pull;
 import static io.triadmq.broker.WireClient.send;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.command.ResponseCode;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,11 +27,11 @@ final class SlowConsumerIT {
 
     @Test
     void consumerThatIsFarBehind_isSentToAFollower_andToTheOtherOneWhenThatStops(@TempDir Path root) throws Exception {
-        try (BrokerGroup group = new BrokerGroup(root, 3, LITTLE_MEMORY);
+        try (TestGroup group = TestGroup.found(root, 3, LITTLE_MEMORY);
                 WireClient client = new WireClient()) {
             group.settled();
             String leader = group.address(group.leader());
-            BrokerGroup.until("a stored message", () -> {
+            Waits.until("a stored message", () -> {
                 try {
                     return client.ask(leader, send(TOPIC, 0, "x".repeat(FAR_BYTES), ""))
                                     .code()
@@ -38,14 +40,14 @@ final class SlowConsumerIT {
                     throw new AssertionError(e);
                 }
             });
-            BrokerGroup.until("a follower", () -> suggested(client, leader) != 0);
+            Waits.until("a follower", () -> suggested(client, leader) != 0);
             int first = suggested(client, leader);
             assertNotEquals(group.leader() + 1, first);
 
-            group.stop(first - 1);
+            group.node(first - 1).stop();
 
             int other = 6 - first - (group.leader() + 1);
-            BrokerGroup.until("the other follower", () -> suggested(client, leader) == other);
+            Waits.until("the other follower", () -> suggested(client, leader) == other);
         }
     }
 

@@ -3,6 +3,7 @@ package io.triadmq.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.testing.MemoryCommitLog;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.CommandCodec;
@@ -51,7 +52,7 @@ final class SlowReaderIT {
                     throw new AssertionError("broken", cause);
                 });
         String body = "x".repeat(BODY_BYTES);
-        BrokerGroup.until("a send to a new topic", () -> {
+        Waits.until("a send to a new topic", () -> {
             try {
                 return client.ask(broker.clientAddress(), WireClient.send(TOPIC, 0, body, ""))
                                 .code()

@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.metrics.NodeReadiness;
 import io.triadmq.broker.store.replica.LogOpener;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -67,21 +68,28 @@ final class StalledBrokerIT {
     @CsvSource({"endRound, has not applied", "append, has not appended"})
     void stalledLeader_forwardsToItsSuccessor_andSaysWhy(String method, String problem, @TempDir Path root)
             throws Exception {
-        try (NameServer names = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
-                BrokerGroup group = new BrokerGroup(
-                        root,
-                        3,
-                        node -> Map.of("namesrvAddr", "127.0.0.1:" + names.port(), "electionTimeout", "1000"),
-                        this::hangable);
+        try (TestNameServer names = new TestNameServer();
+                TestGroup group = TestGroup.configure(
+                                root,
+                                3,
+                                node -> Map.of(
+                                        "namesrvAddr",
+                                        names.address(),
+                                        "electionTimeout",
+                                        "1000",
+                                        "syncFlushTimeout",
+                                        "5000"))
+                        .withLogs(this::hangable)
+                        .found();
                 WireClient client = new WireClient()) {
             group.settled();
             int stuck = group.leader();
             String address = group.address(stuck);
             NodeReadiness readiness = new NodeReadiness(Objects.requireNonNull(logs.get("n" + stuck)));
-            BrokerGroup.until("the first send", () -> sends(client, address, "first"));
+            Waits.until("the first send", () -> sends(client, address, "first"));
             hanging = "n" + stuck + method;
             try {
-                BrokerGroup.until("a send through the stalled node", () -> sends(client, address, "x".repeat(70_000)));
+                Waits.until("a send through the stalled node", () -> sends(client, address, "x".repeat(70_000)));
                 assertNotEquals(stuck, group.leader());
 
                 client.sendOk(address, TOPIC, 1, "forwarded");
@@ -89,7 +97,7 @@ final class StalledBrokerIT {
                         List.of("forwarded"),
                         WireClient.bodies(client.ask(address, WireClient.pull("G", TOPIC, 1, 0, 15_000))));
                 String successor = group.address(group.leader());
-                BrokerGroup.until("the successor in the route", () -> route(client, names)
+                Waits.until("the successor in the route", () -> route(client, names)
                         .matches(".*\\b0\"?:\"" + successor + ".*"));
                 assertTrue(group.broker(stuck).status().conditions().stream()
                         .anyMatch(condition ->
@@ -98,7 +106,7 @@ final class StalledBrokerIT {
             } finally {
                 released.complete(null);
             }
-            BrokerGroup.until("the recovery", () -> readiness.get().ready());
+            Waits.until("the recovery", () -> readiness.get().ready());
             group.settled();
             client.sendOk(address, TOPIC, 1, "recovered");
         }
@@ -108,9 +116,9 @@ final class StalledBrokerIT {
         return client.call(address, WireClient.send(TOPIC, 0, body, "")).join().code() == ResponseCode.SUCCESS;
     }
 
-    private static String route(WireClient client, NameServer names) {
+    private static String route(WireClient client, TestNameServer names) {
         Command question = Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", TOPIC);
-        byte[] body = client.call("127.0.0.1:" + names.port(), question).join().body();
+        byte[] body = client.call(names.address(), question).join().body();
         return body == null ? "" : new String(body, StandardCharsets.UTF_8);
     }
 }

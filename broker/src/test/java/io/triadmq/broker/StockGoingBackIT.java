@@ -4,6 +4,8 @@ import static io.triadmq.broker.WireClient.ok;
 import static io.triadmq.broker.WireClient.pull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.ConsumeFromWhere;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.ConsumerData;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class StockGoingBackIT {
     private static final String GROUP = "G";
 
-    private static BrokerGroup group;
+    private static TestGroup group;
     private static String broker;
 
     private final WireClient consumer = new WireClient();
@@ -36,7 +38,7 @@ final class StockGoingBackIT {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        group = new BrokerGroup(root, 1, Map.of());
+        group = TestGroup.found(root, 1, Map.of());
         group.leader();
         broker = group.address(0);
     }
@@ -65,7 +67,7 @@ final class StockGoingBackIT {
                 Command.request(RequestCode.HEART_BEAT)
                         .withBody(new HeartbeatData("c1", List.of(), List.of(polling)).toJson())));
         consumer.tell(broker, save(Command.oneWay(RequestCode.UPDATE_CONSUMER_OFFSET), 5));
-        BrokerGroup.until("the offset is saved", () -> saved() == 5);
+        Waits.until("the offset is saved", () -> saved() == 5);
     }
 
     @AfterEach
@@ -107,7 +109,7 @@ final class StockGoingBackIT {
         consumer.tell(broker, save(Command.oneWay(RequestCode.UPDATE_CONSUMER_OFFSET), 5)); // a stale commit
         consumer.tell(broker, save(Command.oneWay(RequestCode.UPDATE_CONSUMER_OFFSET), 2));
 
-        BrokerGroup.until("the lower offset is saved", () -> saved() == 2);
+        Waits.until("the lower offset is saved", () -> saved() == 2);
     }
 
     @Test

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.StoreConfig;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.broker.store.inspection.CheckedRow;
 import io.triadmq.broker.store.inspection.StoreInspection;
 import io.triadmq.broker.store.inspection.StorePart;
@@ -49,11 +51,11 @@ final class StoreInspectionIT {
 
     /** Runs a broker that stores tagged messages and one delayed message, and stops it. */
     private void runBroker() throws Exception {
-        try (BrokerGroup group = new BrokerGroup(root, 1, Map.of());
+        try (TestGroup group = TestGroup.found(root, 1, Map.of());
                 WireClient client = new WireClient()) {
             group.leader();
             String broker = group.address(0);
-            BrokerGroup.until("the template of new topics, and the first message", () -> {
+            Waits.until("the template of new topics, and the first message", () -> {
                 try {
                     return client.ask(broker, send(TOPIC, 1, "message 0", property("TAGS", "tag0")))
                                     .code()
@@ -66,7 +68,7 @@ final class StoreInspectionIT {
                 ok(client.ask(broker, send(TOPIC, 1, "message " + i, property("TAGS", "tag" + i))));
             }
             ok(client.ask(broker, send(TOPIC, 1, "later", property("DELAY", "1"))));
-            BrokerGroup.until("the delayed message", () -> {
+            Waits.until("the delayed message", () -> {
                 try {
                     return bodies(client.ask(broker, pull("G", TOPIC, 1, MESSAGES, 1_000)))
                             .equals(List.of("later"));

@@ -10,8 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.BrokerData;
 import io.triadmq.protocol.body.MessageQueue;
@@ -41,8 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class ThreeNodeBrokerIT {
     private static final Duration LESS_THAN_THE_LEASE = Duration.ofSeconds(40);
 
-    private static NameServer nameServer;
-    private static BrokerGroup group;
+    private static TestNameServer nameServer;
+    private static TestGroup group;
 
     private WireClient client;
 
@@ -51,22 +52,18 @@ final class ThreeNodeBrokerIT {
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5000));
+        nameServer = new TestNameServer();
         // All 3 nodes have the master's brokerId, as happens when an operator copies a RocketMQ configuration file.
-        group = new BrokerGroup(root, 3, Map.of("namesrvAddr", "127.0.0.1:" + nameServer.port(), "brokerId", "0"));
+        group = TestGroup.found(root, 3, Map.of("namesrvAddr", nameServer.address(), "brokerId", "0"));
     }
 
     @BeforeEach
     void completeGroupAndCreateTopic(TestInfo test) throws Exception {
         name = test.getTestMethod().orElseThrow().getName();
         client = new WireClient();
-        for (int node = 0; node < 3; node++) {
-            if (!group.isRunning(node)) {
-                group.start(node);
-            }
-        }
+        group.start();
         group.settled();
-        BrokerGroup.until(
+        Waits.until(
                 "the template topic",
                 () -> answers(
                         leader(), Command.request(RequestCode.GET_TOPIC_CONFIG).with("topic", "TBW102")));
@@ -138,7 +135,7 @@ final class ThreeNodeBrokerIT {
         String follower = group.address(node);
         // A follower that does not know the topic yet lets the leader answer, which may well say "moved".
         long applied = group.broker(group.leader()).status().appliedIndex();
-        BrokerGroup.until(
+        Waits.until(
                 "the follower to know the topic",
                 () -> group.broker(node).status().appliedIndex() >= applied);
 
@@ -172,7 +169,7 @@ final class ThreeNodeBrokerIT {
                 .with("topic", name)
                 .with("queueId", 0);
 
-        BrokerGroup.until("the saved offset at the leader", () -> offset(leader(), query) == 1);
+        Waits.until("the saved offset at the leader", () -> offset(leader(), query) == 1);
         assertEquals(1, offset(follower, query));
     }
 
@@ -190,11 +187,11 @@ final class ThreeNodeBrokerIT {
         ok(client.ask(leader(), heartbeat("c1", name, name, "*")));
         try (WireClient other = new WireClient()) {
             ok(other.ask(follower, heartbeat("c2", name, name, "*")));
-            BrokerGroup.until("both members", () -> members(leader()).equals(List.of("c1", "c2")));
-            BrokerGroup.until("both members, asked at the follower", () -> members(follower)
+            Waits.until("both members", () -> members(leader()).equals(List.of("c1", "c2")));
+            Waits.until("both members, asked at the follower", () -> members(follower)
                     .equals(List.of("c1", "c2")));
         }
-        BrokerGroup.until("the list without c2", () -> members(leader()).equals(List.of("c1")));
+        Waits.until("the list without c2", () -> members(leader()).equals(List.of("c1")));
     }
 
     private List<String> members(String address) {
@@ -216,12 +213,12 @@ final class ThreeNodeBrokerIT {
         try (WireClient second = new WireClient()) {
             // Only one follower knows this consumer. If the other follower is elected, it needs the membership report.
             ok(second.ask(group.address(other), heartbeat("c2", name, name, "*")));
-            BrokerGroup.until("both members", () -> members(group.address(old)).size() == 2);
+            Waits.until("both members", () -> members(group.address(old)).size() == 2);
 
-            group.crash(old);
+            group.node(old).crash();
 
             List<String> list = List.of();
-            long end = System.nanoTime() + BrokerGroup.TIMEOUT.toNanos();
+            long end = System.nanoTime() + Waits.TIMEOUT.toNanos();
             while (list.isEmpty() && System.nanoTime() - end < 0) {
                 list = members(group.address(follower));
             }
@@ -239,12 +236,12 @@ final class ThreeNodeBrokerIT {
                 ok(client.ask(group.address(i), heartbeat("stays", name, name, "*")));
             }
             assertTrue(killed.lock(group.address(old), name, "killed", queue));
-            group.crash(old);
+            group.node(old).crash();
         }
 
         group.settled();
         String survivor = group.address((old + 1) % 3);
-        BrokerGroup.until(
+        Waits.until(
                 "the queue of the killed one", LESS_THAN_THE_LEASE, () -> client.lock(survivor, name, "stays", queue));
         assertEquals(List.of("stays"), members(survivor));
     }
@@ -260,7 +257,7 @@ final class ThreeNodeBrokerIT {
                     ResponseCode.SUCCESS,
                     idempotent(group.address(node), pid, next).code());
         }
-        group.crash(old);
+        group.node(old).crash();
         while (next < 40) {
             Command answer = idempotent(group.address(node), pid, next);
             if (answer.code() == ResponseCode.SUCCESS) {
@@ -294,7 +291,7 @@ final class ThreeNodeBrokerIT {
         // A node that has just restarted cannot help to commit the sends in flight at the handover.
         for (int node = 0; node < 3; node++) {
             Broker each = group.broker(node);
-            BrokerGroup.until(
+            Waits.until(
                     "n" + node + " to catch up",
                     () -> each.status().appliedIndex()
                             >= group.broker(old).status().appliedIndex());
@@ -308,19 +305,19 @@ final class ThreeNodeBrokerIT {
             }
         } finally {
             stopped.get();
-            group.stop(old);
+            group.node(old).stop();
         }
     }
 
     @Test
     void routes_nameTheLeaderAndFollowIt() throws Exception {
-        BrokerGroup.until("the route with all three", () -> addresses().size() == 3);
+        Waits.until("the route with all three", () -> addresses().size() == 3);
         assertEquals(leader(), addresses().get(0L));
         int old = group.leader();
 
-        group.crash(old);
+        group.node(old).crash();
 
-        BrokerGroup.until("the route with the new leader", () -> {
+        Waits.until("the route with the new leader", () -> {
             Map<Long, String> addresses = addresses();
             return addresses.size() == 2 && leader().equals(addresses.get(0L));
         });
@@ -337,7 +334,7 @@ final class ThreeNodeBrokerIT {
     private @Nullable TopicRouteData route() {
         try {
             Command answer = client.ask(
-                    "127.0.0.1:" + nameServer.port(),
+                    nameServer.address(),
                     Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", name));
             return answer.code() == ResponseCode.SUCCESS ? BodyCodec.decode(answer.body(), TopicRouteData.class) : null;
         } catch (Exception e) {

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import apache.rocketmq.v2.Code;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.ConfigException;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
@@ -49,7 +52,7 @@ final class TwoSecretsIT {
     @TempDir
     static Path root;
 
-    private static GrpcCluster cluster;
+    private static TestCluster cluster;
     private static Admin admin;
     private static WireClient wire;
 
@@ -57,14 +60,14 @@ final class TwoSecretsIT {
     static void start() throws Exception {
         Path key = Files.writeString(root.resolve("cluster.key"), "ab".repeat(32));
         IntFunction<Map<String, String>> settings = node -> {
-            Map<String, String> keys = new HashMap<>(GrpcCluster.SECURE);
+            Map<String, String> keys = new HashMap<>(RootClient.SECURE);
             keys.put("innerClientAuthenticationCredentials", node == 0 ? ROUND_1 : ROUND_2);
             keys.put("clusterKeyFile", key.toString());
             return keys;
         };
-        cluster = new GrpcCluster(root.resolve("stores"), 3, settings);
-        cluster.addGroup(1, settings).createTopic("far", 1, "");
-        admin = adminAs(GrpcCluster.ROOT);
+        cluster = GrpcGroups.cluster(root.resolve("stores"), 3, settings);
+        RootClient.createTopic(GrpcGroups.add(cluster, 1, settings), "far", 1, "");
+        admin = adminAs(RootClient.ROOT);
         wire = new WireClient();
     }
 
@@ -76,8 +79,7 @@ final class TwoSecretsIT {
     }
 
     private static Admin adminAs(String user) {
-        return new Admin(
-                cluster.nameServerAddress(), BrokerGroup.TIMEOUT, new Credentials(user, GrpcCluster.passwordOf(user)));
+        return new Admin(cluster.nameServers(), Waits.TIMEOUT, new Credentials(user, RootClient.passwordOf(user)));
     }
 
     /** The passwords that all nodes accept, over both protocols. Fails if the nodes disagree. */
@@ -86,14 +88,14 @@ final class TwoSecretsIT {
         for (String password : passwords) {
             Set<Boolean> accepted = new HashSet<>();
             for (int i = 0; i < 4; i++) {
-                GrpcCluster.Group group = cluster.group(i / 3);
+                TestGroup group = cluster.group(i / 3);
                 Command check = Command.request(RequestCode.CHECK_CLIENT_CONFIG)
                         .withBody("{}".getBytes(StandardCharsets.UTF_8));
-                Command answer = wire.ask(group.brokers.address(i % 3), RequestSignature.sign(check, user, password));
+                Command answer = wire.ask(group.address(i % 3), RequestSignature.sign(check, user, password));
                 accepted.add(answer.code() != ResponseCode.NO_PERMISSION);
                 // The nodes of broker-a forward this call to broker-b, with their own node secret.
-                Code code =
-                        GrpcSends.codeOf(group.client(i % 3).signedAs(user, password), GrpcSends.message("far", "x"));
+                Code code = GrpcSends.codeOf(
+                        GrpcClient.of(group, i % 3).signedAs(user, password), GrpcSends.message("far", "x"));
                 assertTrue(code == Code.OK || code == Code.UNAUTHORIZED, code::toString);
                 accepted.add(code == Code.OK);
             }
@@ -113,8 +115,8 @@ final class TwoSecretsIT {
 
     @Test
     void previousPassword_isValidEverywhereUntilItIsDropped_andIsSealed() throws Exception {
-        cluster.createUser("shop", GrpcCluster.allow("Topic:far", "Pub"));
-        String first = GrpcCluster.passwordOf("shop");
+        RootClient.createUser(cluster, "shop", RootClient.allow("Topic:far", "Pub"));
+        String first = RootClient.passwordOf("shop");
         String second = "second-of-shop";
 
         admin.users().rotatePassword("shop", second);
@@ -145,24 +147,23 @@ final class TwoSecretsIT {
 
     @Test
     void normalUser_cannotRotateOrDropTheSuperUsersPassword() throws Exception {
-        cluster.createUser("clerk", GrpcCluster.allow("*", "All"));
+        RootClient.createUser(cluster, "clerk", RootClient.allow("*", "All"));
         try (Admin clerk = adminAs("clerk")) {
-            assertRefused("only a super user", () -> clerk.users().rotatePassword(GrpcCluster.ROOT, "other"));
-            assertRefused("only a super user", () -> clerk.users().dropPreviousPassword(GrpcCluster.ROOT));
+            assertRefused("only a super user", () -> clerk.users().rotatePassword(RootClient.ROOT, "other"));
+            assertRefused("only a super user", () -> clerk.users().dropPreviousPassword(RootClient.ROOT));
         }
     }
 
     @Test
     void everyNode_namesTheNodesThatStillSignWithThePreviousSecret() throws Exception {
         for (int node : List.of(1, 2)) {
-            BrokerGroup.until(
-                    "the report of n" + node, () -> cluster.brokers().broker(node).status().conditions().stream()
-                            .filter(ConditionKind.SECOND_NODE_SECRET::matches)
-                            .map(NodeCondition::problem)
-                            .anyMatch(problem -> problem.contains("is used by")
-                                    && problem.contains(cluster.brokers().address(0))
-                                    && problem.contains(cluster.group(1).brokers.address(0))
-                                    && !problem.contains(cluster.brokers().address(1))));
+            Waits.until("the report of n" + node, () -> cluster.group(0).broker(node).status().conditions().stream()
+                    .filter(ConditionKind.SECOND_NODE_SECRET::matches)
+                    .map(NodeCondition::problem)
+                    .anyMatch(problem -> problem.contains("is used by")
+                            && problem.contains(cluster.group(0).address(0))
+                            && problem.contains(cluster.group(1).address(0))
+                            && !problem.contains(cluster.group(0).address(1))));
         }
     }
 

@@ -4,16 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.Broker;
-import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.transport.NettyRpcClient;
 import io.triadmq.protocol.transport.RpcClient;
-import io.triadmq.testing.TestPorts;
-import io.triadmq.testing.Waiter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -33,31 +30,11 @@ final class FenceAnswersIT {
     private final SendCommands commands = new SendCommands("PG", false, new RequiredCluster());
     private final RpcClient rpc = new NettyRpcClient(
             1, NettyRpcClient.DEFAULT_CONNECT_TIMEOUT, (connection, request, responder) -> {}, address -> {});
-    private Broker broker;
+    private TestGroup group;
 
     @BeforeEach
     void start(@TempDir Path root) throws Exception {
-        broker = Broker.start(
-                BrokerConfig.of(
-                        Map.of(
-                                "bindAddress",
-                                TestPorts.OWN_HOST,
-                                "listenPort",
-                                "0",
-                                "raftPort",
-                                Integer.toString(TestPorts.ownPort()),
-                                "vipChannelEnable",
-                                "false",
-                                "mappedFileSizeCommitLog",
-                                "1048576",
-                                "storePathRootDir",
-                                root.toString()),
-                        root),
-                cause -> {
-                    throw new AssertionError("broken", cause);
-                });
-        Waiter.within(Duration.ofSeconds(60))
-                .until("a leader", () -> broker.status().serving());
+        group = TestGroup.found(root, 1, Map.of("brokerName", QUEUE.brokerName()));
         Command create = Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
                 .with("topic", QUEUE.topic())
                 .with("defaultTopic", "TBW102")
@@ -71,12 +48,11 @@ final class FenceAnswersIT {
     @AfterEach
     void stop() {
         rpc.close();
-        broker.close();
+        group.close();
     }
 
     private Command ask(Command request) throws Exception {
-        return rpc.invoke(broker.clientAddress(), request, Duration.ofSeconds(30))
-                .get(60, TimeUnit.SECONDS);
+        return rpc.invoke(group.address(0), request, Duration.ofSeconds(30)).get(60, TimeUnit.SECONDS);
     }
 
     private FenceAnswer fence(MessageQueue queue, int epoch) throws Exception {
