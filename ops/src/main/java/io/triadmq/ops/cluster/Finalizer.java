@@ -7,6 +7,7 @@ import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.SendField;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.transport.RpcClient;
 import java.time.Duration;
 import java.util.List;
@@ -92,8 +93,8 @@ public final class Finalizer {
     }
 
     private static Result raise(RpcClient rpc, String leader, int before) {
-        Answer<Command> asked = Answer.to(rpc, leader, Command.request(TriadCode.FINALIZE_UPGRADE), TIMEOUT)
-                .join();
+        Answer<Command> asked = Environment.current()
+                .join(Answer.to(rpc, leader, Command.request(TriadCode.FINALIZE_UPGRADE), TIMEOUT));
         Command answer = asked.value();
         if (answer == null) {
             return unknown(before, leader + ": " + asked.problem());
