@@ -14,7 +14,6 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.sim.kernel.SimProcess;
-import io.triadmq.sim.kernel.Simulation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,15 +29,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 
 /** A simulated cluster with the topic Orders, and an operator who copies commands from the product's output. */
-abstract class AdviceFixture {
+abstract class AdviceFixture extends ClusterFixture {
     /** A command ends at a punctuation mark, a comment or the end of its line. */
     private static final String ARGUMENTS = ".*?(?=[,;)`]|\\. | +#|\\.?$)";
 
     private final List<String> followed = new ArrayList<>();
     private List<String> claimed = List.of();
-
-    Simulation sim;
-    Cluster cluster;
 
     @BeforeEach
     void readClaims(TestInfo test) {
@@ -48,11 +44,8 @@ abstract class AdviceFixture {
 
     /** Each broker group has one node, and one queue of Orders. */
     void run(int brokerGroups, SimProcess.Action script) {
-        Simulation.run(1, started -> {
-            sim = started;
-            cluster = new Cluster(sim, new History.Setup(Collections.nCopies(brokerGroups, 1), 1, false));
-            cluster.nameServers.forEach(Cluster.Machine::start);
-            cluster.nodes().forEach(Cluster.Node::start);
+        simulate(new History.Setup(Collections.nCopies(brokerGroups, 1), 1, false), () -> {
+            cluster.start();
             sim.sleep(Duration.ofSeconds(5));
             succeed("triad topic create Orders --queues 1");
             script.run();
@@ -74,12 +67,6 @@ abstract class AdviceFixture {
 
     String follow(String advice, String words) {
         Cluster.Result result = attempt(advice, words);
-        assertTrue(result.ok(), result::output);
-        return result.output();
-    }
-
-    String succeed(String command) {
-        Cluster.Result result = cluster.triad(command);
         assertTrue(result.ok(), result::output);
         return result.output();
     }
@@ -114,10 +101,6 @@ abstract class AdviceFixture {
         Run.await(sim, Duration.ofSeconds(60), () -> received.size() >= expected.length);
         sim.sleep(Duration.ofSeconds(6));
         assertEquals(List.of(expected), received);
-    }
-
-    static void assertContains(String output, String text) {
-        assertTrue(output.contains(text), output);
     }
 
     void send(String... bodies) {

@@ -20,7 +20,6 @@ import io.triadmq.sim.kernel.SimBucket.Damage;
 import io.triadmq.sim.kernel.SimBucket.Fault;
 import io.triadmq.sim.kernel.SimBucket.Request;
 import io.triadmq.sim.kernel.SimProcess;
-import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,32 +32,27 @@ import org.junit.jupiter.api.Test;
 
 /** Checks what {@code triad status} says about a damaged archive, and counts the requests to a healthy one, in simulated time. */
 @Tag("system")
-final class ArchiveHealthIT {
+final class ArchiveHealthIT extends ClusterFixture {
     /** The checks run as often as the checkpoints of a simulated broker: every 40 s. */
     private static final Duration ROUND = Duration.ofSeconds(50);
 
     private static final Map<String, String> DEFAULT_INTERVALS = Map.of("archiveCheckpointInterval", "14400000");
 
-    private Simulation sim;
     private SimBucket bucket;
-    private Cluster cluster;
     private Cluster.Group group;
     private SimProcess client;
     private Producer producer;
     private int sent;
 
     private void run(int nodes, Archive archive, Map<String, String> settings, SimProcess.Action script) {
-        Simulation.run(1, started -> {
-            sim = started;
+        simulate(new History.Setup(List.of(nodes), 1, false, archive), () -> {
             sent = 0;
             bucket = sim.bucket();
             sim.setTimerSlack(Duration.ofMillis(500));
-            cluster = new Cluster(sim, new History.Setup(List.of(nodes), 1, false, archive));
             cluster.moreSettings.put("archiveScrubBytesPerDay", "-1");
             cluster.moreSettings.putAll(settings);
             group = cluster.groups.get(0);
-            cluster.nameServers.forEach(Cluster.Machine::start);
-            group.start();
+            cluster.start();
             sim.sleep(Duration.ofSeconds(10));
             assertTrue(cluster.triad("triad topic create Orders --queues 1").ok());
             sim.sleep(Duration.ofSeconds(3));

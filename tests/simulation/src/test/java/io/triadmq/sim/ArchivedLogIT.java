@@ -19,7 +19,6 @@ import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.sim.kernel.SimBucket.Fault;
 import io.triadmq.sim.kernel.SimProcess;
-import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -35,27 +34,22 @@ import org.junit.jupiter.api.Test;
 
 /** Three nodes keep 64 KiB of a log that is more than 10 times as large, in simulated time. */
 @Tag("system")
-final class ArchivedLogIT {
+final class ArchivedLogIT extends ClusterFixture {
     private static final MessageQueue ORDERS = new MessageQueue("Orders", "broker-a", 0);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int OLD = 400;
 
     private final List<String> sent = new ArrayList<>();
-    private Simulation sim;
-    private Cluster cluster;
     private Cluster.Group group;
     private SimProcess client;
     private Producer producer;
 
     private void run(SimProcess.Action script) {
-        Simulation.run(1, started -> {
-            sim = started;
+        simulate(new History.Setup(List.of(3), 1, false, History.Archive.SMALL_DISKS), () -> {
             sim.setTimerSlack(Duration.ofMillis(500));
-            cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false, History.Archive.SMALL_DISKS));
 
             group = cluster.groups.get(0);
-            cluster.nameServers.forEach(Cluster.Machine::start);
-            group.start();
+            cluster.start();
             sim.sleep(Duration.ofSeconds(10));
             triad("topic create Orders --queues 1");
             triad("topic create Live --queues 1");

@@ -216,8 +216,7 @@ final class ClientOutageIT {
     private void start(Simulation simulation, int size) {
         sim = simulation;
         cluster = new Cluster(sim, new History.Setup(List.of(size), 2, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.nodes().forEach(Cluster.Node::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(10));
         assertTrue(cluster.triad("triad topic create Orders --queues " + QUEUES).ok());
         for (String group : List.of("concurrent", "orderly", "shared")) {

@@ -1,6 +1,9 @@
 package io.triadmq.sim;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.triadmq.broker.Broker;
+import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.ops.cli.Triad;
@@ -28,13 +31,15 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.commons.io.output.TeeWriter;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import picocli.CommandLine;
 
 /** Starts and stops the real servers of one run, and runs the real {@code triad} command against them. */
-final class Cluster {
+public final class Cluster {
     static final Credentials ROOT = new Credentials("root", "simulated-root");
-    static final String OPERATOR_HOST = "127.1.6.1";
+    public static final String OPERATOR_HOST = "127.1.6.1";
     static final String PRODUCER_HOST = "127.1.7.1";
     static final String CONSUMER_HOST = "127.1.7.2";
 
@@ -55,9 +60,13 @@ final class Cluster {
     /** By first word. Building a parser takes longer than most commands, and one command runs at a time. */
     private static final Map<String, CommandLine> PARSERS = new HashMap<>();
 
-    /** What a command returned and printed. */
-    record Result(int exitCode, String output) {
-        boolean ok() {
+    /**
+     * What a command returned and printed.
+     *
+     * @param output both streams, with paths relative to the simulation's directory
+     */
+    public record Result(int exitCode, String output, String standardOutput) {
+        public boolean ok() {
             return exitCode == 0;
         }
 
@@ -70,8 +79,8 @@ final class Cluster {
         }
     }
 
-    final Simulation sim;
-    final SimLogs logs;
+    public final Simulation sim;
+    public final SimLogs logs;
     final History.Setup setup;
     final List<Group> groups = new ArrayList<>();
     final List<Machine> nameServers = new ArrayList<>();
@@ -100,20 +109,43 @@ final class Cluster {
             nameServers.add(new Machine("NameServer " + i, "127.1.0." + i));
         }
         for (int size : setup.sizes()) {
-            groups.add(new Group("broker-" + (char) ('a' + groups.size()), groups.size() + 1, size, addresses()));
+            addGroup("broker-" + (char) ('a' + groups.size()), size);
         }
     }
 
-    /** Production's NameServers. */
-    String addresses() {
-        return nameServers.stream().map(it -> it.host + ":9876").collect(Collectors.joining(";"));
+    /** Does not start the broker group. */
+    public Group addGroup(String name, int size) {
+        Group group = new Group(name, groups.size() + 1, size, addresses());
+        groups.add(group);
+        return group;
     }
 
-    List<Node> nodes() {
+    /** Starts the NameServers and then the nodes, unless they run. Does not wait for them. */
+    public void start() {
+        nameServers.forEach(Machine::start);
+        groups.forEach(Group::start);
+    }
+
+    /** Crashes all NameServers before it starts one. */
+    public void restartNameServers() {
+        nameServers.forEach(Machine::crash);
+        nameServers.forEach(Machine::start);
+    }
+
+    /** Production's NameServers. */
+    public String addresses() {
+        return String.join(";", nameServerAddresses());
+    }
+
+    public List<String> nameServerAddresses() {
+        return nameServers.stream().map(it -> it.host + ":9876").toList();
+    }
+
+    public List<Node> nodes() {
         return groups.stream().flatMap(group -> group.nodes.stream()).toList();
     }
 
-    Optional<Group> group(String name) {
+    public Optional<Group> group(String name) {
         return groups.stream().filter(group -> group.name.equals(name)).findFirst();
     }
 
@@ -173,10 +205,12 @@ final class Cluster {
     Result triad(String host, String line) {
         String[] arguments = line.substring("triad ".length()).split(" ");
         StringWriter printed = new StringWriter();
-        PrintWriter out = new PrintWriter(printed);
+        StringWriter standardOutput = new StringWriter();
+        PrintWriter out = new PrintWriter(new TeeWriter(printed, standardOutput));
+        PrintWriter err = new PrintWriter(printed);
         SimProcess process = sim.newProcess("triad", host);
         CommandLine parser = PARSERS.computeIfAbsent(arguments[0], Triad::commandLineFor);
-        int exitCode = process.call(() -> Triad.run(parser.setOut(out).setErr(out), arguments));
+        int exitCode = process.call(() -> Triad.run(parser.setOut(out).setErr(err), arguments));
         process.crash();
         failedCommands += exitCode == 0 ? 0 : 1;
         String text = printed.toString().replace(sim.directory().toString(), "").strip();
@@ -186,13 +220,13 @@ final class Cluster {
         output.append(exitCode == 0 ? "" : "exit code " + exitCode + ": ")
                 .append(text)
                 .append('\n');
-        return new Result(exitCode, text);
+        return new Result(exitCode, text, standardOutput.toString());
     }
 
     /** A host that runs one server at a time; a NameServer unless it is a {@link Node}. */
-    class Machine {
+    public class Machine {
         final String name;
-        final String host;
+        public final String host;
 
         @Nullable
         SimProcess process;
@@ -200,16 +234,16 @@ final class Cluster {
         /** When the process was started, or last frozen. */
         long since;
 
-        Machine(String name, String host) {
+        public Machine(String name, String host) {
             this.name = name;
             this.host = host;
         }
 
-        boolean runs() {
+        public boolean runs() {
             return process != null && process.isAlive();
         }
 
-        void start() {
+        public void start() {
             if (!runs()) {
                 SimProcess started = sim.newProcess(name, host);
                 process = started;
@@ -226,7 +260,7 @@ final class Cluster {
             return Servers.startNameServer(started);
         }
 
-        void crash() {
+        public void crash() {
             if (runs()) {
                 process.crash();
             }
@@ -239,10 +273,11 @@ final class Cluster {
     }
 
     /** A broker node. Its store outlives its process. */
-    final class Node extends Machine {
+    public final class Node extends Machine {
         final Group group;
         final String id;
-        private final Path store;
+        public final Path store;
+        private final Map<String, String> edits = new TreeMap<>();
         private CompletableFuture<Broker> broker = new CompletableFuture<>();
         private boolean stopping;
 
@@ -253,18 +288,51 @@ final class Cluster {
             this.store = sim.directory().resolve(host);
         }
 
-        String address() {
+        public String address() {
             return host + ":10911";
         }
 
         @Override
         CompletableFuture<?> boot(SimProcess started) {
-            broker = Servers.startBroker(started, Servers.brokerConfig(host, store, settings()), logs::open, sim::fail);
+            broker = Servers.startBroker(started, config(), logs::open, sim::fail);
             return broker;
         }
 
+        /** Sets lines such as {@code fileReservedTime=7} for this node's next starts. They override all other settings. */
+        public void edit(String... lines) {
+            for (String line : lines) {
+                String[] pair = line.split("=", 2);
+                edits.put(pair[0], pair[1]);
+            }
+        }
+
+        public BrokerConfig config() {
+            return Servers.brokerConfig(host, store, settings());
+        }
+
+        /** Writes the node's settings, for the commands that read its file. */
+        public Path file() throws IOException {
+            return Files.write(
+                    sim.directory().resolve("broker.conf"),
+                    settings().entrySet().stream().map(Object::toString).toList());
+        }
+
+        /** Waits for the node's start, and runs the function in the node's process. */
+        public <T> T call(Function<Broker, T> function) {
+            Broker started = sim.join(broker);
+            return process.call(() -> function.apply(started));
+        }
+
+        /** As {@link #call}, without a result. */
+        public void run(ThrowingConsumer<Broker> action) {
+            var unused = call(started -> {
+                assertDoesNotThrow(() -> action.accept(started));
+                return true;
+            });
+        }
+
         /** Hands leadership over and tells the NameServers, as on SIGTERM. */
-        void stop() {
+        public void stop() {
             if (runs() && broker.isDone()) {
                 stopping = true;
                 process.run(broker.join()::close);
@@ -285,7 +353,7 @@ final class Cluster {
 
         /** Null unless it has started. */
         @Nullable
-        NodeStatus status() {
+        public NodeStatus status() {
             return runs() && broker.isDone() ? process.call(broker.join()::status) : null;
         }
 
@@ -301,10 +369,7 @@ final class Cluster {
         boolean restore(Object backup, String options) throws IOException {
             Path aside =
                     Files.move(Files.createDirectories(store), sim.directory().resolve("aside"));
-            Path file = Files.write(
-                    sim.directory().resolve("broker.conf"),
-                    settings().entrySet().stream().map(Object::toString).toList());
-            boolean restored = triad(host, "triad backup restore " + backup + " -c " + file + options)
+            boolean restored = triad(host, "triad backup restore " + backup + " -c " + file() + options)
                     .ok();
             group.restored |= restored;
 
@@ -359,14 +424,15 @@ final class Cluster {
                         "innerClientAuthenticationCredentials",
                         "{\"accessKey\":\"node\",\"secretKey\":\"simulated-node\"}");
             }
+            settings.putAll(edits);
             return settings;
         }
     }
 
     /** A broker group, whose nodes have the hosts 127.1.SUBNET.1 and so on. */
-    final class Group {
+    public final class Group {
         final String name;
-        final List<Node> nodes;
+        public final List<Node> nodes;
         String nameServers;
 
         /** Whether the operator has drained or forgotten it, so that it stays off when the faults end. */
@@ -377,7 +443,7 @@ final class Cluster {
         /** A wiped or restored broker group needs a new archive. */
         int archives;
 
-        Group(String name, int subnet, int size, String nameServers) {
+        public Group(String name, int subnet, int size, String nameServers) {
             this.name = name;
             this.nameServers = nameServers;
             this.nodes = IntStream.range(0, size)
@@ -389,11 +455,17 @@ final class Cluster {
             return "s3://bucket/" + name + "-" + archives;
         }
 
+        /** Gives the running nodes other NameServers. */
+        public void useNameServers(String addresses) {
+            nameServers = addresses;
+            nodes.forEach(Node::reloadNameServers);
+        }
+
         boolean isDown() {
             return nodes.stream().noneMatch(Node::runs);
         }
 
-        Optional<Node> leader() {
+        public Optional<Node> leader() {
             return nodes.stream().filter(node -> logs.leads(node.host)).findFirst();
         }
 
@@ -404,13 +476,17 @@ final class Cluster {
                     .findFirst();
         }
 
-        void start() {
+        public void start() {
             removed = false;
             nodes.forEach(Node::start);
         }
 
-        void stop() {
+        public void stop() {
             nodes.forEach(Node::stop);
+        }
+
+        public void crash() {
+            nodes.forEach(Node::crash);
         }
 
         @Override

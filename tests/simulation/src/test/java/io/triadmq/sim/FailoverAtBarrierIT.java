@@ -492,8 +492,7 @@ final class FailoverAtBarrierIT {
 
     private void startWithoutBarrier(Simulation sim) {
         cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.nodes().forEach(Cluster.Node::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(5));
         triad("triad topic create Orders --queues 1");
         send("old");

@@ -132,8 +132,7 @@ final class LastAttemptsIT {
 
     private void start(Simulation sim, int nodes, int retries, int messages) {
         cluster = new Cluster(sim, new History.Setup(List.of(nodes), 1, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.nodes().forEach(Cluster.Node::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(10));
         assertTrue(cluster.triad("triad topic create Orders --queues 4").ok());
         assertTrue(

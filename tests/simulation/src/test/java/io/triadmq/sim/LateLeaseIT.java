@@ -62,8 +62,7 @@ final class LateLeaseIT {
 
     private void start(Simulation sim) {
         cluster = new Cluster(sim, new History.Setup(List.of(1), 1, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.nodes().forEach(Cluster.Node::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(5));
         assertTrue(cluster.triad("triad topic create Orders --queues 1").ok());
         assertTrue(cluster.triad("triad group create readers --order-per-key").ok());

@@ -41,8 +41,7 @@ final class MovedNamesIT {
 
     private void start(Simulation sim, int groups, String topicOptions) {
         cluster = new Cluster(sim, new History.Setup(Collections.nCopies(groups, 1), 1, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.groups.forEach(Cluster.Group::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(8));
         triad("triad topic create Orders --queues 2" + topicOptions);
         application = sim.newProcess("producer", Cluster.PRODUCER_HOST);

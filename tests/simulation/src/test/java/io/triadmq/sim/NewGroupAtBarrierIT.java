@@ -160,8 +160,7 @@ final class NewGroupAtBarrierIT {
 
     private void start(Simulation sim, int nodesOfBrokerB) {
         cluster = new Cluster(sim, new History.Setup(List.of(1, nodesOfBrokerB), 1, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.nodes().forEach(Cluster.Node::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(5));
         assertTrue(cluster.triad("triad topic create Orders --queues 2").ok());
     }

@@ -60,8 +60,7 @@ final class PointInTimeIT {
             archive = sim.directory().resolve("archive");
             cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
             cluster.moreSettings.putAll(Map.of("archiveUrl", archive.toString(), "archiveCheckpointInterval", "20000"));
-            cluster.nameServers.forEach(Cluster.Machine::start);
-            cluster.groups.get(0).start();
+            cluster.start();
             sim.sleep(Duration.ofSeconds(10));
             for (String line : List.of(
                     "topic create Orders --queues 1", "topic create Reminders --queues 1", "group create billing")) {

@@ -65,8 +65,7 @@ final class ReconnectInRolloutIT {
     private static Cluster startCluster(Simulation sim) {
         sim.setTimerSlack(Duration.ofMillis(500));
         Cluster cluster = new Cluster(sim, new History.Setup(List.of(1), 1, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.nodes().forEach(Cluster.Node::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(10));
         assertTrue(cluster.triad("triad topic create Orders --queues 2").ok());
         return cluster;

@@ -107,8 +107,7 @@ final class RetryStormIT {
 
     private void start(Simulation sim, boolean shared, int messages) {
         cluster = new Cluster(sim, new History.Setup(List.of(1), 1, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.nodes().forEach(Cluster.Node::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(10));
         assertTrue(cluster.triad("triad topic create Orders --queues 1").ok());
         sim.newProcess("consumer", Cluster.CONSUMER_HOST).run(shared ? this::startShared : this::startPush);

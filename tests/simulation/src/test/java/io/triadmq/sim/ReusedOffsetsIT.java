@@ -141,14 +141,12 @@ final class ReusedOffsetsIT {
 
     private void start(Simulation sim, List<Integer> sizes) {
         cluster = new Cluster(sim, new History.Setup(sizes, 1, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.groups.forEach(Cluster.Group::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(10));
     }
 
     private void restartNameServer() {
-        cluster.nameServers.forEach(Cluster.Machine::crash);
-        cluster.nameServers.forEach(Cluster.Machine::start);
+        cluster.restartNameServers();
     }
 
     private void createAndSend(Cluster.Group group, int count) {

@@ -12,7 +12,6 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.sim.Application.Member;
 import io.triadmq.sim.Consumers.Style;
 import io.triadmq.sim.kernel.SimProcess;
-import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Healthy and failed rollouts in which the new tag or topic is sent. They take minutes of virtual time. */
 @Tag("release")
-final class RolloutOutcomesIT {
+final class RolloutOutcomesIT extends ClusterFixture {
     private static final String ORDERS = "Orders";
     private static final String REFUNDS = "Refunds";
     private static final String PAID = "paid";
@@ -51,8 +50,6 @@ final class RolloutOutcomesIT {
     private final Set<Sent> handled = new LinkedHashSet<>();
 
     private final List<Sent> atNarrowMembers = new ArrayList<>();
-    private Simulation sim;
-    private Cluster cluster;
     private Application application;
     private SimProcess shop;
     private Producer producer;
@@ -397,12 +394,9 @@ final class RolloutOutcomesIT {
     }
 
     private void run(Style style, List<Integer> sizes, Runnable scenario) {
-        Simulation.run(1, started -> {
-            sim = started;
+        simulate(new History.Setup(sizes, 1, false), () -> {
             sim.setTimerSlack(Duration.ofMillis(500));
-            cluster = new Cluster(sim, new History.Setup(sizes, 1, false));
-            cluster.nameServers.forEach(Cluster.Machine::start);
-            cluster.nodes().forEach(Cluster.Node::start);
+            cluster.start();
             sim.sleep(Duration.ofSeconds(10));
             for (String topic : List.of(ORDERS, REFUNDS)) {
                 assertTrue(cluster.triad("triad topic create " + topic + " --queues " + QUEUES)

@@ -136,8 +136,7 @@ final class UndeleteAfterDrainIT {
 
     private void start(Simulation sim, String options) {
         cluster = new Cluster(sim, new History.Setup(List.of(1, 1), 1, false));
-        cluster.nameServers.forEach(Cluster.Machine::start);
-        cluster.nodes().forEach(Cluster.Node::start);
+        cluster.start();
         sim.sleep(Duration.ofSeconds(5));
         succeed("triad topic create Orders --queues 2" + options);
     }

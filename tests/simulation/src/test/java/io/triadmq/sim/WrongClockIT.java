@@ -19,7 +19,6 @@ import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.kernel.SimProcess;
-import io.triadmq.sim.kernel.Simulation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,13 +36,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs broker groups with wrong clocks in simulated time, and judges them by the true clock. */
 @Tag("system")
-final class WrongClockIT {
+final class WrongClockIT extends ClusterFixture {
     private static final Duration EIGHT_HOURS = Duration.ofHours(8);
     private static final Duration YEAR = Duration.ofDays(365);
     private static final MessageQueue QUEUE = new MessageQueue("Orders", "broker-a", 0);
 
-    private Simulation sim;
-    private Cluster cluster;
     private List<Node> nodes;
     private SimProcess application;
     private Producer producer;
@@ -453,13 +450,10 @@ final class WrongClockIT {
 
     /** @param offset of the clocks of broker-a from the start */
     private void run(List<Integer> sizes, Duration offset, Runnable steps) {
-        Simulation.run(1, simulation -> {
-            sim = simulation;
-            cluster = new Cluster(sim, new History.Setup(sizes, 1, false));
+        simulate(new History.Setup(sizes, 1, false), () -> {
             nodes = cluster.groups.get(0).nodes;
             nodes.forEach(node -> sim.setClockOffset(node.host, offset));
-            cluster.nameServers.forEach(Cluster.Machine::start);
-            cluster.groups.forEach(Cluster.Group::start);
+            cluster.start();
             pass(6);
             succeed("triad topic create Orders --queues 1 -g broker-a --attributes=+reserve.time=6");
             application = sim.newProcess("application", Cluster.PRODUCER_HOST);
@@ -541,12 +535,6 @@ final class WrongClockIT {
             latest = Math.max(latest, late);
         }
         System.out.println("the latest message came after " + latest + " ms");
-    }
-
-    private String succeed(String command) {
-        Cluster.Result result = cluster.triad(command);
-        assertTrue(result.ok(), result.output());
-        return result.output();
     }
 
     private void assertFails(String command, String text) {

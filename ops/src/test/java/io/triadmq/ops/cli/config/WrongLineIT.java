@@ -5,16 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.Broker;
 import io.triadmq.broker.config.ConfigException;
-import io.triadmq.broker.config.LiveConfig;
-import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.ops.cluster.DirectoryTree;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One wrong line in one node's file changes nothing for good, and {@code triad status} names it. */
+/**
+ * One wrong line in one node's file changes nothing for good, and {@code triad status} names it. {@code WrongSettingIT} has the cases
+ * that need no real log.
+ */
 @Tag("system")
 final class WrongLineIT {
     private static final String N0 = "broker-a.n0";
@@ -92,66 +90,6 @@ final class WrongLineIT {
         assertFalse(cluster.output().contains("prod"), cluster::output);
     }
 
-    /** Renaming one broker group and back derives the same cluster ids as a misspelt name did in release 0.4.0. */
-    @Test
-    void ownerThatLeftItsClusterByARename_returnsWithAllItsMessages() throws Exception {
-        cluster.start(cluster.configure("broker-a", 1));
-        cluster.start(cluster.configure("broker-b", 1));
-        cluster.createTopic();
-        cluster.await("catalog own broker-a", 0, "");
-        cluster.send(32);
-
-        cluster.restart(N0, "brokerClusterName=prod", "previousClusterName=Prod");
-        cluster.until("the fork", () -> hasForked(cluster.broker(N0)));
-        cluster.restart(N0, "brokerClusterName=Prod", "previousClusterName=prod");
-
-        cluster.awaitHealthy();
-        cluster.await("topic create Refunds", 0, "");
-        cluster.send(32);
-        assertEquals(64, cluster.storedMessages());
-    }
-
-    private static boolean hasForked(Broker broker) throws ReflectiveOperationException {
-        return replicaOf(broker).state().catalog().cluster().name().equals("prod");
-    }
-
-    private static Replica replicaOf(Broker broker) throws ReflectiveOperationException {
-        return (Replica) field(field(broker, "node"), "replica");
-    }
-
-    /** Waits until a node has applied a replicated setting that the leader writes in the background. */
-    private void awaitInLog(String node, String setting) throws Exception {
-        cluster.until(
-                setting,
-                () -> replicaOf(cluster.broker(node)).state().settings().get(setting) != null);
-    }
-
-    @Test
-    void shorterRetention_isAWarning_andAppliesOnlyWhenAllNodesHaveIt() throws Exception {
-        cluster.start(cluster.configure("broker-a", 3));
-        cluster.createTopic();
-
-        awaitInLog(N2, "agreed/settings");
-        cluster.restart(N2, "fileReservedTime=7");
-        cluster.await("status", 0, "fileReservedTime differs between the nodes: n0, n1 have 72; n2 has 7");
-        assertEquals(Duration.ofDays(3), retentionOf(N2));
-
-        cluster.ok("broker config " + cluster.broker(N0).clientAddress() + " fileReservedTime=7");
-        cluster.awaitHealthy();
-        cluster.until("n2 to apply the new value", () -> retentionOf(N2).equals(Duration.ofHours(7)));
-    }
-
-    /** No setting makes retention delete messages that are younger than an hour, so the test reads the time in force. */
-    private Duration retentionOf(String node) throws ReflectiveOperationException {
-        return ((LiveConfig) field(field(field(cluster.broker(node), "node"), "node"), "live")).keep();
-    }
-
-    private static Object field(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return Objects.requireNonNull(field.get(owner));
-    }
-
     @Test
     @Tag("long")
     void openNodeOrWrongCredentials_failStatus_andAccessControlEndsOnlyOnAllNodes() throws Exception {
@@ -208,71 +146,11 @@ final class WrongLineIT {
         assertEquals(32, restoredMessages(archive));
     }
 
-    @Test
-    void misspeltArchiveUrl_beforeAnyIsAgreed_isNotWritten_andTheMajorityDecides() throws Exception {
-        Path archive = root.resolve("archive");
-        Path misspelt = root.resolve("archiv");
-        List<String> nodes = cluster.configure("broker-a", 3, "archiveInterval=200");
-        cluster.start(nodes);
-        cluster.createTopic();
-        cluster.send(16);
-        nodes.forEach(cluster::stop);
-        cluster.edit(N0, "archiveUrl=" + archive);
-        cluster.edit(N1, "archiveUrl=" + archive);
-        cluster.edit(N2, "archiveUrl=" + misspelt);
-
-        cluster.start(List.of(N0, N2));
-        cluster.until("the leader to refuse both URLs", () -> {
-            assertFalse(Files.exists(archive) || Files.exists(misspelt), "the leader has guessed the URL");
-            return (conditionsOf(N0) + conditionsOf(N2)).contains("has not confirmed the leader's archiveUrl");
-        });
-
-        cluster.start(N1);
-        awaitArchivedByN0OrN1();
-        cluster.await("status", 1, "n2 has " + misspelt);
-        assertFalse(Files.exists(misspelt));
-    }
-
     private void awaitArchivedByN0OrN1() throws Exception {
         cluster.until("a leader that has archived everything", () -> List.of(N0, N1).stream()
                 .map(node -> cluster.broker(node).status())
                 .anyMatch(status ->
                         status.serving() && Objects.equals(status.extensions().getArchiveLagMillis(), 0L)));
-    }
-
-    @Test
-    void unmountedArchive_failsStatus_andCatchesUpWhenItIsBack() throws Exception {
-        Path mount = root.resolve("archive");
-        Path unmounted = root.resolve("elsewhere");
-        cluster.start(cluster.configure("broker-a", 1, "archiveUrl=" + mount, "archiveInterval=200"));
-        cluster.createTopic();
-        cluster.send(16);
-        awaitArchived();
-        awaitInLog(N0, "agreed/archive");
-
-        cluster.stop(N0);
-        Files.move(mount, unmounted);
-        Files.createDirectory(mount);
-        cluster.start(N0);
-        cluster.await("status", 1, "mount");
-        cluster.send(16);
-        Files.delete(mount); // fails if the node has written there
-        Files.move(unmounted, mount);
-        awaitArchived();
-        assertEquals(32, restoredMessages(mount));
-
-        cluster.stop(N0);
-        DirectoryTree.delete(mount);
-        Files.createDirectories(mount.resolve("broker-a"));
-        cluster.start(N0);
-        awaitArchived();
-    }
-
-    private void awaitArchived() throws Exception {
-        cluster.awaitHealthy();
-        cluster.until(
-                "the archive",
-                () -> Objects.equals(cluster.broker(N0).status().extensions().getArchiveLagMillis(), 0L));
     }
 
     private long restoredMessages(Path archive) throws Exception {

@@ -5,6 +5,8 @@ import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.store.apply.Applier;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.replica.LogOpener;
+import io.triadmq.broker.store.replica.Replica;
+import io.triadmq.broker.wiring.StoreLayer;
 import io.triadmq.nameserver.NameServer;
 import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.tls.NodeTls;
@@ -80,8 +82,26 @@ public final class Servers {
         });
     }
 
+    /** Opens a node's store without its services, so nothing raises its feature level. Call it in a process on the node's host. */
+    public static Replica startReplica(BrokerConfig config, String clientAddress, LogOpener opener)
+            throws NoSuchMethodException {
+        Method start = StoreLayer.class.getDeclaredMethod(
+                "start", BrokerConfig.class, boolean.class, String.class, LogOpener.class, Consumer.class);
+        Consumer<Throwable> onBroken = SimProcess.current()::failed;
+        return (Replica) ReflectionSupport.invokeMethod(start, null, config, true, clientAddress, opener, onBroken);
+    }
+
     public static StateStore storeOf(Applier applier) {
         return (StateStore) field(Applier.class, "store", applier);
+    }
+
+    /** Follows private fields, for a part of a server that no setting or request shows. */
+    public static Object part(Object server, String... fields) {
+        Object part = server;
+        for (String name : fields) {
+            part = field(part.getClass(), name, part);
+        }
+        return part;
     }
 
     private static Object field(Class<?> type, String name, @Nullable Object owner) {

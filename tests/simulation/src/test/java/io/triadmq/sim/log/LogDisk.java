@@ -59,6 +59,17 @@ final class LogDisk {
         this.groupId = groupId;
     }
 
+    LogDisk copy() {
+        LogDisk copy = new LogDisk(segmentBytes, groupId);
+        copy.copyFrom(this, lastIndex());
+        copy.minPosition = minPosition;
+        copy.term = term;
+        copy.founded = founded;
+        copy.votes = votes;
+        copy.supersededBy = supersededBy;
+        return copy;
+    }
+
     /** Loads the segment files that the product's restore has written. */
     void loadRestored(CommitLogConfig config) throws IOException {
         groupId = JRaftCommitLog.storedIdentity(config).lineage().groupId();

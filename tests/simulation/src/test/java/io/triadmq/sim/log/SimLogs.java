@@ -61,6 +61,18 @@ public final class SimLogs {
         return new SimCommitLog<>(node, clocks);
     }
 
+    /**
+     * Separates a copy of a stopped node's log directory from the original, whose later entries it would share. The copy gets a
+     * higher store id, as a log does that may have lost entries in a power cut.
+     */
+    public void detachCopy(Path directory) throws IOException {
+        Path file = directory.resolve(DISK_FILE);
+        LogDisk copy = disks.get(Integer.parseInt(Files.readString(file))).copy();
+        copy.storeId = sim.millis();
+        Files.writeString(file, Integer.toString(disks.size()));
+        disks.add(copy);
+    }
+
     /** Every replica calls the sampler at the same few entries. */
     public void sampleWith(Sampler observer) {
         sampler = observer;

@@ -1,27 +1,27 @@
-package io.triadmq.ops.cli.topic;
+package io.triadmq.sim.catalog;
 
-import static io.triadmq.ops.cli.InProcessGroups.TIMEOUT;
+import static io.triadmq.sim.ClusterFixture.TIMEOUT;
+import static io.triadmq.sim.ClusterFixture.inBackground;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.SendResult;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.sim.Cluster;
+import io.triadmq.sim.kernel.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** Sends numbered messages with 20 sharding keys, and checks the order in which consumers get them. */
@@ -29,23 +29,17 @@ final class NumberedKeys implements AutoCloseable {
     static final int KEYS = 20;
     private static final int IN_FLIGHT = 200;
 
-    private final InProcessGroups cluster;
-    private volatile String topic;
+    private final Cluster cluster;
     private final Producer producer;
-    private final Semaphore window = new Semaphore(IN_FLIGHT);
-    private final AtomicInteger sent = new AtomicInteger();
-    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-    private final AtomicLong longestSendNanos = new AtomicLong();
+    private final ArrayDeque<CompletableFuture<SendResult>> inFlight = new ArrayDeque<>();
+    private String topic;
+    private int sent;
 
-    interface Action {
-        void run() throws Exception;
-    }
-
-    NumberedKeys(InProcessGroups cluster, String topic) {
+    NumberedKeys(Cluster cluster, String topic) {
         this.cluster = cluster;
         this.topic = topic;
         this.producer = Producer.builder("shop")
-                .nameServers(cluster.nameServers())
+                .nameServers(cluster.addresses())
                 .sendTimeout(TIMEOUT)
                 .build();
     }
@@ -56,61 +50,47 @@ final class NumberedKeys implements AutoCloseable {
     }
 
     Message next() {
-        int number = sent.getAndIncrement();
+        int number = sent++;
         return new Message(topic, Integer.toString(number).getBytes(StandardCharsets.UTF_8))
                 .withShardingKey("key-" + number % KEYS)
                 .withTag("wanted");
     }
 
     private void sendAsync() {
-        window.acquireUninterruptibly();
-        long begin = System.nanoTime();
-        var unused = producer.sendAsync(next()).whenComplete((result, failure) -> {
-            longestSendNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
-            if (failure != null) {
-                failures.add(failure);
-            }
-            window.release();
-        });
+        awaitInFlight(IN_FLIGHT - 1);
+        inFlight.add(producer.sendAsync(next()));
+    }
+
+    /** Throws the failure of a send that it waits for. */
+    private void awaitInFlight(int limit) {
+        while (inFlight.size() > limit) {
+            cluster.sim.join(inFlight.remove());
+        }
     }
 
     /** Returns when these and all earlier messages are stored. */
     void send(int count) {
         IntStream.range(0, count).forEach(i -> sendAsync());
-        window.acquireUninterruptibly(IN_FLIGHT);
-        window.release(IN_FLIGHT);
-        assertEquals(List.of(), failures);
+        awaitInFlight(0);
     }
 
     /** Sends up to 1,000 messages a second while the action runs, and some more afterwards. */
-    void during(Action action) throws Exception {
-        AtomicBoolean running = new AtomicBoolean(true);
-        Thread sender = new Thread(() -> {
-            while (running.get()) {
-                sendAsync();
-                LockSupport.parkNanos(1_000_000);
-            }
-        });
-        sender.start();
-        try {
-            action.run();
-        } finally {
-            running.set(false);
-            sender.join();
+    void during(SimProcess.Action action) {
+        CompletableFuture<?> running = inBackground(action);
+        while (!running.isDone()) {
+            sendAsync();
+            cluster.sim.sleep(Duration.ofMillis(1));
         }
+        cluster.sim.join(running);
         send(5 * KEYS);
     }
 
     int sent() {
-        return sent.get();
+        return sent;
     }
 
     Producer producer() {
         return producer;
-    }
-
-    Duration longestSend() {
-        return Duration.ofNanos(longestSendNanos.get());
     }
 
     /** What one consumer group has consumed. Redeliveries are allowed; a message that is stored twice is not. */
@@ -118,7 +98,7 @@ final class NumberedKeys implements AutoCloseable {
         private final Map<Integer, String> places = new HashMap<>();
         private final List<String> faults = new ArrayList<>();
 
-        synchronized void add(ReceivedMessage message) {
+        void add(ReceivedMessage message) {
             int number = Integer.parseInt(new String(message.body(), StandardCharsets.UTF_8));
             if (!message.topic().equals(topic)) {
                 faults.add(number + " has the topic " + message.topic());
@@ -132,13 +112,13 @@ final class NumberedKeys implements AutoCloseable {
             }
         }
 
-        synchronized int count() {
+        int count() {
             return places.size();
         }
 
         PushConsumer consume(String group, StartPosition start) {
             return PushConsumer.builder(group)
-                    .nameServers(cluster.nameServers())
+                    .nameServers(cluster.addresses())
                     .startPosition(start)
                     .saveInterval(Duration.ofMillis(100))
                     .subscribe(topic, "wanted")
@@ -148,11 +128,11 @@ final class NumberedKeys implements AutoCloseable {
                     });
         }
 
-        void awaitAllInOrder() throws Exception {
-            cluster.until("all messages of " + topic, () -> count() == sent());
-            synchronized (this) {
-                assertEquals(List.of(), faults.stream().limit(5).toList(), faults.size() + " of " + count());
-            }
+        void awaitAllInOrder() {
+            assertTrue(
+                    cluster.sim.await(TIMEOUT, () -> count() == sent),
+                    () -> count() + " of " + sent + " messages of " + topic + " have arrived");
+            assertEquals(List.of(), faults.stream().limit(5).toList(), faults.size() + " of " + count());
         }
     }
 
