@@ -52,4 +52,29 @@
         </dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-test-support</artifactId><scope>test</scope></dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <!-- The fixture for real nodes, for the tests of ops. -->
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>test-helpers</id>
+                        <goals><goal>test-jar</goal></goals>
+                        <configuration>
+                            <!-- Maven resolves the test dependencies of ops even with -Dmaven.test.skip. The jar is empty then. -->
+                            <skip>false</skip>
+                            <skipIfEmpty>false</skipIfEmpty>
+                            <includes>
+                                <include>io/triadmq/broker/fixture/**</include>
+                                <include>io/triadmq/broker/BrokerInternals.class</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
 </project>

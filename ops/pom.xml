@@ -43,6 +43,10 @@
         <dependency><groupId>org.htmlunit</groupId><artifactId>htmlunit</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-test-support</artifactId><scope>test</scope></dependency>
+        <dependency>
+            <groupId>io.triadmq</groupId><artifactId>triadmq-broker</artifactId><version>${project.version}</version>
+            <type>test-jar</type><scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

@@ -2,10 +2,10 @@ package io.triadmq.ops.cli;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.triadmq.broker.Broker;
-import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.TestNode;
 import io.triadmq.metrics.MetricsConfig;
-import io.triadmq.nameserver.NameServer;
 import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.testing.TestPorts;
 import io.triadmq.testing.Waiter;
@@ -16,9 +16,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -35,41 +35,41 @@ public final class MonitoredGroup implements AutoCloseable {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private final Path directory;
-    private final NameServer nameServer;
-    private final Broker[] brokers = new Broker[NODES];
-    /** The client ports, the Raft ports and the metrics ports. */
-    private final List<Integer> ports;
+    private final int nameServerMetricsPort = TestPorts.ownPort();
+    private final List<Integer> metricsPorts = freePorts(NODES);
+    private final List<Path> configFiles = new ArrayList<>();
+    private final TestNameServer nameServer;
+    private final TestGroup group;
 
     private String output = "";
 
     /** @param advertisedHost the nodes' brokerIP1; they listen on {@link #HOST} */
     public MonitoredGroup(Path directory, String advertisedHost, String... moreSettings) throws IOException {
         assumeTrue(System.getProperty("os.name").equals("Linux"), "needs all of 127.0.0.0/8");
-        this.directory = directory;
-        nameServer = NameServer.start(new NameServerConfig(HOST, 0, 5_000, 100, new MetricsConfig(true, "", 0)));
-        ports = freePorts(3 * NODES);
-        String peers =
-                "n0-%1$s:%2$d;n1-%1$s:%3$d;n2-%1$s:%4$d".formatted(HOST, ports.get(3), ports.get(4), ports.get(5));
-        for (int node = 0; node < NODES; node++) {
-            Files.write(
-                    configFile(node),
-                    List.of(
-                            "brokerName=broker-a",
-                            "brokerIP1=" + advertisedHost,
-                            "bindAddress=" + HOST,
-                            "listenPort=" + ports.get(node),
-                            "vipChannelEnable=false",
-                            "dLegerPeers=" + peers,
-                            "dLegerSelfId=n" + node,
-                            "namesrvAddr=" + nameServers(),
-                            "mappedFileSizeCommitLog=1048576",
-                            "metricsExporterType=PROM",
-                            "metricsPromExporterPort=" + ports.get(2 * NODES + node),
-                            String.join("\n", moreSettings),
-                            "storePathRootDir=" + store(node)));
-            start(node);
+        nameServer = new TestNameServer(usual -> new NameServerConfig(
+                HOST,
+                TestPorts.ownPort(),
+                usual.nodeSilenceMillis(),
+                100,
+                new MetricsConfig(true, "", nameServerMetricsPort)));
+        group = TestGroup.configure(
+                directory,
+                NODES,
+                node -> Map.of(
+                        "brokerName",
+                        "broker-a",
+                        "brokerIP1",
+                        advertisedHost,
+                        "namesrvAddr",
+                        nameServers(),
+                        "metricsExporterType",
+                        "PROM",
+                        "metricsPromExporterPort",
+                        metricsPorts.get(node).toString()));
+        for (TestNode node : group.nodes()) {
+            configFiles.add(node.file(moreSettings));
         }
+        group.start();
     }
 
     public static List<Integer> freePorts(int count) {
@@ -77,15 +77,12 @@ public final class MonitoredGroup implements AutoCloseable {
     }
 
     public void start(int node) throws IOException {
-        brokers[node] = Broker.start(BrokerConfig.load(configFile(node), Map.of(), Map.of(), directory), cause -> {
-            throw new AssertionError("broken", cause);
-        });
+        group.node(node).start();
     }
 
     public void stop(int node) {
-        if (brokers[node] != null) {
-            brokers[node].close();
-            brokers[node] = null;
+        if (group.node(node).isRunning()) {
+            group.node(node).stop();
         }
     }
 
@@ -95,11 +92,11 @@ public final class MonitoredGroup implements AutoCloseable {
         until(() -> "a leader, and every running node ready", () -> {
             leader[0] = -1;
             for (int node = 0; node < NODES; node++) {
-                if (brokers[node] != null) {
+                if (group.node(node).isRunning()) {
                     if (get(metricsAddress(node), "/readyz").statusCode() != 200) {
                         return false;
                     }
-                    leader[0] = brokers[node].status().serving() ? node : leader[0];
+                    leader[0] = group.broker(node).status().serving() ? node : leader[0];
                 }
             }
             return leader[0] >= 0;
@@ -136,38 +133,36 @@ public final class MonitoredGroup implements AutoCloseable {
     }
 
     public String nameServers() {
-        return HOST + ":" + nameServer.port();
+        return nameServer.address();
     }
 
     public String nameServerMetricsAddress() {
-        return HOST + ":" + nameServer.metricsPort();
+        return HOST + ":" + nameServerMetricsPort;
     }
 
     public String innerAddress(int node) {
-        return HOST + ":" + ports.get(node);
+        return group.address(node);
     }
 
     public String advertisedAddress(int node) {
-        return brokers[node].clientAddress();
+        return group.broker(node).clientAddress();
     }
 
     public String metricsAddress(int node) {
-        return HOST + ":" + ports.get(2 * NODES + node);
+        return HOST + ":" + metricsPorts.get(node);
     }
 
     public Path configFile(int node) {
-        return directory.resolve("n" + node + ".properties");
+        return configFiles.get(node);
     }
 
     public Path store(int node) {
-        return directory.resolve("n" + node);
+        return group.node(node).store();
     }
 
     @Override
     public void close() {
-        for (int node = 0; node < NODES; node++) {
-            stop(node);
-        }
+        group.close();
         nameServer.close();
     }
 }

@@ -3,10 +3,13 @@ package io.triadmq.ops.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.DeletedItem;
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.ops.cli.ClusterWaits;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.audit.AuditQuery;
 import io.triadmq.protocol.audit.AuditRecord;
@@ -26,31 +29,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class ConsoleAuditIT {
     private final Set<String> submitted = new TreeSet<>();
-    private InProcessGroups cluster;
+    private TestCluster cluster;
+    private TriadCli triad;
     private Admin admin;
     private Operator operator;
 
     @Test
     void everyForm_leavesARecordWithTheConsolesUser(@TempDir Path root) throws Exception {
-        try (InProcessGroups groups = new InProcessGroups(root);
-                Admin client = new Admin(groups.nameServers(), InProcessGroups.TIMEOUT)) {
+        try (TestCluster groups = new TestCluster(root, 2);
+                Admin client = new Admin(groups.nameServers(), Waits.TIMEOUT)) {
             cluster = groups;
+            triad = new TriadCli(cluster);
             admin = client;
-            // The test submits each form and sends each message only once, so no election may interfere.
-            Map<String, String> steady = Map.of("electionTimeout", "3000");
-            cluster.add(
-                    "a",
-                    List.of(InProcessGroups.LOCAL, InProcessGroups.LOCAL, InProcessGroups.LOCAL),
-                    Map.of("n0", steady, "n1", steady, "n2", steady));
-            cluster.awaitRegistered("a");
-            cluster.until("all nodes", () -> admin.groups().get(0).addresses().size() == 3);
-            try (Console console =
-                            Console.start(new ConsoleConfig(InProcessGroups.LOCAL, 0, null, cluster.nameServers()));
+            cluster.add("a", 3);
+            ClusterWaits.awaitRegistered(cluster, "a");
+            triad.until("all nodes", () -> admin.groups().get(0).addresses().size() == 3);
+            try (Console console = Console.start(new ConsoleConfig("127.0.0.1", 0, null, cluster.nameServers()));
                     Operator browser = new Operator(console.address())) {
                 operator = browser;
                 operator.signIn("admin", "wrong");
                 operator.open(console.signInLink().orElseThrow().toString());
-                cluster.until("both sign-ins", () -> records("reported.sign-in").size() == 2);
+                triad.until("both sign-ins", () -> records("reported.sign-in").size() == 2);
                 assertEquals(
                         List.of("denied", "done"),
                         records("reported.sign-in").stream()
@@ -62,16 +61,16 @@ final class ConsoleAuditIT {
                 operator.open("/audit?object=Orders&user=other").hides("topic.delete");
             }
             assertEquals(new TreeSet<>(Console.actions().keySet()), submitted, "submit each form in this test");
-            cluster.ok("audit --object Orders --action topic.delete --from 1h");
+            triad.ok("audit --object Orders --action topic.delete --from 1h");
             assertTrue(
-                    cluster.printed().matches("(?s).*for admin@127.0.0.1.*topic.delete +Topic:Orders +done.*"),
-                    cluster.said());
-            cluster.ok("group create shell");
-            cluster.ok("audit --object shell -o json");
+                    triad.printed().matches("(?s).*for admin@127.0.0.1.*topic.delete +Topic:Orders +done.*"),
+                    triad.said());
+            triad.ok("group create shell");
+            triad.ok("audit --object shell -o json");
             assertTrue(
-                    cluster.printed().contains("\"onBehalfOf\" : \"" + System.getProperty("user.name") + "@shell\""),
-                    cluster.said());
-            assertEquals(2, cluster.run("audit --kind nonsense"));
+                    triad.printed().contains("\"onBehalfOf\" : \"" + System.getProperty("user.name") + "@shell\""),
+                    triad.said());
+            assertEquals(2, triad.run("audit --kind nonsense"));
         }
     }
 
@@ -93,7 +92,7 @@ final class ConsoleAuditIT {
         confirm("commit-transaction?id=tx-1", "transaction.resolve", "tx-1");
         confirm("rollback-transaction?id=tx-2", "transaction.resolve", "tx-2");
 
-        cluster.ok("topic create %DLQ%billing --queues 1");
+        triad.ok("topic create %DLQ%billing --queues 1");
         sendRaw("%DLQ%billing", 0, "RETRY_TOPIC\1Orders\2UNIQ_KEY\1letter-1\2DLQ_REASON\1<b>no such card\2");
         sendRaw("%DLQ%billing", 0, "RETRY_TOPIC\1Orders\2UNIQ_KEY\1letter-2\2");
         operator.openUntil("/dead-letters/billing", "letter-2")
@@ -122,7 +121,7 @@ final class ConsoleAuditIT {
         confirm("delete-rule?user=ann&resource=Topic:Ann*", "acl.delete", "");
         confirm("delete-user?user=ann", "user.delete", "ann");
         submit("edit-setting?broker=a&key=deleteWhen", "config.update", "value", "05");
-        String next = cluster.leaderOf("a").equals("n0") ? "n1" : "n0";
+        String next = cluster.group("a").leaderId().equals("n0") ? "n1" : "n0";
         confirm("move-leader?broker=a&node=" + next, "leader.transfer", "");
         assertEquals(Map.of("leaderId", next), records("leader.transfer").get(0).after());
     }
@@ -152,7 +151,7 @@ final class ConsoleAuditIT {
     private void finish(String form, String action) throws Exception {
         int before = records(action).size();
         operator.press("confirm");
-        cluster.until("the record of " + form, () -> records(action).stream()
+        triad.until("the record of " + form, () -> records(action).stream()
                 .skip(before)
                 .anyMatch(record -> record.result().equals(AuditRecord.DONE)));
         submitted.add(form.replaceFirst("[?].*", ""));
@@ -177,7 +176,7 @@ final class ConsoleAuditIT {
                 .with("properties", properties)
                 .withBody(new byte[] {'x'});
         try (RpcClient rpc = RpcClients.create(null)) {
-            Command answer = rpc.invoke(cluster.broker("a/n0").clientAddress(), send, InProcessGroups.TIMEOUT)
+            Command answer = rpc.invoke(cluster.node("a/n0").broker().clientAddress(), send, Waits.TIMEOUT)
                     .get();
             assertEquals(0, answer.code(), answer.remark());
         }

@@ -4,17 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.ops.cli.ClusterWaits;
 import io.triadmq.ops.cli.Triad;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.output.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,23 +30,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConsoleCatalogIT {
     @Test
     void topicOfABrokerGroupThatIsDown_isShown_notCreatedAgain_andCanBeDeleted(@TempDir Path root) throws Exception {
-        try (InProcessGroups cluster = new InProcessGroups(root);
-                Admin admin = new Admin(cluster.eachNameServer().get(0), InProcessGroups.TIMEOUT)) {
-            cluster.add("a", List.of(InProcessGroups.LOCAL), Map.of());
-            cluster.add("b", List.of(InProcessGroups.LOCAL), Map.of());
-            cluster.awaitRegistered("a", "b");
-            cluster.ok("topic create Ledger --group b");
-            cluster.await("doctor", ExitCode.OK, "no copies differ");
-            cluster.until(
-                    "the topics of b", () -> admin.brokerGroups().expected().containsKey("b"));
-            cluster.kill("b");
-            cluster.until("the end of b", () -> admin.catalog().offlineGroups().contains("b"));
+        try (TestCluster cluster = new TestCluster(root, 2);
+                Admin admin = new Admin(cluster.eachNameServer().get(0), Waits.TIMEOUT)) {
+            TriadCli triad = new TriadCli(cluster);
+            cluster.add("a", 1);
+            cluster.add("b", 1);
+            ClusterWaits.awaitRegistered(cluster, "a", "b");
+            triad.ok("topic create Ledger --group b");
+            triad.await("doctor", ExitCode.OK, "no copies differ");
+            triad.until("the topics of b", () -> admin.brokerGroups().expected().containsKey("b"));
+            cluster.group("b").kill();
+            triad.until("the end of b", () -> admin.catalog().offlineGroups().contains("b"));
 
             try (Console console = Console.start(new ConsoleConfig(
-                            InProcessGroups.LOCAL,
-                            0,
-                            null,
-                            cluster.eachNameServer().get(0)));
+                            "127.0.0.1", 0, null, cluster.eachNameServer().get(0)));
                     Operator operator = new Operator(console.address())) {
                 operator.open(console.signInLink().orElseThrow().toString());
                 operator.open("/").shows("Catalog owner");
@@ -65,32 +64,34 @@ final class ConsoleCatalogIT {
 
     @Test
     void brokerGroupWithoutAMajority_isReadWithAWarning(@TempDir Path root) throws Exception {
-        try (InProcessGroups cluster = new InProcessGroups(root);
+        try (TestCluster cluster = new TestCluster(root, 2);
                 Producer producer = Producer.builder("p")
                         .nameServers(cluster.nameServers())
-                        .sendTimeout(InProcessGroups.TIMEOUT)
+                        .sendTimeout(Waits.TIMEOUT)
                         .build()) {
-            cluster.add("a", List.of(InProcessGroups.LOCAL), Map.of());
-            cluster.add("b", Collections.nCopies(3, InProcessGroups.LOCAL), Map.of());
-            cluster.awaitRegistered("a", "b");
-            cluster.await("doctor", ExitCode.OK, "no copies differ");
-            cluster.ok("topic create Ledger --group b");
-            cluster.ok("topic create Orders --queues 1");
-            cluster.ok("group create billing");
-            cluster.ok("group reset billing --topic Orders --to begin");
+            TriadCli triad = new TriadCli(cluster);
+            cluster.add("a", 1);
+            cluster.add("b", 3);
+            ClusterWaits.awaitRegistered(cluster, "a", "b");
+            triad.await("doctor", ExitCode.OK, "no copies differ");
+            triad.ok("topic create Ledger --group b");
+            triad.ok("topic create Orders --queues 1");
+            triad.ok("group create billing");
+            triad.ok("group reset billing --topic Orders --to begin");
             String dead = "%DLQ%billing";
-            cluster.ok("topic create " + dead + " --queues 1");
+            triad.ok("topic create " + dead + " --queues 1");
             String id = producer.send(new Message(dead, new byte[] {1}), new MessageQueue(dead, "b", 0))
                     .msgId();
             String survivor = Stream.of("b/n0", "b/n1", "b/n2")
-                    .filter(node -> cluster.broker(node).status().serving())
+                    .filter(node -> cluster.node(node).broker().status().serving())
                     .findFirst()
                     .orElseThrow();
             Stream.of("b/n0", "b/n1", "b/n2")
                     .filter(node -> !node.equals(survivor))
-                    .forEach(cluster::killNode);
-            cluster.until(
-                    "the step-down", () -> !cluster.broker(survivor).status().serving());
+                    .forEach(node -> cluster.node(node).kill());
+            triad.until(
+                    "the step-down",
+                    () -> !cluster.node(survivor).broker().status().serving());
 
             Map<String, String> expected = Map.of(
                     "group show billing",
@@ -111,8 +112,7 @@ final class ConsoleCatalogIT {
                             () -> assertWarnsAndPrints(read.getKey() + " -n " + cluster.nameServers(), read.getValue()),
                             task -> new Thread(task).start()))
                     .toList();
-            try (Console console =
-                            Console.start(new ConsoleConfig(InProcessGroups.LOCAL, 0, null, cluster.nameServers()));
+            try (Console console = Console.start(new ConsoleConfig("127.0.0.1", 0, null, cluster.nameServers()));
                     Operator operator = new Operator(console.address())) {
                 operator.open(console.signInLink().orElseThrow().toString());
                 assertAll(

@@ -1,57 +1,35 @@
 package io.triadmq.ops.console;
 
-import static io.triadmq.testing.TestPorts.freePort;
-
-import io.triadmq.broker.Broker;
-import io.triadmq.broker.config.BrokerConfig;
-import io.triadmq.broker.store.model.FeatureLevel;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestNode;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
-import io.triadmq.nameserver.NameServer;
-import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.testing.Waiter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 
 /** A NameServer and the one node of {@code broker-a}, in this process. */
 final class RestartableBroker implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5_000));
-    private final BrokerConfig config;
-    private Broker broker;
+    private final TestCluster cluster;
+    private final TestNode node;
 
-    RestartableBroker(Path directory, Map<String, String> moreSettings) throws IOException, InterruptedException {
-        Map<String, String> settings = new HashMap<>(moreSettings);
-        settings.putAll(Map.of(
-                "bindAddress",
-                "127.0.0.1",
-                "listenPort",
-                "0",
-                "raftPort",
-                Integer.toString(freePort()),
-                "namesrvAddr",
-                nameServers(),
-                "mappedFileSizeCommitLog",
-                "1048576",
-                "storePathRootDir",
-                directory.toString()));
-        config = BrokerConfig.of(settings, directory);
+    RestartableBroker(Path directory, Map<String, String> moreSettings) throws IOException {
+        cluster = new TestCluster(directory);
+        node = cluster.addEmpty("broker-a").addWithoutPeers("n0", "127.0.0.1", moreSettings);
         start();
     }
 
-    private void start() throws IOException, InterruptedException {
-        broker = Broker.start(config, cause -> {
-            throw new AssertionError("broken", cause);
-        });
+    private void start() throws IOException {
+        node.start();
         try (Admin admin = new Admin(nameServers(), TIMEOUT)) {
             Waiter.within(TIMEOUT).until("the broker did not register", () -> isRouted(admin));
         }
-        Waiter.within(TIMEOUT).until("the feature level", () -> broker.status().featureLevel() == FeatureLevel.KNOWN);
+        cluster.group(0).awaitFounding();
     }
 
     private static boolean isRouted(Admin admin) {
@@ -63,18 +41,17 @@ final class RestartableBroker implements AutoCloseable {
         }
     }
 
-    void restart() throws IOException, InterruptedException {
-        broker.close();
+    void restart() throws IOException {
+        node.stop();
         start();
     }
 
     String nameServers() {
-        return "127.0.0.1:" + nameServer.port();
+        return cluster.nameServers();
     }
 
     @Override
     public void close() {
-        broker.close();
-        nameServer.close();
+        cluster.close();
     }
 }

@@ -3,6 +3,8 @@ package io.triadmq.ops.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.Admin;
@@ -10,7 +12,8 @@ import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.client.produce.TransactionResult;
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.ops.cli.ClusterWaits;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.cluster.DrainStatus;
 import io.triadmq.protocol.command.Command;
@@ -45,32 +48,32 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TransactionToolsIT {
-    private static final Duration TIMEOUT = InProcessGroups.TIMEOUT;
+    private static final Duration TIMEOUT = Waits.TIMEOUT;
     private static final List<String> GROUPS = List.of("broker-a", "broker-b");
-    private static InProcessGroups cluster;
+    private static TestCluster cluster;
+    private static TriadCli triad;
     private static Admin admin;
     private static RpcClient rpc;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        cluster = new InProcessGroups(root);
+        cluster = new TestCluster(root, 2);
+        triad = new TriadCli(cluster);
         for (String group : GROUPS) {
             cluster.add(
                     group,
-                    List.of(InProcessGroups.LOCAL),
+                    1,
                     Map.of(
-                            "n0",
-                            Map.of(
-                                    "transactionTimeOut",
-                                    "200",
-                                    "transactionCheckInterval",
-                                    "200",
-                                    "transactionCheckMax",
-                                    "1",
-                                    "syncFlushTimeout",
-                                    "60000")));
+                            "transactionTimeOut",
+                            "200",
+                            "transactionCheckInterval",
+                            "200",
+                            "transactionCheckMax",
+                            "1",
+                            "syncFlushTimeout",
+                            "60000"));
         }
-        cluster.awaitOneCatalog("broker-a", "broker-b");
+        ClusterWaits.awaitOneCatalog(cluster, "broker-a", "broker-b");
         admin = new Admin(cluster.nameServers(), TIMEOUT);
         rpc = RpcClients.create();
         List<String> topics = List.of("Ordered", "Parked", "Shown", "Busy");
@@ -86,7 +89,7 @@ final class TransactionToolsIT {
     }
 
     private static Command ask(String group, Command request) {
-        return rpc.invoke(cluster.broker(group + "/n0").clientAddress(), request, TIMEOUT)
+        return rpc.invoke(cluster.node(group + "/n0").broker().clientAddress(), request, TIMEOUT)
                 .join();
     }
 
@@ -133,30 +136,30 @@ final class TransactionToolsIT {
     }
 
     private static void assertFails(String line, int code, String text) {
-        assertEquals(code, cluster.run(line), cluster::said);
-        assertTrue(cluster.said().contains(text), cluster::said);
+        assertEquals(code, triad.run(line), triad::said);
+        assertTrue(triad.said().contains(text), triad::said);
     }
 
     @Test
     void databaseTransaction_isResolvedInAllBrokerGroups_inTheOrderOfItsKey() throws Exception {
         List.of("first", "second", "third").forEach(id -> sendToBoth("Ordered", id, "k"));
         sendToBoth("Ordered", "other", "another key");
-        cluster.until(
+        triad.until(
                 "more checks than the limit",
                 () -> admin.transactions().find("first").get(0).checks() > 2);
-        cluster.ok("transaction commit first --dry-run");
-        cluster.ok("transaction commit third --broker broker-b");
+        triad.ok("transaction commit first --dry-run");
+        triad.ok("transaction commit third --broker broker-b");
         assertFails("transaction rollback third", 1, "third@broker-b is committed");
-        cluster.ok("transaction commit third");
-        cluster.ok("transaction commit other@broker-a");
+        triad.ok("transaction commit third");
+        triad.ok("transaction commit other@broker-a");
         assertEquals(List.of("other@broker-b"), delivered("Ordered", "broker-b"));
-        cluster.await("transaction show third", 0, "first");
-        cluster.await("transaction list --state waiting --count 1", 0, "there are more");
+        triad.await("transaction show third", 0, "first");
+        triad.await("transaction list --state waiting --count 1", 0, "there are more");
 
-        cluster.ok("transaction rollback second");
-        cluster.ok("transaction commit first");
+        triad.ok("transaction rollback second");
+        triad.ok("transaction commit first");
         for (String group : GROUPS) {
-            cluster.until("the release", () -> delivered("Ordered", group).size() == 3);
+            triad.until("the release", () -> delivered("Ordered", group).size() == 3);
             assertEquals(List.of("other@" + group, "first@" + group, "third@" + group), delivered("Ordered", group));
         }
         assertFails("transaction show first", 1, "no pending message");
@@ -166,14 +169,13 @@ final class TransactionToolsIT {
     @Test
     void parkedTransaction_isReported_checkedAgain_andDelivered() throws Exception {
         sendHalf("broker-a", "Parked", "late", Map.of());
-        cluster.until(
-                "the warning",
-                () -> cluster.run("status") == 0 && cluster.said().contains("ran out of checks"));
+        triad.until(
+                "the warning", () -> triad.run("status") == 0 && triad.said().contains("ran out of checks"));
         MessageQueue shown = new MessageQueue(SystemTopic.TRANSACTION_GIVEN_UP, "broker-a", 0);
         Command resume = Command.request(RequestCode.RESUME_CHECK_HALF_MESSAGE)
                 .with("msgId", admin.messages().at(shown, 0).orElseThrow().offsetMsgId());
         assertEquals(ResponseCode.SUCCESS, ask("broker-a", resume.copy()).code());
-        cluster.until(
+        triad.until(
                 "the second parking", () -> delivered(shown.topic(), "broker-a").size() == 2);
 
         try (TransactionProducer producer = TransactionProducer.builder("Parked")
@@ -182,9 +184,9 @@ final class TransactionToolsIT {
                 .build()) {
             assertEquals(2, producer.queues("Parked").size());
             // The single check may go out before the broker knows this producer.
-            cluster.until(
+            triad.until(
                     "the delivery",
-                    () -> cluster.run("transaction recheck --parked") == 0
+                    () -> triad.run("transaction recheck --parked") == 0
                             && delivered("Parked", "broker-a").equals(List.of("late")));
         }
         assertEquals(
@@ -216,7 +218,7 @@ final class TransactionToolsIT {
                     .fill("typed", "dropped")
                     .press("confirm");
         }
-        cluster.until("the release", () -> delivered("Shown", "broker-b").equals(List.of("kept@broker-b")));
+        triad.until("the release", () -> delivered("Shown", "broker-b").equals(List.of("kept@broker-b")));
     }
 
     @Test
@@ -261,12 +263,12 @@ final class TransactionToolsIT {
 
         for (String address : cluster.eachNameServer()) {
             try (Admin one = new Admin(address, TIMEOUT)) {
-                cluster.until(
+                triad.until(
                         "the expected broker group",
                         () -> one.brokerGroups().expected().containsKey("broker-b"));
             }
         }
-        cluster.kill("broker-b");
+        cluster.group("broker-b").kill();
         assertFails("transaction commit split", 1, "broker-b");
         assertFails("transaction list", 1, "split");
     }

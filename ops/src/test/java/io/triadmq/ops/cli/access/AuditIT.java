@@ -10,9 +10,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.Broker;
-import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.TestNode;
 import io.triadmq.broker.remoting.RequestTable;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -21,7 +22,6 @@ import io.triadmq.client.admin.AuditLog;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.nameserver.NameServer;
 import io.triadmq.nameserver.NameServerConfig;
 import io.triadmq.nameserver.access.AccessSettings;
 import io.triadmq.nameserver.audit.NameServerAudit;
@@ -39,13 +39,11 @@ import io.triadmq.protocol.command.RequestSignature;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.transport.RpcClient;
-import io.triadmq.testing.TestPorts;
 import io.triadmq.testing.Waiter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -76,7 +74,6 @@ final class AuditIT {
     private static final String NODE = "{\"accessKey\":\"node\",\"secretKey\":\"node-secret\"}";
     private static final Credentials ROOT = new Credentials("root", "root-secret");
 
-    private final List<Broker> brokers = new ArrayList<>();
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final ch.qos.logback.classic.Logger file =
             (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("triadmq.audit");
@@ -87,7 +84,8 @@ final class AuditIT {
         }
     };
 
-    private NameServer nameServer;
+    private TestNameServer nameServer;
+    private TestGroup group;
     private String nameServers;
     private Admin admin;
     private RpcClient rpc;
@@ -98,50 +96,28 @@ final class AuditIT {
         file.setLevel(ch.qos.logback.classic.Level.INFO);
         file.setAdditive(false);
         file.addAppender(appender);
-        NameServerConfig open = new NameServerConfig("127.0.0.1", 0, 5_000);
-        nameServer = NameServer.start(new NameServerConfig(
-                "127.0.0.1",
-                0,
-                5_000,
+        nameServer = new TestNameServer(open -> new NameServerConfig(
+                open.bindAddress(),
+                open.listenPort(),
+                open.nodeSilenceMillis(),
                 open.maxConnections(),
                 open.metrics(),
                 open.disclosure(),
                 0,
                 AccessSettings.OPEN.withEnabled(true).withCredentials(NODE)));
-        nameServers = "127.0.0.1:" + nameServer.port();
-        String peers = IntStream.range(0, 3)
-                .mapToObj(i -> "n" + i + "-127.0.0.1:" + TestPorts.freePort())
-                .collect(Collectors.joining(";"));
-        for (int i = 0; i < 3; i++) {
-            Map<String, String> keys = new HashMap<>(Map.of(
-                    "bindAddress",
-                    "127.0.0.1",
-                    "listenPort",
-                    Integer.toString(TestPorts.freePort()),
-                    "vipChannelEnable",
-                    "false",
-                    "dLegerPeers",
-                    peers,
-                    "dLegerSelfId",
-                    "n" + i,
-                    "namesrvAddr",
-                    nameServers,
-                    "mappedFileSizeCommitLog",
-                    "1048576",
-                    "storePathRootDir",
-                    root.resolve("n" + i).toString()));
-            keys.put("electionTimeout", "3000"); // An election makes clients retry, which adds records.
-            keys.put("authorizationEnabled", "true");
-            keys.put("initAuthenticationUser", "{\"username\":\"root\",\"password\":\"root-secret\"}");
-            keys.put("innerClientAuthenticationCredentials", NODE);
-            brokers.add(Broker.start(BrokerConfig.of(keys, root), cause -> {
-                throw new AssertionError("broken", cause);
-            }));
-        }
+        nameServers = nameServer.address();
+        group = TestGroup.found(
+                root,
+                3,
+                Map.of(
+                        "brokerName", "broker-a",
+                        "namesrvAddr", nameServers,
+                        "authorizationEnabled", "true",
+                        "initAuthenticationUser", "{\"username\":\"root\",\"password\":\"root-secret\"}",
+                        "innerClientAuthenticationCredentials", NODE));
         admin = new Admin(nameServers, TIMEOUT, ROOT);
         rpc = RpcClients.create(null);
-        WAIT.until(() -> brokers.stream().allMatch(broker -> broker.status().featureLevel() == FeatureLevel.KNOWN));
-        for (Broker broker : brokers) {
+        for (Broker broker : brokers()) {
             WAIT.until(() -> ask(broker.clientAddress(), ROOT, Command.request(RequestCode.AUTH_LIST_USER))
                             .code()
                     == 0);
@@ -154,7 +130,7 @@ final class AuditIT {
     void stop() {
         rpc.close();
         admin.close();
-        brokers.forEach(Broker::kill);
+        group.kill();
         nameServer.close();
         file.detachAppender(appender);
     }
@@ -408,7 +384,7 @@ final class AuditIT {
         // A node records at most 50 failures a minute of one address, so the followers take turns.
         Broker leader = leader();
         List<Broker> followers =
-                brokers.stream().filter(broker -> !broker.equals(leader)).toList();
+                brokers().stream().filter(broker -> !broker.equals(leader)).toList();
         int turn = 0;
         for (int code : RequestTable.codes()) {
             if (RequestTable.audit(code) != null) {
@@ -472,11 +448,10 @@ final class AuditIT {
     @Order(Order.DEFAULT + 3)
     void records_surviveTheNodeThatMadeThem() throws Exception {
         admin.putTopic(TopicSpec.of("Doomed", 1));
-        Broker leader = leader();
+        TestNode leader = group.node(group.leader());
         Command delete = Command.request(RequestCode.DELETE_TOPIC_IN_BROKER).with("topic", "Doomed");
-        assertEquals(0, ask(leader.clientAddress(), ROOT, delete).code());
+        assertEquals(0, ask(leader.address(), ROOT, delete).code());
         leader.kill();
-        brokers.remove(leader);
         leader();
 
         WAIT.until(() -> !search("root", "Doomed", "topic.delete").isEmpty());
@@ -547,9 +522,13 @@ final class AuditIT {
         return await(false);
     }
 
+    private List<Broker> brokers() {
+        return group.running().stream().map(TestNode::broker).toList();
+    }
+
     private Broker await(boolean leading) throws Exception {
         List<Broker> found = new ArrayList<>();
-        WAIT.until(() -> found.addAll(brokers.stream()
+        WAIT.until(() -> found.addAll(brokers().stream()
                 .filter(broker -> broker.leadership().current().leading() == leading)
                 .toList()));
         return found.get(0);

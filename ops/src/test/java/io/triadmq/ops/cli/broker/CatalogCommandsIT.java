@@ -1,13 +1,13 @@
 package io.triadmq.ops.cli.broker;
 
-import static io.triadmq.ops.cli.InProcessGroups.LOCAL;
-import static io.triadmq.ops.cli.InProcessGroups.TIMEOUT;
+import static io.triadmq.broker.fixture.Waits.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.broker.fixture.TestCluster;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.Message;
@@ -20,7 +20,8 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.ops.cli.ClusterWaits;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.command.Command;
@@ -29,6 +30,7 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import io.triadmq.protocol.transport.RpcClient;
+import io.triadmq.testing.TestPorts;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -49,38 +51,38 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands in a cluster with authentication, whose broker group b stops and returns. */
 @Tag("system")
 final class CatalogCommandsIT {
-    private static InProcessGroups cluster;
+    private static TestCluster cluster;
+    private static TriadCli triad;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
-        cluster = new InProcessGroups(root);
+        cluster = new TestCluster(root, 2);
+        triad = new TriadCli(cluster);
         System.setProperty("triad.accessKey", "root");
         System.setProperty("triad.secretKey", "root-secret");
         for (String group : List.of("a", "b")) {
             cluster.add(
                     group,
-                    List.of(LOCAL),
+                    1,
                     Map.of(
-                            "n0",
-                            Map.of(
-                                    "authenticationEnabled",
-                                    "true",
-                                    "accessMessageInMemoryMaxRatio",
-                                    "0",
-                                    "initAuthenticationUser",
-                                    "{\"username\":\"root\",\"password\":\"root-secret\"}",
-                                    "innerClientAuthenticationCredentials",
-                                    "{\"accessKey\":\"node\",\"secretKey\":\"node-secret\"}",
-                                    "metricsExporterType",
-                                    "PROM",
-                                    "metricsPromExporterHost",
-                                    LOCAL,
-                                    "metricsPromExporterPort",
-                                    Integer.toString(cluster.freePort()))));
+                            "authenticationEnabled",
+                            "true",
+                            "accessMessageInMemoryMaxRatio",
+                            "0",
+                            "initAuthenticationUser",
+                            "{\"username\":\"root\",\"password\":\"root-secret\"}",
+                            "innerClientAuthenticationCredentials",
+                            "{\"accessKey\":\"node\",\"secretKey\":\"node-secret\"}",
+                            "metricsExporterType",
+                            "PROM",
+                            "metricsPromExporterHost",
+                            TestPorts.OWN_HOST,
+                            "metricsPromExporterPort",
+                            Integer.toString(TestPorts.ownPort())));
         }
-        cluster.awaitRegistered("a", "b");
-        cluster.await("topic create Open --queues 1 --group b", ExitCode.OK, "");
+        ClusterWaits.awaitRegistered(cluster, "a", "b");
+        triad.await("topic create Open --queues 1 --group b", ExitCode.OK, "");
         admin = new Admin(cluster.nameServers(), TIMEOUT);
     }
 
@@ -94,13 +96,13 @@ final class CatalogCommandsIT {
 
     @BeforeEach
     void startB() throws Exception {
-        cluster.start("b");
-        cluster.awaitRegistered("a", "b");
+        cluster.group("b").start();
+        ClusterWaits.awaitRegistered(cluster, "a", "b");
         awaitAgreement();
     }
 
     private static void awaitAgreement() throws Exception {
-        cluster.until("one catalog", () -> {
+        triad.until("one catalog", () -> {
             var copies = admin.catalog().status();
             return copies.size() == 2
                     && copies.values().stream()
@@ -118,7 +120,7 @@ final class CatalogCommandsIT {
         awaitAgreement();
         awaitAtEachNameServer(
                 "the topics of b", one -> one.brokerGroups().expected().containsKey("b"));
-        cluster.kill("b");
+        cluster.group("b").kill();
         awaitAtEachNameServer(
                 "the end of b", one -> one.catalog().offlineGroups().equals(Set.of("b")));
     }
@@ -126,14 +128,14 @@ final class CatalogCommandsIT {
     private static void awaitAtEachNameServer(String what, Predicate<Admin> condition) throws Exception {
         for (String address : cluster.eachNameServer()) {
             try (Admin one = new Admin(address, TIMEOUT)) {
-                cluster.until(what, () -> condition.test(one));
+                triad.until(what, () -> condition.test(one));
             }
         }
     }
 
     private static void assertSays(String line, int code, String text) {
-        assertEquals(code, cluster.run(line), cluster::said);
-        assertTrue(cluster.said().contains(text), cluster::said);
+        assertEquals(code, triad.run(line), triad::said);
+        assertTrue(triad.said().contains(text), triad::said);
     }
 
     private static void sendToB(String topic, int count) {
@@ -154,18 +156,18 @@ final class CatalogCommandsIT {
 
     @Test
     void changesWhileABrokerGroupIsDown_nameIt_andHoldThereWhenItReturns() throws Exception {
-        cluster.ok("user create former --password secret-1");
-        cluster.ok("topic create Old --queues 1");
-        cluster.ok("topic create Kept --queues 1");
+        triad.ok("user create former --password secret-1");
+        triad.ok("topic create Old --queues 1");
+        triad.ok("topic create Kept --queues 1");
 
-        cluster.ok("group create retired");
-        cluster.ok("group reset retired --topic Kept --to begin");
+        triad.ok("group create retired");
+        triad.ok("group reset retired --topic Kept --to begin");
         stopB();
 
         for (String change : List.of("user update former --status disable", "user delete former")) {
             assertSays(change, ExitCode.FAILED, "not in force in b");
         }
-        cluster.await("status", ExitCode.FAILED, "b lacks a change of users or rights");
+        triad.await("status", ExitCode.FAILED, "b lacks a change of users or rights");
         for (String change : List.of(
                 "user create hired --password secret-2",
                 "topic delete Old",
@@ -185,15 +187,15 @@ final class CatalogCommandsIT {
         assertEquals(3, admin.consumerGroups().settings("b").get("fresh").retryMaxTimes());
         assertEquals(List.of(), admin.progress("retired", null));
         assertEquals(1, admin.quotas().all().get("b").size());
-        cluster.await("status", ExitCode.OK, "");
-        cluster.await("doctor", ExitCode.OK, "no copies differ");
+        triad.await("status", ExitCode.OK, "");
+        triad.await("doctor", ExitCode.OK, "no copies differ");
     }
 
     @Test
     void topicOfABrokerGroupThatIsDown_isListed_andNotCreatedAgain(@TempDir Path directory) throws Exception {
-        cluster.ok("topic create Ledger --queues 2 --group b");
-        cluster.ok("topic create Scrap --queues 1 --group b");
-        cluster.ok("topic create Abandoned --queues 1 --group b");
+        triad.ok("topic create Ledger --queues 2 --group b");
+        triad.ok("topic create Scrap --queues 1 --group b");
+        triad.ok("topic create Abandoned --queues 1 --group b");
         awaitAtEachNameServer(
                 "the new topic", one -> one.brokerGroups().expected().toString().contains("Abandoned"));
         stopB();
@@ -209,23 +211,23 @@ final class CatalogCommandsIT {
         assertSays("config import " + file, ExitCode.OK, "not created in a while b is down");
         admin.putTopic(TopicSpec.of("Ledger", 2));
         assertSays("topic create Ledger --queues 4", ExitCode.FAILED, "could reorder messages");
-        cluster.ok("topic delete Scrap");
-        cluster.ok("topic delete Abandoned");
+        triad.ok("topic delete Scrap");
+        triad.ok("topic delete Abandoned");
         assertSays("status", ExitCode.FAILED, "b is gone");
-        assertFalse(cluster.said().contains("Abandoned"), cluster::said);
+        assertFalse(triad.said().contains("Abandoned"), triad::said);
         assertEquals(Set.of("b"), admin.catalog().placement("Ledger").keySet());
         assertEquals(Map.of(), admin.catalog().placement("Scrap"));
 
-        cluster.ok("broker forget b");
+        triad.ok("broker forget b");
         assertSays("topic create Ledger --queues 1", ExitCode.OK, "Ledger has 1 queues in a");
 
         assertSays("broker add b", ExitCode.FAILED, "no broker group b waits to be added");
-        cluster.start("b");
-        cluster.await("status", ExitCode.FAILED, "triad broker add b");
-        cluster.ok("topic create Meanwhile --queues 1");
+        cluster.group("b").start();
+        triad.await("status", ExitCode.FAILED, "triad broker add b");
+        triad.ok("topic create Meanwhile --queues 1");
         assertSays("broker add b", ExitCode.OK, "added broker group b");
         startB();
-        cluster.ok("topic undelete Open");
+        triad.ok("topic undelete Open");
         assertSays("topic undelete Ledger", ExitCode.FAILED, "there is another topic Ledger");
         assertEquals(Set.of("a"), admin.catalog().placement("Ledger").keySet());
         assertEquals(Set.of("b"), admin.catalog().placement("Open").keySet());
@@ -234,7 +236,7 @@ final class CatalogCommandsIT {
 
     @Test
     void queuesAddedByMqadmin_areTheBacklogOfAStoppedConsumerGroup() throws Exception {
-        cluster.ok("topic create Orders --queues 1 --group a");
+        triad.ok("topic create Orders --queues 1 --group a");
         consume("billing", "Orders", 0);
         try (RpcClient rpc = RpcClients.create()) {
             Command update = Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
@@ -253,13 +255,12 @@ final class CatalogCommandsIT {
 
     @Test
     void queuesOfABrokerGroupThatWasDown_areTheBacklogOfAConsumerGroupThatBeganMeanwhile() throws Exception {
-        cluster.ok("topic create Parcels --queues 1");
+        triad.ok("topic create Parcels --queues 1");
         stopB();
         consume("labels", "Parcels", 0);
         consume("shipping", "Parcels", 0);
         startB();
-        cluster.until(
-                "the queue of b", () -> admin.progress("labels", "Parcels").size() == 2);
+        triad.until("the queue of b", () -> admin.progress("labels", "Parcels").size() == 2);
         assertBacklogOnB("shipping", "Parcels");
 
         try (RpcClient rpc = RpcClients.create()) {
@@ -282,26 +283,26 @@ final class CatalogCommandsIT {
     }
 
     private static void assertBacklogOnB(String group, String topic) throws Exception {
-        cluster.until("the queue of b", () -> admin.progress(group, topic).size() == 2);
+        triad.until("the queue of b", () -> admin.progress(group, topic).size() == 2);
         sendToB(topic, 10);
-        cluster.ok("group create audit");
-        cluster.ok("group reset audit --topic " + topic + " --to now");
-        cluster.until(
+        triad.ok("group create audit");
+        triad.ok("group reset audit --topic " + topic + " --to now");
+        triad.until(
                 "the backlog",
-                () -> cluster.run("group show " + group + " -o json") == ExitCode.OK
+                () -> triad.run("group show " + group + " -o json") == ExitCode.OK
                         && new JsonMapper()
-                                .readTree(cluster.printed())
+                                .readTree(triad.printed())
                                 .findValuesAsText("left")
                                 .contains("10"));
-        cluster.until("the drain's item", () -> {
-            cluster.run("broker drain b --check");
-            return cluster.printed()
+        triad.until("the drain's item", () -> {
+            triad.run("broker drain b --check");
+            return triad.printed()
                     .lines()
                     .anyMatch(line -> line.matches("unread +" + topic + " +" + group + " +10 .*"));
         });
-        cluster.until("the metric", () -> {
-            try (InputStream page = URI.create(
-                            "http://" + LOCAL + ":" + cluster.broker("b/n0").metricsPort() + "/metrics")
+        triad.until("the metric", () -> {
+            try (InputStream page = URI.create("http://" + TestPorts.OWN_HOST + ":"
+                            + cluster.node("b/n0").broker().metricsPort() + "/metrics")
                     .toURL()
                     .openStream()) {
                 return new String(page.readAllBytes(), StandardCharsets.UTF_8)
@@ -323,7 +324,7 @@ final class CatalogCommandsIT {
                     messages.forEach(message -> offsets.add(message.queueOffset()));
                     return ConcurrentListener.Result.SUCCESS;
                 })) {
-            cluster.until(
+            triad.until(
                     count + " messages",
                     () -> offsets.size() == count
                             && admin.consumerGroups().names().contains(group)
@@ -333,13 +334,13 @@ final class CatalogCommandsIT {
 
     @Test
     void status_warnsOfANameServerWithoutAuthentication() {
-        cluster.run("status");
-        assertTrue(cluster.said().contains("accepts unsigned registrations"), cluster::said);
+        triad.run("status");
+        assertTrue(triad.said().contains("accepts unsigned registrations"), triad::said);
     }
 
     @Test
     void topicWithAPendingMessage_isDeletedWithAWarning() throws Exception {
-        cluster.ok("topic create Payments --queues 1");
+        triad.ok("topic create Payments --queues 1");
         try (TransactionProducer producer = TransactionProducer.builder("payer")
                 .nameServers(cluster.nameServers())
                 .sendTimeout(TIMEOUT)
@@ -358,37 +359,38 @@ final class CatalogCommandsIT {
 
     @Test
     void namespaceSwitch_isRefusedWhileAnotherBrokerGroupHasABacklog() throws Exception {
-        cluster.ok("topic create prod%Jobs --queues 1 --group b");
+        triad.ok("topic create prod%Jobs --queues 1 --group b");
         sendToB("prod%Jobs", 1);
         String node = admin.groups().get(0).leader();
-        cluster.ok("broker config " + node + " separateGrpcNamespaces=true --ignore *");
+        triad.ok("broker config " + node + " separateGrpcNamespaces=true --ignore *");
         String change = "broker config " + node + " separateGrpcNamespaces=false";
 
         assertSays(change, ExitCode.FAILED, "1 no-consumer in prod%Jobs");
-        cluster.ok(change + " --ignore prod%*");
+        triad.ok(change + " --ignore prod%*");
         assertEquals("false", admin.nodes().settings(node).get("separateGrpcNamespaces"));
     }
 
     @Test
     @Tag("long")
     void brokerGroupWithoutAMajority_holdsUpNoChange(@TempDir Path root) throws Exception {
-        try (InProcessGroups own = new InProcessGroups(root)) {
-            own.add("a", List.of(LOCAL, LOCAL, LOCAL), Map.of());
-            own.add("b", List.of(LOCAL), Map.of());
-            own.awaitRegistered("a", "b");
-            own.await("doctor", ExitCode.OK, "no copies differ");
-            own.ok("catalog own b");
-            own.ok("user create former --password secret-1");
-            own.ok("topic create Old --queues 1");
-            own.await("doctor", ExitCode.OK, "no copies differ");
-            own.killNode("a/n0");
-            own.killNode("a/n1");
+        try (TestCluster own = new TestCluster(root, 2)) {
+            TriadCli atOwn = new TriadCli(own);
+            own.add("a", 3);
+            own.add("b", 1);
+            ClusterWaits.awaitRegistered(own, "a", "b");
+            atOwn.await("doctor", ExitCode.OK, "no copies differ");
+            atOwn.ok("catalog own b");
+            atOwn.ok("user create former --password secret-1");
+            atOwn.ok("topic create Old --queues 1");
+            atOwn.await("doctor", ExitCode.OK, "no copies differ");
+            own.node("a/n0").kill();
+            own.node("a/n1").kill();
 
-            assertEquals(ExitCode.FAILED, own.run("user delete former"), own::said);
-            assertTrue(own.said().contains("not in force in a"), own::said);
+            assertEquals(ExitCode.FAILED, atOwn.run("user delete former"), atOwn::said);
+            assertTrue(atOwn.said().contains("not in force in a"), atOwn::said);
             for (String change : List.of("topic create New", "topic delete Old")) {
-                own.ok(change);
-                assertTrue(own.said().contains("Broker group a has yet"), own::said);
+                atOwn.ok(change);
+                assertTrue(atOwn.said().contains("Broker group a has yet"), atOwn::said);
             }
         }
     }
@@ -396,14 +398,15 @@ final class CatalogCommandsIT {
     @Test
     @Tag("long")
     void brokerGroupsWithDifferentNodeCredentials_areNamedByStatus(@TempDir Path root) throws Exception {
-        try (InProcessGroups own = new InProcessGroups(root)) {
+        try (TestCluster own = new TestCluster(root, 2)) {
+            TriadCli atOwn = new TriadCli(own);
             for (String group : List.of("a", "b")) {
                 String login = "{\"accessKey\":\"node\",\"secretKey\":\"secret-of-" + group + "\"}";
-                own.add(group, List.of(LOCAL), Map.of("n0", Map.of("innerClientAuthenticationCredentials", login)));
+                own.add(group, 1, Map.of("innerClientAuthenticationCredentials", login));
             }
-            own.until("the condition", () -> own.broker("b/n0").status().conditions().stream()
+            atOwn.until("the condition", () -> own.node("b/n0").broker().status().conditions().stream()
                     .anyMatch(condition -> condition.toString().contains("catalog-not-shared")));
-            own.await("status", ExitCode.OK, "b cannot exchange the catalog with a");
+            atOwn.await("status", ExitCode.OK, "b cannot exchange the catalog with a");
         }
     }
 }

@@ -2,7 +2,9 @@ package io.triadmq.ops.cli.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.ops.cli.ClusterWaits;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.output.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,31 +21,27 @@ import org.junit.jupiter.api.io.TempDir;
 final class LeaderSpreadingIT {
     private static final List<String> MACHINES = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
 
-    /** No election of its own may move a leader, however busy the machine is. */
-    private static Map<String, Map<String, String>> nodes(String roleOfN1) {
-        return Map.of(
-                "n0", Map.of("electionTimeout", "3000"),
-                "n1", Map.of("electionTimeout", "3000", "brokerRole", roleOfN1),
-                "n2", Map.of("electionTimeout", "3000"));
-    }
-
     @Test
     void secondLeaderOnAMachine_movesToANodeThatMayLead_andTheOperatorsChoiceStays(@TempDir Path root)
             throws Exception {
-        try (InProcessGroups cluster = new InProcessGroups(root)) {
-            cluster.add("a", MACHINES, nodes("ASYNC_MASTER"));
-            cluster.add("b", MACHINES, nodes("SLAVE"));
-            cluster.awaitRegistered("a", "b");
-            cluster.until("n0 or n2 to lead b", () -> cluster.leaderOf("b").matches("n0|n2"));
-            String shared = cluster.leaderOf("b");
+        try (TestCluster cluster = new TestCluster(root, 2)) {
+            TriadCli triad = new TriadCli(cluster);
+            cluster.configure("a", MACHINES, node -> Map.of()).found();
+            cluster.configure("b", MACHINES, node -> node == 1 ? Map.of("brokerRole", "SLAVE") : Map.of())
+                    .found();
+            ClusterWaits.awaitRegistered(cluster, "a", "b");
+            triad.until(
+                    "n0 or n2 to lead b", () -> cluster.group("b").leaderId().matches("n0|n2"));
+            String shared = cluster.group("b").leaderId();
 
             // By name, a would be the one to move, and n1's machine the one to move to.
-            cluster.await("broker lead a " + shared, ExitCode.OK, "");
+            triad.await("broker lead a " + shared, ExitCode.OK, "");
             String free = shared.equals("n0") ? "n2" : "n0";
-            cluster.until("b to move", () -> !List.of("", shared).contains(cluster.leaderOf("b")));
+            triad.until("b to move", () -> !List.of("", shared)
+                    .contains(cluster.group("b").leaderId()));
 
-            assertEquals(free, cluster.leaderOf("b"));
-            assertEquals(shared, cluster.leaderOf("a"));
+            assertEquals(free, cluster.group("b").leaderId());
+            assertEquals(shared, cluster.group("a").leaderId());
         }
     }
 }

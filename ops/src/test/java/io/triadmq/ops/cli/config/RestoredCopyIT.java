@@ -3,8 +3,10 @@ package io.triadmq.ops.cli.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.ops.cli.TriadCli;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -14,23 +16,27 @@ import org.junit.jupiter.api.io.TempDir;
 /** A restored copy reaches production's NameServer while production is down, and that NameServer has forgotten it. */
 @Tag("system")
 final class RestoredCopyIT {
-    private static final String COPY = "broker-x.n0";
+    private static final String COPY = "broker-x/n0";
 
-    private EditableCluster production;
-    private EditableCluster lab;
+    private TestCluster production;
+    private TriadCli atProduction;
+    private TestCluster lab;
+    private TriadCli atLab;
     private Path backup;
 
     @BeforeEach
     void backUpAndStopProduction(@TempDir Path root) throws Exception {
-        production = new EditableCluster(root.resolve("production"));
-        lab = new EditableCluster(root.resolve("lab"));
+        production = new TestCluster(root.resolve("production"));
+        atProduction = new TriadCli(production);
+        lab = new TestCluster(root.resolve("lab"));
+        atLab = new TriadCli(lab);
         backup = root.resolve("backup");
-        production.start(production.configure("broker-a", 1));
-        production.createTopic();
-        production.send(16);
-        production.ok("backup create broker-a --to " + backup);
-        production.stop("broker-a.n0");
-        production.restartNameServer();
+        ProdSteps.configure(production, "broker-a", 1).start();
+        ProdSteps.createTopic(atProduction);
+        ProdSteps.send(production, 16);
+        atProduction.ok("backup create broker-a --to " + backup);
+        production.node("broker-a/n0").stop();
+        production.restartNameServers();
     }
 
     @AfterEach
@@ -41,52 +47,53 @@ final class RestoredCopyIT {
 
     @Test
     void renamedCopy_isInNoRouteOfOtherNameServers_untilItIsPromoted() throws Exception {
-        lab.configure("broker-x", 1);
-        lab.ok("backup restore " + backup + " --rename -c " + lab.file(COPY));
-        lab.start(COPY);
-        lab.awaitHealthy();
+        ProdSteps.configure(lab, "broker-x", 1);
+        atLab.ok("backup restore " + backup + " --rename -c " + lab.node(COPY).file());
+        lab.node(COPY).start();
+        ProdSteps.awaitHealthy(atLab);
 
-        lab.restart(COPY, "namesrvAddr=" + lab.nameServer() + ";" + production.nameServer());
+        lab.node(COPY).restart("namesrvAddr=" + lab.nameServers() + ";" + production.nameServers());
         assertWaitsForPromotion();
-        assertEquals(16, lab.storedMessages());
+        assertEquals(16, ProdSteps.storedMessages(lab));
 
-        lab.restart(COPY, "namesrvAddr=" + production.nameServer());
+        lab.node(COPY).restart("namesrvAddr=" + production.nameServers());
         assertWaitsForPromotion();
-        production.await("broker promote broker-x", 0, "");
-        production.await("status", 0, "broker-x");
-        production.send(16);
-        assertEquals(32, production.storedMessages());
+        atProduction.await("broker promote broker-x", 0, "");
+        atProduction.await("status", 0, "broker-x");
+        ProdSteps.send(production, 16);
+        assertEquals(32, ProdSteps.storedMessages(production));
     }
 
     @Test
     @Tag("long")
     void renamedCopy_thatStartsAtItsOriginalsNameServer_waitsToo_andCanBeAdded() throws Exception {
-        production.configure("broker-x", 1);
-        production.ok("backup restore " + backup + " --rename -c " + production.file(COPY));
-        production.start(COPY);
+        ProdSteps.configure(production, "broker-x", 1);
+        atProduction.ok("backup restore " + backup + " --rename -c "
+                + production.node(COPY).file());
+        production.node(COPY).start();
         assertWaitsForPromotion();
 
-        production.start("broker-a.n0");
-        production.await("broker add broker-x", 0, "");
-        production.await("status", 0, "broker-x");
+        production.node("broker-a/n0").start();
+        atProduction.await("broker add broker-x", 0, "");
+        atProduction.await("status", 0, "broker-x");
     }
 
     @Test
     @Tag("long")
     void restoreThatBecameProduction_movesWithoutACommand() throws Exception {
-        List<String> nodes = lab.configure("broker-a", 1);
-        lab.ok("backup restore " + backup + " -c " + lab.file(nodes.get(0)));
-        lab.start(nodes);
-        lab.awaitHealthy();
+        TestGroup group = ProdSteps.configure(lab, "broker-a", 1);
+        atLab.ok("backup restore " + backup + " -c " + group.node(0).file());
+        group.start();
+        ProdSteps.awaitHealthy(atLab);
 
-        lab.restart(nodes.get(0), "namesrvAddr=" + production.nameServer());
-        production.await("status", 0, "broker-a");
-        production.send(16);
-        assertEquals(32, production.storedMessages());
+        group.node(0).restart("namesrvAddr=" + production.nameServers());
+        atProduction.await("status", 0, "broker-a");
+        ProdSteps.send(production, 16);
+        assertEquals(32, ProdSteps.storedMessages(production));
     }
 
     private void assertWaitsForPromotion() throws Exception {
-        production.await("status", 1, "triad broker promote broker-x");
-        assertNotEquals(0, production.run("topic route " + EditableCluster.TOPIC), production::output);
+        atProduction.await("status", 1, "triad broker promote broker-x");
+        assertNotEquals(0, atProduction.run("topic route " + ProdSteps.TOPIC), atProduction::said);
     }
 }

@@ -24,7 +24,7 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.ops.cli.OldStores;
 import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cluster.RpcClients;
@@ -114,8 +114,7 @@ final class StrandedMessagesIT {
         keys.put("metricsPromExporterHost", "127.0.0.1");
         keys.put("metricsPromExporterPort", Integer.toString(freePort()));
         BrokerConfig config = BrokerConfig.of(keys, directory);
-        InProcessGroups.createStores(
-                4, List.of(config)); // Two clusters whose catalogs have owners cannot share a topic.
+        OldStores.create(4, List.of(config)); // Two clusters whose catalogs have owners cannot share a topic.
         return Broker.start(config, cause -> {
             throw new AssertionError("broken", cause);
         });

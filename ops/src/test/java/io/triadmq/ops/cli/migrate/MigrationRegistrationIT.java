@@ -1,11 +1,13 @@
 package io.triadmq.ops.cli.migrate;
 
-import static io.triadmq.ops.cli.InProcessGroups.LOCAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
+import io.triadmq.ops.cli.ClusterWaits;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.body.BodyCodec;
@@ -50,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("system")
 final class MigrationRegistrationIT {
+    private static final String LOCAL = "127.0.0.1";
     private static final String GROUP = "new-a";
     private static final String NOTICE = "leaves out RocketMQ's side";
 
@@ -61,7 +64,8 @@ final class MigrationRegistrationIT {
     /** What the server answers to a route request. With null, it gives no answer. */
     private volatile List<QueueData> route;
 
-    private InProcessGroups triad;
+    private TestCluster cluster;
+    private TriadCli triad;
     private RpcServer nameServer;
     private RpcClient rpc;
 
@@ -76,9 +80,11 @@ final class MigrationRegistrationIT {
             }
         });
         rpc = RpcClients.create();
-        triad = new InProcessGroups(directory);
-        triad.add(GROUP, Collections.nCopies(3, LOCAL), Map.of());
-        triad.awaitRegistered(GROUP);
+        cluster = new TestCluster(directory, 2);
+        triad = new TriadCli(cluster);
+        cluster.configure(GROUP, Collections.nCopies(3, LOCAL), node -> Map.of())
+                .found();
+        ClusterWaits.awaitRegistered(cluster, GROUP);
         triad.ok("topic create Orders");
         triad.ok("topic create Private");
     }
@@ -100,7 +106,7 @@ final class MigrationRegistrationIT {
 
     @AfterAll
     void stop() {
-        triad.close();
+        cluster.close();
         rpc.close();
         nameServer.close();
     }
@@ -126,13 +132,13 @@ final class MigrationRegistrationIT {
                 BodyCodec.decode(brief.body(), Migration.class));
 
         long term = leaderTable().orElseThrow().dataVersion().stateVersion();
-        triad.killNode(GROUP + "/" + triad.leaderOf(GROUP));
+        cluster.node(GROUP + "/" + cluster.group(GROUP).leaderId()).kill();
         awaitRegistered(2);
         assertTrue(leaderTable().orElseThrow().dataVersion().stateVersion() > term);
 
-        triad.kill(GROUP);
+        cluster.group(GROUP).kill();
         triad.until("all nodes to leave", registered::isEmpty);
-        triad.start(GROUP);
+        cluster.group(GROUP).start();
         awaitRegistered(3);
 
         triad.await("topic create Orders --permission 4", ExitCode.OK, "");
@@ -211,7 +217,7 @@ final class MigrationRegistrationIT {
     void commands_nameWhatIsWrong() {
         assertFails(ExitCode.FAILED, "migrate status", "no migration is in progress");
         assertFails(ExitCode.FAILED, "migrate plan", "--from");
-        assertFails(ExitCode.FAILED, "migrate plan --from " + triad.nameServers(), "is not a RocketMQ NameServer");
+        assertFails(ExitCode.FAILED, "migrate plan --from " + cluster.nameServers(), "is not a RocketMQ NameServer");
         assertFails(ExitCode.USAGE, "migrate switch", "--all");
         assertFails(ExitCode.USAGE, "migrate switch Orders --all", "--all");
         assertFails(ExitCode.USAGE, "migrate rollback Orders --ordered --unordered", "exclude each other");
@@ -233,8 +239,8 @@ final class MigrationRegistrationIT {
     }
 
     private Command ask(Command request) throws Exception {
-        triad.until("a leader", () -> triad.leaderOf(GROUP).length() == 2);
-        return rpc.invoke(triad.broker(GROUP + "/n0").clientAddress(), request, InProcessGroups.TIMEOUT)
+        triad.until("a leader", () -> cluster.group(GROUP).leaderId().length() == 2);
+        return rpc.invoke(cluster.node(GROUP + "/n0").broker().clientAddress(), request, Waits.TIMEOUT)
                 .get();
     }
 
@@ -260,11 +266,11 @@ final class MigrationRegistrationIT {
 
     /** What the current leader has registered as broker id 0, with its term. */
     private Optional<TopicConfigTable> leaderTable() {
-        String leader = triad.leaderOf(GROUP);
+        String leader = cluster.group(GROUP).leaderId();
         if (leader.length() != 2) {
             return Optional.empty();
         }
-        var broker = triad.broker(GROUP + "/" + leader);
+        var broker = cluster.node(GROUP + "/" + leader).broker();
         return registered.values().stream()
                 .filter(each -> "0".equals(each.fields().get("brokerId"))
                         && broker.clientAddress().equals(each.fields().get("brokerAddr")))

@@ -4,13 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestCluster;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.Message;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.KeyValues;
 import io.triadmq.client.jdbc.JdbcProducer;
-import io.triadmq.ops.cli.InProcessGroups;
 import io.triadmq.ops.cli.Triad;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.migrate.RocketMqServers.Replication;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.jdbc.JdbcUrl;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * migrate} run in this process. RocketMQ's servers and applications are its children.
  */
 final class MigrationScenario {
+    private static final String LOCAL = "127.0.0.1";
     private static final String EVENTS = "Events";
     private static final String ORDERS = "Orders";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -64,7 +66,8 @@ final class MigrationScenario {
     private final Path jars;
     private final Path root;
     private final RocketMqServers rocket;
-    private final InProcessGroups triad;
+    private final TestCluster cluster;
+    private final TriadCli triad;
     private final ExecutorService background = Executors.newSingleThreadExecutor();
     private RocketMqApplications applications;
 
@@ -72,7 +75,8 @@ final class MigrationScenario {
         this.jars = jars;
         this.root = root;
         this.rocket = new RocketMqServers(jars, root.resolve("rocketmq"), administrator);
-        this.triad = new InProcessGroups(root.resolve("triad"));
+        this.cluster = new TestCluster(root.resolve("triad"), 2);
+        this.triad = new TriadCli(cluster);
     }
 
     /** Arguments: the scenario, the directory of RocketMQ's jars, and an empty directory. The namespace ends with this process. */
@@ -139,14 +143,14 @@ final class MigrationScenario {
         expect(ExitCode.FAILED, "migrate finish --detach", "not finished");
         applications.tell("resolve");
 
-        String leader = "new-a/" + triad.leaderOf("new-a");
-        String address = triad.broker(leader).clientAddress();
-        triad.killNode(leader);
+        String leader = "new-a/" + cluster.group("new-a").leaderId();
+        String address = cluster.node(leader).broker().clientAddress();
+        cluster.node(leader).kill();
         until(
                 "another leader at RocketMQ's NameServer",
                 () -> rocket.isReady("new-a", 2) && !rocket.leaderOf("new-a").equals(address));
         awaitSends("new-a");
-        triad.start("new-a");
+        cluster.group("new-a").start();
 
         moveWithBacklog("migrate rollback --all" + QUICK, "old-a");
         expect(ExitCode.FAILED, "migrate finish" + QUICK, "2 not-moved");
@@ -202,7 +206,7 @@ final class MigrationScenario {
         Credentials user = new Credentials("shop", "shop-secret");
         for (String group : List.of("a", "b")) {
             rocket.addBrokerGroup("old-" + group, Replication.NONE, old);
-            triad.add("new-" + group, List.of(InProcessGroups.LOCAL), Map.of("n0", own));
+            cluster.configure("new-" + group, List.of(LOCAL), node -> own).found();
         }
         for (String group : List.of("old-a", "old-b")) {
             createTopics(group, 1);
@@ -266,7 +270,7 @@ final class MigrationScenario {
                         .withBody("orderMessageEnable=true".getBytes(StandardCharsets.UTF_8)));
         expect(ExitCode.OK, "migrate start" + from());
         moveWithBacklog("migrate switch --all" + QUICK, "new-a");
-        triad.add("new-b", List.of(InProcessGroups.LOCAL), Map.of());
+        cluster.configure("new-b", List.of(LOCAL), node -> Map.of()).found();
         expect(ExitCode.OK, "migrate start");
         moveWithBacklog("migrate switch --all" + QUICK, "new-a", "new-b");
         verify();
@@ -276,13 +280,13 @@ final class MigrationScenario {
     private void outbox() throws Exception {
         rocket.addNameServer();
         rocket.addBrokerGroup("old-a", Replication.NONE, NO_TIMER_WHEEL);
-        triad.add("new-a", List.of(InProcessGroups.LOCAL), Map.of());
+        cluster.configure("new-a", List.of(LOCAL), node -> Map.of()).found();
         createTopics("old-a", 1);
         expect(ExitCode.OK, "migrate start" + from());
         expect(ExitCode.OK, "migrate switch --all" + QUICK);
         JdbcUrl database = new JdbcUrl("jdbc:h2:mem:shop;DB_CLOSE_DELAY=-1");
         String ofRocketMq = rocket.nameServers().get(0);
-        for (String nameServers : List.of(ofRocketMq, triad.nameServers(), ofRocketMq)) {
+        for (String nameServers : List.of(ofRocketMq, cluster.nameServers(), ofRocketMq)) {
             try (JdbcProducer shop = JdbcProducer.builder("shop", database)
                     .nameServers(nameServers)
                     .outbox(true)
@@ -299,8 +303,8 @@ final class MigrationScenario {
     private void refusals() throws Exception {
         rocket.addNameServer();
         rocket.addBrokerGroup("old-a", Replication.NONE, Map.of("maxMessageSize", "8000000"));
-        triad.add(
-                "new-a", List.of(InProcessGroups.LOCAL), Map.of("n0", Map.of("autoCreateSubscriptionGroup", "false")));
+        cluster.configure("new-a", List.of(LOCAL), node -> Map.of("autoCreateSubscriptionGroup", "false"))
+                .found();
         createTopics("old-a", 1);
         String master = rocket.leaderOf("old-a");
         rocket.createTopic("old-a", "Compacted", "+cleanup.policy=COMPACTION");
@@ -327,9 +331,10 @@ final class MigrationScenario {
         triad.await("topic create Taken", ExitCode.OK, "");
         expect(ExitCode.OK, "message send Taken hello");
 
-        try (InProcessGroups namesake = new InProcessGroups(root.resolve("namesake"))) {
-            namesake.add("old-a", List.of(InProcessGroups.LOCAL), Map.of());
-            namesake.await("migrate start" + from(), ExitCode.FAILED, "both clusters have a broker group old-a");
+        try (TestCluster namesake = new TestCluster(root.resolve("namesake"), 2)) {
+            TriadCli atNamesake = new TriadCli(namesake);
+            namesake.configure("old-a", List.of(LOCAL), node -> Map.of()).found();
+            atNamesake.await("migrate start" + from(), ExitCode.FAILED, "both clusters have a broker group old-a");
         }
         expect(
                 ExitCode.FAILED,
@@ -397,7 +402,7 @@ final class MigrationScenario {
         assertEquals(
                 Map.of("message.type", "DELAY"),
                 BodyCodec.decode(typed.body(), TopicConfig.class).attributes());
-        try (Admin admin = new Admin(triad.nameServers(), TIMEOUT)) {
+        try (Admin admin = new Admin(cluster.nameServers(), TIMEOUT)) {
             assertEquals(
                     Map.of("message.type", "DELAY"),
                     admin.topicSettings("Typed", "new-a").orElseThrow().attributes());
@@ -418,7 +423,8 @@ final class MigrationScenario {
     private void startOneGroupEach(Replication replication, int timerMillis) throws Exception {
         rocket.addNameServer();
         rocket.addBrokerGroup("old-a", replication, timerMillis == 0 ? Map.of() : NO_TIMER_WHEEL);
-        triad.add("new-a", Collections.nCopies(3, InProcessGroups.LOCAL), Map.of());
+        cluster.configure("new-a", Collections.nCopies(3, LOCAL), node -> Map.of())
+                .found();
         createTopics("old-a", replication.nodes);
         startApplications(timerMillis, null, "old-a");
     }
@@ -491,7 +497,7 @@ final class MigrationScenario {
     /** The orderly consumers go on only when the command waits for them. A command that did not wait would break the order. */
     private void moveHeld(String line, String... targets) throws Exception {
         StringWriter output = new StringWriter();
-        String[] words = (line + " --ignore-backlog -n " + triad.nameServers()).split(" ", -1);
+        String[] words = (line + " --ignore-backlog -n " + cluster.nameServers()).split(" ", -1);
         Future<Integer> command = background.submit(() -> Triad.commandLineFor(words)
                 .setOut(new PrintWriter(output))
                 .setErr(new PrintWriter(output))

@@ -4,18 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.Broker;
-import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNode;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
-import io.triadmq.ops.cli.InProcessGroups;
 import io.triadmq.ops.cluster.ClusterException;
 import io.triadmq.ops.members.MemberChanges;
+import io.triadmq.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -41,47 +42,34 @@ final class NewNodeKeyIT {
                 "clusterKeyFile", file.toString());
     }
 
-    private Broker startNew(InProcessGroups cluster, String node, String... keys) throws IOException {
-        Map<String, String> settings = new HashMap<>(secured(keys));
-        settings.putAll(Map.of(
-                "brokerName",
-                "a",
-                "bindAddress",
-                InProcessGroups.LOCAL,
-                "listenPort",
-                Integer.toString(cluster.freePort()),
-                "vipChannelEnable",
-                "false",
-                "dLegerPeers",
-                "n0-" + cluster.broker("a/n0").status().peers().get("n0") + ";" + node,
-                "dLegerSelfId",
-                "n1",
-                "namesrvAddr",
-                cluster.nameServers(),
-                "mappedFileSizeCommitLog",
-                "1048576",
-                "storePathRootDir",
-                root.resolve("new").toString()));
-        return Broker.start(BrokerConfig.of(settings, root), missingKey -> {});
+    private AutoCloseable startNew(TestGroup group, String node, String... keys) throws IOException {
+        TestNode joiner = group.nodeWithoutPeers("n1");
+        for (Map.Entry<String, String> setting : secured(keys).entrySet()) {
+            joiner.file(setting.toString());
+        }
+        String founder = "n0-" + group.broker(0).status().peers().get("n0");
+        joiner.start("dLegerPeers=" + founder + ";" + node, "dLegerSelfId=n1");
+        return joiner::stop;
     }
 
     @Test
     void nodeWithAnotherKey_getsNoVote_untilItHasTheKey() throws Exception {
-        try (InProcessGroups cluster = new InProcessGroups(root);
-                Admin admin = new Admin(
-                        cluster.nameServers(), InProcessGroups.TIMEOUT, new Credentials("root", "a test password"))) {
-            cluster.add("a", List.of(InProcessGroups.LOCAL), Map.of("n0", secured("1")));
-            cluster.until("the first user", () -> hasUsers(admin));
-            String node = "n1-" + InProcessGroups.LOCAL + ":" + cluster.freePort();
-            MemberChanges changes = new MemberChanges(admin, InProcessGroups.TIMEOUT);
+        try (TestCluster cluster = new TestCluster(root, 2);
+                Admin admin =
+                        new Admin(cluster.nameServers(), Waits.TIMEOUT, new Credentials("root", "a test password"))) {
+            TestGroup group = cluster.add("a", 1, secured("1"));
+            Waits.until("the first user", () -> hasUsers(admin));
+            String node = "n1-" + TestPorts.OWN_HOST + ":"
+                    + group.nodeWithoutPeers("n1").setting("raftPort");
+            MemberChanges changes = new MemberChanges(admin, Waits.TIMEOUT);
 
-            try (Broker unused = startNew(cluster, node, "2")) {
+            try (AutoCloseable unused = startNew(group, node, "2")) {
                 assertRefused(() -> changes.addLearners("a", List.of(node)));
                 assertRefused(() -> changes.add("a", List.of(node)));
                 assertRefused(() -> changes.replace("a", "n0", node));
                 assertEquals(List.of("n0"), changes.list("a").voters());
             }
-            try (Broker unused = startNew(cluster, node, "2", "1")) {
+            try (AutoCloseable unused = startNew(group, node, "2", "1")) {
                 assertEquals(
                         List.of("n0", "n1"), changes.add("a", List.of(node)).voters());
             }

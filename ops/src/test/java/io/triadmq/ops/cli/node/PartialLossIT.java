@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.Broker;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.OrderlyListener;
@@ -25,36 +24,17 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Destroys parts of real stores on all nodes, and recovers what the remaining files hold. */
 @Tag("system")
-final class PartialLossIT {
-    private static final String TOPIC = MasterAndSlaves.TOPIC;
+final class PartialLossIT extends StoreLossScenario {
     private static final String SEGMENTS = "mappedFileSizeCommitLog=65536";
     private static final Pattern BODY = Pattern.compile("<(\\d+)x{4000}>");
     private static final int MESSAGES = 100;
     private static final int CONSUMED = 40;
-
-    @TempDir
-    Path root;
-
-    private MasterAndSlaves nodes;
-
-    @BeforeEach
-    void startNameServer() throws IOException {
-        nodes = new MasterAndSlaves(root);
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.close();
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"oldest", "middle bytes newest", "oldest state metadata", "middle stale-state"})
@@ -86,14 +66,14 @@ final class PartialLossIT {
     void threeNodes_keepWhatIsLeft_andFillANewNode(String losses) throws Exception {
         Set<Integer> kept = loseAndRecover(List.of("n0", "n1", "n2"), losses);
 
-        nodes.wipe("n1");
-        nodes.start("n1");
-        nodes.until(
+        wipe("n1");
+        start("n1");
+        triad.until(
                 "n1 is filled",
-                () -> nodes.status("n1").appliedIndex() >= nodes.status("n0").appliedIndex());
-        nodes.kill("n0", "n1");
-        assertEquals(0, nodes.run("node", "recover", "-c", nodes.file("n1"), "--yes"), nodes::said);
-        nodes.start("n1");
+                () -> status("n1").appliedIndex() >= status("n0").appliedIndex());
+        kill("n0", "n1");
+        assertEquals(0, triad.runLocally("node", "recover", "-c", node("n1").file(), "--yes"), triad::said);
+        start("n1");
         assertEquals(kept, consume("auditors", kept));
     }
 
@@ -105,39 +85,39 @@ final class PartialLossIT {
     }
 
     private Set<Integer> loseAndRecover(List<String> ids, String losses) throws Exception {
-        Broker first = nodes.start("n0", SEGMENTS);
-        nodes.awaitFeatureLevel("n0");
-        nodes.send("n0", "first");
+        start("n0", SEGMENTS);
+        awaitFeatureLevel();
+        send("n0", "first");
         for (String id : ids.subList(1, ids.size())) {
-            nodes.start(id, SEGMENTS, "brokerRole=SLAVE", "brokerId=" + id.substring(1));
+            start(id, SEGMENTS, "brokerRole=SLAVE", "brokerId=" + id.substring(1));
         }
-        nodes.until("all vote", () -> nodes.status("n0").voters().size() == ids.size());
+        triad.until("all vote", () -> status("n0").voters().size() == ids.size());
         if (losses.contains("stale-state")) {
-            first.close();
-            nodes.copy("n0", "stale");
-            first = nodes.start("n0");
+            node("n0").stop();
+            copy("n0", "stale");
+            start("n0");
         }
-        nodes.awaitHealthy();
+        awaitHealthy();
         try (Producer producer = Producer.builder("writers")
-                        .nameServers(nodes.nameServers())
+                        .nameServers(cluster.nameServers())
                         .sendTimeout(Duration.ofSeconds(60))
                         .build();
-                Admin admin = new Admin(nodes.nameServers(), Duration.ofSeconds(30))) {
+                Admin admin = new Admin(cluster.nameServers(), Duration.ofSeconds(30))) {
             for (int i = 0; i < MESSAGES; i++) {
                 producer.send(new Message(TOPIC, body(i).getBytes(ISO_8859_1)));
                 if (i % 20 == 0) {
                     producer.send(new Message(TOPIC, new byte[1]).withDelay(Duration.ofDays(1)));
                 }
             }
-            admin.setOffsets("readers", Map.of(new MessageQueue(TOPIC, MasterAndSlaves.GROUP, 0), 1L + CONSUMED));
+            admin.setOffsets("readers", Map.of(new MessageQueue(TOPIC, GROUP, 0), 1L + CONSUMED));
         }
-        nodes.kill(ids.subList(1, ids.size()).toArray(String[]::new));
-        nodes.kill("n0");
+        kill(ids.subList(1, ids.size()).toArray(String[]::new));
+        kill("n0");
         for (String id : ids) {
-            destroy(nodes.store(id), losses);
+            destroy(node(id).store(), losses);
         }
         Set<Integer> left = new TreeSet<>();
-        for (Path segment : segments(nodes.store("n0"))) {
+        for (Path segment : segments(node("n0").store())) {
             BODY.matcher(Files.readString(segment, ISO_8859_1))
                     .results()
                     .forEach(it -> left.add(Integer.parseInt(it.group(1))));
@@ -145,22 +125,25 @@ final class PartialLossIT {
         boolean logIsWhole = losses.matches("(state|metadata| )+");
         assertEquals(logIsWhole, left.size() == MESSAGES);
 
-        assertEquals(0, nodes.run("node", "recover", "-c", nodes.file("n0"), "--yes"), nodes::said);
+        assertEquals(0, triad.runLocally("node", "recover", "-c", node("n0").file(), "--yes"), triad::said);
         assertTrue(
                 logIsWhole
-                        || nodes.said()
+                        || triad.said()
                                 .contains(losses.contains("state") ? "get messages again" : " of topic " + TOPIC),
-                nodes.said());
-        assertTrue(logIsWhole || nodes.run("store", "verify", "-c", nodes.file("n0")) == 0, nodes::said);
-        nodes.start("n0");
-        nodes.send("n0", body(MESSAGES));
+                triad.said());
+        assertTrue(
+                logIsWhole
+                        || triad.runLocally("store", "verify", "-c", node("n0").file()) == 0,
+                triad::said);
+        start("n0");
+        send("n0", body(MESSAGES));
         left.add(MESSAGES);
 
         assertEquals(left, consume("newcomers", left));
         Set<Integer> unread = new TreeSet<>(left);
         unread.removeIf(number -> number < CONSUMED);
         assertEquals(losses.contains("state") && !logIsWhole ? left : unread, consume("readers", unread));
-        assertEquals(0, nodes.ask("status"), nodes::said);
+        assertEquals(0, triad.runWords("status"), triad::said);
         return left;
     }
 
@@ -181,7 +164,7 @@ final class PartialLossIT {
                 case "state" -> DirectoryTree.delete(store.resolve("state"));
                 case "stale-state" -> {
                     DirectoryTree.delete(store.resolve("state"));
-                    Files.move(nodes.store("stale").resolve("state"), store.resolve("state"));
+                    Files.move(node("stale").store().resolve("state"), store.resolve("state"));
                 }
                 case "bytes" -> {
                     byte[] bytes = Files.readAllBytes(all.get(1));
@@ -216,9 +199,9 @@ final class PartialLossIT {
     /** "readers" starts at the end, so it needs its offset. */
     private Set<Integer> consume(String group, Set<Integer> awaited) throws Exception {
         Set<Integer> received = new ConcurrentSkipListSet<>();
-        nodes.awaitHealthy();
+        awaitHealthy();
         try (PushConsumer unused = PushConsumer.builder(group)
-                .nameServers(nodes.nameServers())
+                .nameServers(cluster.nameServers())
                 .subscribe(TOPIC, "*")
                 .startPosition(group.equals("readers") ? StartPosition.last() : StartPosition.first())
                 .startOrderly(all -> {
@@ -227,7 +210,7 @@ final class PartialLossIT {
                             .forEach(match -> received.add(Integer.parseInt(match.group(1)))));
                     return OrderlyListener.Result.SUCCESS;
                 })) {
-            nodes.until(
+            triad.until(
                     group + " gets the last message",
                     () -> received.containsAll(awaited) || received.contains(MESSAGES));
         }

@@ -1,15 +1,16 @@
 package io.triadmq.ops.cli.node;
 
-import static io.triadmq.ops.cli.InProcessGroups.LOCAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cluster.PlannedStop;
 import io.triadmq.ops.cluster.RpcClients;
@@ -17,12 +18,12 @@ import io.triadmq.ops.cluster.StopCheck;
 import io.triadmq.ops.cluster.StopSafety;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.transport.RpcClient;
+import io.triadmq.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,12 +43,14 @@ final class PrepareStopIT {
     private static final String NODE_CREDENTIALS = "{\"accessKey\":\"node\",\"secretKey\":\"node-secret\"}";
 
     private Path root;
-    private InProcessGroups cluster;
+    private TestCluster cluster;
+    private TriadCli triad;
 
     @BeforeEach
     void startNameServers(@TempDir Path directory) throws IOException {
         root = directory;
-        cluster = new InProcessGroups(root);
+        cluster = new TestCluster(root, 2);
+        triad = new TriadCli(cluster);
     }
 
     @AfterEach
@@ -71,35 +74,35 @@ final class PrepareStopIT {
             };
 
             StopSafety outcome = new PlannedStop(rpc, cluster.nameServers(), ROUTE_WAIT, steps::add)
-                    .prepare(interfering, InProcessGroups.TIMEOUT);
+                    .prepare(interfering, Waits.TIMEOUT);
 
             assertTrue(outcome.safe(), outcome::explanation);
         }
         assertTrue(steps.stream().filter(step -> step.contains("transferring")).count() >= 2, steps::toString);
         assertWaitedSince(returnedNanos.get());
-        String second = cluster.leaderOf("a");
+        String second = cluster.group("a").leaderId();
         assertNotEquals(first, second);
 
-        cluster.ok(PREPARE + " a " + first);
-        assertFalse(cluster.said().contains("waiting"), "the routes are old enough: " + cluster.said());
+        triad.ok(PREPARE + " a " + first);
+        assertFalse(triad.said().contains("waiting"), "the routes are old enough: " + triad.said());
 
         long beforeTransfer = System.nanoTime();
         lead(first);
-        cluster.ok(PREPARE + " a " + second);
+        triad.ok(PREPARE + " a " + second);
         assertWaitedSince(beforeTransfer);
-        assertEquals(first, cluster.leaderOf("a"), "a follower's stop moves no leader");
+        assertEquals(first, cluster.group("a").leaderId(), "a follower's stop moves no leader");
     }
 
     @Test
     void leaderThatTheMajorityNeeds_isRefusedAndKeepsLeading_andATimedOutTransferIsUnknown() throws Exception {
         String leader = startThreeNodes(Map.of());
         String dead = leader.equals("n0") ? "n1" : "n0";
-        cluster.killNode("a/" + dead);
+        cluster.node("a/" + dead).kill();
 
-        assertEquals(ExitCode.FAILED, cluster.run("node prepare-stop a " + leader));
-        assertTrue(cluster.said().contains("not ready to stop: a needs 2 of its 3 nodes"), cluster::said);
-        assertEquals(leader, cluster.leaderOf("a"));
-        cluster.ok("node prepare-stop --wait 60 --route-wait 3600 a " + dead);
+        assertEquals(ExitCode.FAILED, triad.run("node prepare-stop a " + leader));
+        assertTrue(triad.said().contains("not ready to stop: a needs 2 of its 3 nodes"), triad::said);
+        assertEquals(leader, cluster.group("a").leaderId());
+        triad.ok("node prepare-stop --wait 60 --route-wait 3600 a " + dead);
 
         // The leader tries for 5 s.
         try (Admin admin = new Admin(cluster.nameServers(), Duration.ofSeconds(2))) {
@@ -108,15 +111,15 @@ final class PrepareStopIT {
                             .getMessage());
             assertTrue(message.startsWith("the outcome is unknown"), message);
         }
-        assertEquals(ExitCode.FAILED, cluster.run("broker lead a " + dead));
-        assertTrue(cluster.said().contains("was not handed over in time: still leading"), cluster::said);
+        assertEquals(ExitCode.FAILED, triad.run("broker lead a " + dead));
+        assertTrue(triad.said().contains("was not handed over in time: still leading"), triad::said);
     }
 
     @Test
     void groupAddress_skipsTheWait_andTheNodesFileGivesTheCredentials() throws Exception {
         String leader = startThreeNodes(Map.of(
                 "groupAddress",
-                LOCAL + ":" + cluster.freePort(),
+                TestPorts.OWN_HOST + ":" + TestPorts.ownPort(),
                 "authorizationEnabled",
                 "true",
                 "initAuthenticationUser",
@@ -125,12 +128,12 @@ final class PrepareStopIT {
                 NODE_CREDENTIALS));
         String prepare = "node prepare-stop --wait 60 --route-wait 3600 ";
 
-        assertEquals(ExitCode.FAILED, cluster.run(prepare + "a " + leader));
-        assertTrue(cluster.said().contains("give the node's file with -c"), cluster::said);
+        assertEquals(ExitCode.FAILED, triad.run(prepare + "a " + leader));
+        assertTrue(triad.said().contains("give the node's file with -c"), triad::said);
 
-        cluster.ok(prepare + "-c " + fileOf(cluster.broker("a/" + leader).status()));
-        assertTrue(cluster.printed().contains("use the group address"), cluster::said);
-        assertNotEquals(leader, cluster.leaderOf("a"));
+        triad.ok(prepare + "-c " + fileOf(cluster.node("a/" + leader).broker().status()));
+        assertTrue(triad.printed().contains("use the group address"), triad::said);
+        assertNotEquals(leader, cluster.group("a").leaderId());
     }
 
     @Test
@@ -139,17 +142,17 @@ final class PrepareStopIT {
         String last = startThreeNodes(Map.of("archiveUrl", archive("old")));
         for (String node : NODES) {
             if (!node.equals(last)) {
-                cluster.await("node safe-to-stop a " + node, ExitCode.OK, "");
-                cluster.restartWith("a/" + node, "archiveUrl", archive("new"));
+                triad.await("node safe-to-stop a " + node, ExitCode.OK, "");
+                cluster.node("a/" + node).restart("archiveUrl=" + archive("new"));
             }
         }
-        long term = cluster.broker("a/" + last).status().term();
+        long term = cluster.node("a/" + last).broker().status().term();
 
-        cluster.ok("node prepare-stop --wait 60 --route-wait 5 a " + last);
+        triad.ok("node prepare-stop --wait 60 --route-wait 5 a " + last);
 
-        assertEquals(term + 1, cluster.broker("a/" + last).status().term(), cluster::said);
-        cluster.restartWith("a/" + last, "archiveUrl", archive("new"));
-        cluster.await("status", ExitCode.OK, "");
+        assertEquals(term + 1, cluster.node("a/" + last).broker().status().term(), triad::said);
+        cluster.node("a/" + last).restart("archiveUrl=" + archive("new"));
+        triad.await("status", ExitCode.OK, "");
     }
 
     private String archive(String name) throws IOException {
@@ -160,58 +163,56 @@ final class PrepareStopIT {
     void preparedFollower_getsNoLeadership_untilTheStopIsCancelled() throws Exception {
         String leader = startThreeNodes(Map.of());
         String prepared = leader.equals("n0") ? "n1" : "n0";
-        cluster.ok("node prepare-stop --wait 60 --route-wait 0 a " + prepared);
+        triad.ok("node prepare-stop --wait 60 --route-wait 0 a " + prepared);
 
-        assertEquals(ExitCode.FAILED, cluster.run("broker lead a " + prepared));
-        assertTrue(cluster.said().contains("declines leadership"), cluster::said);
-        cluster.await("status", ExitCode.OK, prepared + " prepares to stop");
+        assertEquals(ExitCode.FAILED, triad.run("broker lead a " + prepared));
+        assertTrue(triad.said().contains("declines leadership"), triad::said);
+        triad.await("status", ExitCode.OK, prepared + " prepares to stop");
 
         // As the first survivor, the prepared node would stand first.
-        cluster.killNode("a/" + leader);
-        cluster.until("an election", () -> !cluster.leaderOf("a").isEmpty());
-        assertNotEquals(prepared, cluster.leaderOf("a"));
+        cluster.node("a/" + leader).kill();
+        triad.until("an election", () -> !cluster.group("a").leaderId().isEmpty());
+        assertNotEquals(prepared, cluster.group("a").leaderId());
 
         lead(prepared);
     }
 
     @Test
     void onlyVoter_isReadyAtOnce() throws Exception {
-        cluster.add("a", List.of(LOCAL), Map.of());
+        cluster.add("a", 1);
 
-        cluster.ok("node prepare-stop --wait 60 --route-wait 3600 a n0");
+        triad.ok("node prepare-stop --wait 60 --route-wait 3600 a n0");
 
-        assertTrue(cluster.printed().contains("n0 is the only voter"), cluster::said);
+        assertTrue(triad.printed().contains("n0 is the only voter"), triad::said);
     }
 
     @Test
     void fileOfAnotherServer_isRefused_althoughItNamesARunningNode() throws Exception {
-        cluster.add("a", List.of(LOCAL), Map.of());
-        String silent = String.valueOf(cluster.freePort());
+        cluster.add("a", 1);
+        String silent = String.valueOf(TestPorts.ownPort());
         Path file = Files.write(
                 root.resolve("other.properties"),
-                List.of("brokerName=a", "bindAddress=" + LOCAL, "listenPort=" + silent));
+                List.of("brokerName=a", "bindAddress=" + TestPorts.OWN_HOST, "listenPort=" + silent));
 
-        assertEquals(ExitCode.FAILED, cluster.run("node prepare-stop -c " + file), cluster::said);
+        assertEquals(ExitCode.FAILED, triad.run("node prepare-stop -c " + file), triad::said);
 
-        assertTrue(cluster.said().contains("not at " + LOCAL + ":" + silent), cluster::said);
+        assertTrue(triad.said().contains("not at " + TestPorts.OWN_HOST + ":" + silent), triad::said);
     }
 
-    /** Returns the leader. No election of its own may move it, however busy the machine is. */
+    /** Returns the leader. */
     private String startThreeNodes(Map<String, String> settings) throws Exception {
-        Map<String, String> all = new HashMap<>(settings);
-        all.put("electionTimeout", "3000");
-        cluster.add("a", List.of(LOCAL, LOCAL, LOCAL), Map.of("n0", all, "n1", all, "n2", all));
+        cluster.add("a", 3, settings);
         for (String node : NODES) {
-            cluster.await("node safe-to-stop a " + node, ExitCode.OK, "");
+            triad.await("node safe-to-stop a " + node, ExitCode.OK, "");
         }
-        return cluster.leaderOf("a");
+        return cluster.group("a").leaderId();
     }
 
     private void lead(String node) {
         try {
-            cluster.await("node prepare-stop --cancel a " + node, ExitCode.OK, "");
-            cluster.await("broker lead a " + node, ExitCode.OK, "");
-            cluster.until(node + " to lead", () -> cluster.leaderOf("a").equals(node));
+            triad.await("node prepare-stop --cancel a " + node, ExitCode.OK, "");
+            triad.await("broker lead a " + node, ExitCode.OK, "");
+            triad.until(node + " to lead", () -> cluster.group("a").leaderId().equals(node));
         } catch (Exception e) {
             throw new AssertionError(e);
         }
@@ -230,8 +231,8 @@ final class PrepareStopIT {
                 root.resolve("broker.properties"),
                 List.of(
                         "brokerName=a",
-                        "bindAddress=" + LOCAL,
-                        "listenPort=" + node.address().substring(LOCAL.length() + 1),
+                        "bindAddress=" + TestPorts.OWN_HOST,
+                        "listenPort=" + node.address().substring(TestPorts.OWN_HOST.length() + 1),
                         "vipChannelEnable=false",
                         "dLegerPeers=" + peers,
                         "dLegerSelfId=" + node.nodeId(),
