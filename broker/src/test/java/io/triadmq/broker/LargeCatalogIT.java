@@ -32,7 +32,7 @@ final class LargeCatalogIT {
             GrpcGroups.add(cluster, 1, Map.of());
             GrpcGroups.add(cluster, 1, Map.of());
             String owner = cluster.group(0).address(0);
-            until("three members", () -> status(cluster, owner).members().size() == 3);
+            until("three members", () -> status(owner).members().size() == 3);
             long began = System.nanoTime();
             for (int from = 0; from < TOPICS; from += IN_FLIGHT) {
                 IntStream.range(from, Math.min(TOPICS, from + IN_FLIGHT))
@@ -54,12 +54,9 @@ final class LargeCatalogIT {
 
             began = System.nanoTime();
             String newcomer = GrpcGroups.add(cluster, 1, Map.of()).address(0);
-            until(
-                    "the new member's copy",
-                    () -> status(cluster, newcomer).members().size() == 4);
+            until("the new member's copy", () -> status(newcomer).members().size() == 4);
             System.out.printf("a new member has the catalog %d ms after its start%n", millisSince(began));
-            assertEquals(
-                    status(cluster, owner).entries(), status(cluster, newcomer).entries());
+            assertEquals(status(owner).entries(), status(newcomer).entries());
         }
     }
 
@@ -75,7 +72,7 @@ final class LargeCatalogIT {
                 .withBody(new TopicUpdate(parts, TopicUpdate.KeyOrder.IF_ORDERED, 0, false).toJson());
     }
 
-    private static CatalogStatus status(TestCluster cluster, String address) {
+    private static CatalogStatus status(String address) {
         return BodyCodec.decode(
                 WireClient.ok(RootClient.ask(address, Command.request(ClusterCode.CATALOG_STATUS)))
                         .body(),

@@ -1,23 +1,23 @@
 package io.triadmq.ops.cli.broker;
 
-import static io.triadmq.ops.cli.InProcessGroups.LOCAL;
-import static io.triadmq.ops.cli.InProcessGroups.TIMEOUT;
+import static io.triadmq.broker.fixture.Waits.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.fixture.TestCluster;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.SendResult;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.ops.cli.InProcessGroups;
+import io.triadmq.ops.cli.ClusterWaits;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.output.ExitCode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -31,11 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class BrokerDrainIT {
     private static final MessageQueue ON_B = new MessageQueue("Orders", "b", 0);
 
-    private InProcessGroups cluster;
+    private TestCluster cluster;
+    private TriadCli triad;
 
     @BeforeEach
     void startNameServers(@TempDir Path root) throws Exception {
-        cluster = new InProcessGroups(root);
+        cluster = new TestCluster(root, 2);
+        triad = new TriadCli(cluster);
     }
 
     @AfterEach
@@ -43,11 +45,11 @@ final class BrokerDrainIT {
         cluster.close();
     }
 
-    private void startGroups(List<String> hostsOfB) throws Exception {
-        cluster.add("a", List.of(LOCAL), Map.of());
-        cluster.add("b", hostsOfB, Map.of());
-        cluster.awaitOneCatalog("a", "b");
-        cluster.ok("topic create Orders --queues 1");
+    private void startGroups() throws Exception {
+        cluster.add("a", 1);
+        cluster.add("b", 3);
+        ClusterWaits.awaitOneCatalog(cluster, "a", "b");
+        triad.ok("topic create Orders --queues 1");
     }
 
     private Producer producer() {
@@ -63,7 +65,7 @@ final class BrokerDrainIT {
 
     @Test
     void producersMoveWithoutAFailure_andTheDrainSurvivesFailoverAndRestarts_untilItIsUndone() throws Exception {
-        startGroups(List.of(LOCAL, LOCAL, LOCAL));
+        startGroups();
         try (Producer producer = producer()) {
             AtomicInteger inARowOnA = new AtomicInteger();
             producer.send(message("Orders", "first"), ON_B);
@@ -74,29 +76,29 @@ final class BrokerDrainIT {
                             count -> sent.messageQueue().brokerName().equals("a") ? count + 1 : 0);
                 }
             });
-            assertEquals(ExitCode.FAILED, cluster.run("broker drain b --grace 3600"));
-            assertTrue(cluster.said().contains("it accepts sends for"), cluster.said());
+            assertEquals(ExitCode.FAILED, triad.run("broker drain b --grace 3600"));
+            assertTrue(triad.said().contains("it accepts sends for"), triad.said());
             load.join();
             assertEquals(100, inARowOnA.get());
             producer.send(message("Orders", "with an old route"), ON_B);
 
-            cluster.ok("broker drain b --undo");
-            cluster.await("broker drain b --grace 0", ExitCode.FAILED, "cannot be switched off yet");
-            cluster.killNode("b/" + cluster.leaderOf("b"));
+            triad.ok("broker drain b --undo");
+            triad.await("broker drain b --grace 0", ExitCode.FAILED, "cannot be switched off yet");
+            cluster.node("b/" + cluster.group("b").leaderId()).kill();
             assertRefused(producer);
-            cluster.kill("b");
+            cluster.group("b").kill();
             cluster.restartNameServers();
-            cluster.start("b");
-            cluster.awaitRegistered("a", "b");
+            cluster.group("b").start();
+            ClusterWaits.awaitRegistered(cluster, "a", "b");
             assertRefused(producer);
-            cluster.await("status", ExitCode.OK, "is being drained");
-            assertFalse(cluster.said().contains("triad broker writes"), cluster.said());
+            triad.await("status", ExitCode.OK, "is being drained");
+            assertFalse(triad.said().contains("triad broker writes"), triad.said());
             try (Producer fresh = producer()) {
                 assertEquals(List.of(new MessageQueue("Orders", "a", 0)), fresh.queues("Orders"));
             }
 
-            cluster.ok("broker drain b --undo");
-            cluster.until(
+            triad.ok("broker drain b --undo");
+            triad.until(
                     "the producer to return",
                     () -> producer.send(message("Orders", "m")).messageQueue().equals(ON_B));
         }

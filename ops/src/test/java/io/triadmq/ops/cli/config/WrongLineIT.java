@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.ConfigException;
+import io.triadmq.broker.fixture.TestCluster;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cluster.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,17 +27,19 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("system")
 final class WrongLineIT {
-    private static final String N0 = "broker-a.n0";
-    private static final String N1 = "broker-a.n1";
-    private static final String N2 = "broker-a.n2";
+    private static final String N0 = "broker-a/n0";
+    private static final String N1 = "broker-a/n1";
+    private static final String N2 = "broker-a/n2";
 
     private Path root;
-    private EditableCluster cluster;
+    private TestCluster cluster;
+    private TriadCli triad;
 
     @BeforeEach
     void startNameServer(@TempDir Path directory) throws IOException {
         root = directory;
-        cluster = new EditableCluster(root.resolve("production"));
+        cluster = new TestCluster(root.resolve("production"));
+        triad = new TriadCli(cluster);
     }
 
     @AfterEach
@@ -44,122 +49,126 @@ final class WrongLineIT {
 
     @Test
     void otherClusterName_stopsTheNode_untilTheRenameIsExplicit() throws Exception {
-        List<String> nodes = cluster.configure("broker-a", 3);
-        cluster.start(nodes);
-        cluster.createTopic();
-        cluster.send(16);
+        ProdSteps.configure(cluster, "broker-a", 3).start();
+        ProdSteps.createTopic(triad);
+        ProdSteps.send(cluster, 16);
 
-        cluster.edit(N2, "brokerClusterName=prod");
-        cluster.await("config check " + cluster.file(N2), 2, "belongs to the cluster 'Prod'");
-        cluster.stop(N2);
-        String refusal =
-                assertThrows(ConfigException.class, () -> cluster.start(N2)).getMessage();
+        cluster.node(N2).file("brokerClusterName=prod");
+        triad.await("config check " + cluster.node(N2).file(), 2, "belongs to the cluster 'Prod'");
+        cluster.node(N2).stop();
+        String refusal = assertThrows(
+                        ConfigException.class, () -> cluster.node(N2).start())
+                .getMessage();
         assertTrue(String.valueOf(refusal).contains("previousClusterName=Prod"), refusal);
 
-        DirectoryTree.delete(cluster.store(N2));
-        cluster.start(N2);
-        String reason = cluster.awaitExit(N2);
+        DirectoryTree.delete(cluster.node(N2).store());
+        cluster.node(N2).start();
+        String reason = cluster.node(N2).awaitExit().getMessage();
         assertTrue(reason.contains("belongs to the cluster 'Prod'"), reason);
-        cluster.edit(N2, "brokerClusterName=Prod");
-        cluster.start(N2);
+        cluster.node(N2).file("brokerClusterName=Prod");
+        cluster.node(N2).start();
 
-        for (String node : nodes) {
-            cluster.await("node safe-to-stop -c " + cluster.file(node), 0, "");
-            cluster.restart(node, "brokerClusterName=Live", "previousClusterName=Prod");
+        for (String node : List.of(N0, N1, N2)) {
+            triad.await("node safe-to-stop -c " + cluster.node(node).file(), 0, "");
+            cluster.node(node).restart("brokerClusterName=Live", "previousClusterName=Prod");
         }
-        cluster.awaitHealthy();
-        cluster.edit(N0, "previousClusterName=");
-        cluster.await("config check " + cluster.file(N0), 0, "good");
-        cluster.send(16);
-        assertEquals(32, cluster.storedMessages());
+        ProdSteps.awaitHealthy(triad);
+        cluster.node(N0).file("previousClusterName=");
+        triad.await("config check " + cluster.node(N0).file(), 0, "good");
+        ProdSteps.send(cluster, 16);
+        assertEquals(32, ProdSteps.storedMessages(cluster));
     }
 
     @Test
     @Tag("long")
     void firstLeaderWithAWrongName_doesNotNameTheCluster() throws Exception {
-        List<String> nodes = cluster.configure("broker-a", 3, "brokerRole=SLAVE");
-        cluster.edit(N0, "brokerRole=ASYNC_MASTER", "brokerClusterName=prod");
-        cluster.start(nodes);
+        TestGroup group = ProdSteps.configure(cluster, "broker-a", 3, "brokerRole=SLAVE");
+        cluster.node(N0).file("brokerRole=ASYNC_MASTER", "brokerClusterName=prod");
+        group.start();
 
-        String reason = cluster.awaitExit(N0);
+        String reason = cluster.node(N0).awaitExit().getMessage();
         assertTrue(reason.contains("belongs to the cluster 'Prod'"), reason);
-        cluster.edit(N0, "brokerClusterName=Prod");
-        cluster.start(N0);
-        cluster.createTopic();
-        cluster.ok("topic list");
-        assertFalse(cluster.output().contains("prod"), cluster::output);
+        cluster.node(N0).file("brokerClusterName=Prod");
+        cluster.node(N0).start();
+        ProdSteps.createTopic(triad);
+        triad.ok("topic list");
+        assertFalse(triad.said().contains("prod"), triad::said);
     }
 
     @Test
     @Tag("long")
     void openNodeOrWrongCredentials_failStatus_andAccessControlEndsOnlyOnAllNodes() throws Exception {
         String credentials = "innerClientAuthenticationCredentials={\"accessKey\":\"node\",\"secretKey\":\"%s\"}";
-        cluster.start(cluster.configure(
-                "broker-a",
-                3,
-                "authenticationEnabled=true",
-                "initAuthenticationUser={\"username\":\"root\",\"password\":\"root-secret\"}",
-                credentials.formatted("right-secret")));
-        cluster.awaitHealthy();
+        ProdSteps.configure(
+                        cluster,
+                        "broker-a",
+                        3,
+                        "authenticationEnabled=true",
+                        "initAuthenticationUser={\"username\":\"root\",\"password\":\"root-secret\"}",
+                        credentials.formatted("right-secret"))
+                .start();
+        ProdSteps.awaitHealthy(triad);
 
-        cluster.restart(N2, "authenticationEnabled=false");
-        cluster.await("status", 1, "authenticationEnabled");
-        cluster.await("broker config " + cluster.broker(N2).clientAddress(), 1, "serves no clients");
+        cluster.node(N2).restart("authenticationEnabled=false");
+        triad.await("status", 1, "authenticationEnabled");
+        triad.await("broker config " + cluster.node(N2).broker().clientAddress(), 1, "serves no clients");
 
-        cluster.restart(N2, "authenticationEnabled=true", credentials.formatted("wrong-secret"));
-        cluster.until("the refusal", () -> conditionsOf(N2).contains("innerClientAuthenticationCredentials"));
+        cluster.node(N2).restart("authenticationEnabled=true", credentials.formatted("wrong-secret"));
+        triad.until("the refusal", () -> conditionsOf(N2).contains("innerClientAuthenticationCredentials"));
         assertFalse(conditionsOf(N2).contains("-secret"));
-        cluster.await("status", 1, "settings-differ");
+        triad.await("status", 1, "settings-differ");
 
         for (String node : List.of(N2, N1, N0)) {
-            cluster.await("node safe-to-stop -c " + cluster.file(node), 0, "");
-            cluster.restart(node, "authenticationEnabled=false", credentials.formatted("right-secret"));
+            triad.await("node safe-to-stop -c " + cluster.node(node).file(), 0, "");
+            cluster.node(node).restart("authenticationEnabled=false", credentials.formatted("right-secret"));
         }
-        cluster.createTopic();
+        ProdSteps.createTopic(triad);
     }
 
     private String conditionsOf(String node) {
-        return cluster.broker(node).status().conditions().toString();
+        return cluster.node(node).broker().status().conditions().toString();
     }
 
     @Test
     void misspeltArchiveUrl_failsStatus_andTheArchiveStaysWhole() throws Exception {
         Path archive = root.resolve("archive");
         Path misspelt = root.resolve("archiv");
-        cluster.start(cluster.configure("broker-a", 3, "archiveUrl=" + archive, "archiveInterval=200"));
-        cluster.createTopic();
-        cluster.send(16);
+        ProdSteps.configure(cluster, "broker-a", 3, "archiveUrl=" + archive, "archiveInterval=200")
+                .start();
+        ProdSteps.createTopic(triad);
+        ProdSteps.send(cluster, 16);
 
-        cluster.restart(N2, "archiveUrl=" + misspelt);
-        long term = cluster.broker(N0).status().term();
-        cluster.until(
+        cluster.node(N2).restart("archiveUrl=" + misspelt);
+        long term = cluster.node(N0).broker().status().term();
+        triad.until(
                 "n2 to catch up",
-                () -> cluster.broker(N2).status().appliedIndex()
-                        >= cluster.broker(N0).status().committedIndex());
-        cluster.await("broker lead broker-a n2", 0, "");
-        cluster.until("a new term", () -> cluster.broker(N0).status().term() > term);
-        cluster.send(16);
+                () -> cluster.node(N2).broker().status().appliedIndex()
+                        >= cluster.node(N0).broker().status().committedIndex());
+        triad.await("broker lead broker-a n2", 0, "");
+        triad.until("a new term", () -> cluster.node(N0).broker().status().term() > term);
+        ProdSteps.send(cluster, 16);
 
-        cluster.await("status", 1, "n2 has " + misspelt);
+        triad.await("status", 1, "n2 has " + misspelt);
         awaitArchivedByN0OrN1();
         assertFalse(Files.exists(misspelt));
         assertEquals(32, restoredMessages(archive));
     }
 
     private void awaitArchivedByN0OrN1() throws Exception {
-        cluster.until("a leader that has archived everything", () -> List.of(N0, N1).stream()
-                .map(node -> cluster.broker(node).status())
+        triad.until("a leader that has archived everything", () -> List.of(N0, N1).stream()
+                .map(node -> cluster.node(node).broker().status())
                 .anyMatch(status ->
                         status.serving() && Objects.equals(status.extensions().getArchiveLagMillis(), 0L)));
     }
 
     private long restoredMessages(Path archive) throws Exception {
-        try (EditableCluster lab = new EditableCluster(root.resolve("lab"))) {
-            List<String> nodes = lab.configure("broker-a", 1);
-            lab.ok("backup restore " + archive + " -c " + lab.file(N0));
-            lab.start(nodes);
-            lab.awaitHealthy();
-            return lab.storedMessages();
+        try (TestCluster lab = new TestCluster(root.resolve("lab"))) {
+            TriadCli atLab = new TriadCli(lab);
+            TestGroup group = ProdSteps.configure(lab, "broker-a", 1);
+            atLab.ok("backup restore " + archive + " -c " + lab.node(N0).file());
+            group.start();
+            ProdSteps.awaitHealthy(atLab);
+            return ProdSteps.storedMessages(lab);
         }
     }
 }
