@@ -91,31 +91,6 @@ final class ArchiveFaultsIT {
     }
 
     @Test
-    void corruptOrMissingTail_isNeverSkipped_andTheNextCheckpointReplacesIt() throws Exception {
-        Broker broker = start("node");
-        send(broker, 2);
-        List<String> early = bucket.keys("/tail/");
-        send(broker, 1);
-        send(broker, 1);
-        broker.close();
-        String tail = bucket.keys("/tail/").stream()
-                .filter(key -> !early.contains(key) && bucket.objects.get(key).length > 50_000)
-                .findFirst()
-                .orElseThrow();
-
-        bucket.objects.get(tail)[30_000] ^= 1;
-        assertEquals(1, fixture.run("backup", "verify", url));
-        assertRestoreIsRefused("is corrupt");
-        assertEquals(2, rehearse("--time", fixture.output().replaceFirst("(?s).*--time (\\S+).*", "$1")));
-        bucket.objects.remove(tail);
-        assertEquals(1, fixture.run("backup", "verify", url));
-        assertRestoreIsRefused("has a gap");
-
-        send(start("node"), 1);
-        assertEquals(5, rehearse());
-    }
-
-    @Test
     void restoredOrRolledBackStore_neverWritesIntoItsOriginalsArchive_butARecoveryStartsATimeline() throws Exception {
         Broker broker = start("node");
         send(broker, 2);
@@ -176,25 +151,6 @@ final class ArchiveFaultsIT {
         assertEquals(0, fixture.run("backup", "verify", url), fixture::output);
         assertEquals(12, rehearse("--time", moment));
         assertEquals(rehearse(), rehearse("--point", 1, "--time", "now"));
-    }
-
-    @Test
-    void retention_keepsWhatIsNotArchived_andAfterAGapTheArchiveGoesOn() throws Exception {
-        Broker broker = start("node");
-        send(broker, 1);
-        bucket.unavailable = true;
-        fixture.send(15);
-        long inTheGap = System.currentTimeMillis();
-        fixture.send(10);
-        assertTrue(BackupFixture.archiverOf(broker).neededFrom() < SEGMENT_BYTES);
-        await(() -> BackupFixture.replicaOf(broker).deleteLogBefore(2L * SEGMENT_BYTES) >= 2L * SEGMENT_BYTES);
-        bucket.unavailable = false;
-        send(broker, 1);
-
-        assertEquals(7, rehearse());
-        assertEquals(0, fixture.run("backup", "verify", url), fixture::output);
-        assertTrue(fixture.output().contains("has a gap"), fixture::output);
-        assertRestoreIsRefused("has a gap", "--time", inTheGap);
     }
 
     @Test

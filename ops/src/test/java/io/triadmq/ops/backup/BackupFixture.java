@@ -4,7 +4,6 @@ import static io.triadmq.testing.TestPorts.freePort;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.Broker;
-import io.triadmq.broker.archive.Archiver;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.client.Message;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -131,10 +129,6 @@ public final class BackupFixture implements AutoCloseable {
     /** No setting makes retention delete messages that are younger than an hour, whatever the disk's use. */
     static Replica replicaOf(Broker broker) throws ReflectiveOperationException {
         return (Replica) field(field(broker, "node"), "replica");
-    }
-
-    static Archiver archiverOf(Broker broker) throws ReflectiveOperationException {
-        return (Archiver) ((Optional<?>) field(field(broker, "node"), "archiver")).orElseThrow();
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {

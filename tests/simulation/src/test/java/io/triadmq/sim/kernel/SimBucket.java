@@ -106,6 +106,10 @@ public final class SimBucket {
                 .toList();
     }
 
+    public int size(String key) {
+        return Objects.requireNonNull(objects.get(key)).bytes().length;
+    }
+
     /** The time that a listing shows. */
     public long modifiedMillis(String key) {
         return Objects.requireNonNull(objects.get(key)).millis();
