@@ -50,12 +50,12 @@ final class Summary {
                 .forEach((workload, results) -> results.forEach(result -> {
                     out.println(String.format(
                             Locale.ROOT,
-                            "  %-12s %-28s %-10s %,d judged",
+                            "  %-12s %-28s %-12s %,d judged",
                             workload,
                             result.promise(),
                             result.status().name().toLowerCase(Locale.ROOT).replace('_', ' '),
                             result.judged()));
-                    if (result.isBroken()) {
+                    if (result.isBroken() || result.isInconclusive()) {
                         result.evidence().forEach(evidence -> out.println("      " + evidence));
                     }
                 }));

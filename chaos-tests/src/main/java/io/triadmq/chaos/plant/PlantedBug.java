@@ -57,6 +57,13 @@ public enum PlantedBug {
     /** A new leader takes the leased messages of shared queues for acknowledged. */
     FORGET_LEASES(ForgetLeases.class, new Patch.OnEntry("broker.store.apply.Applier", "onLeaderStart", "forget")),
 
+    /** After a failover, the new leader answers no send for 8 seconds. It loses nothing. */
+    STALL_NEW_LEADER(
+            StallNewLeader.class,
+            new Patch.OnEntry("broker.store.apply.Applier", "onFollowing", "noteLeader"),
+            new Patch.OnEntry("broker.store.apply.Applier", "onLeaderStart", "stall"),
+            new Patch.OnEntry("broker.store.sequencer.Sequencer", "send", "enqueue")),
+
     /** The log is fsynced only every 2 seconds, and the state is never flushed in the background. */
     NO_FSYNC(
             NoFsync.class,

@@ -28,6 +28,8 @@ public final class Campaign {
     private long acknowledged;
     private int faults;
     private long broken;
+    private long missedLimits;
+    private long inconclusive;
     private int notDone;
 
     /** Adds a run's figures, without retaining its report. */
@@ -40,6 +42,9 @@ public final class Campaign {
         acknowledged += report.runLog().acknowledged();
         faults += inflicted.size();
         broken += violations.size();
+        missedLimits +=
+                violations.stream().filter(result -> !result.breaksSafety()).count();
+        inconclusive += Headline.count(report.judgement(), Result.Status.INCONCLUSIVE);
         cuts = cuts.plus(PowerCuts.of(inflicted));
         long open = Headline.count(report.judgement(), Result.Status.NOT_JUDGED);
         notJudged += open;
@@ -108,12 +113,14 @@ public final class Campaign {
         }
         lines.add(String.format(
                 Locale.ROOT,
-                "%d runs: %,d operations acknowledged, %d faults of %d kinds, %d promises broke%s%s",
+                "%d runs: %,d operations acknowledged, %d faults of %d kinds, %d promises broke%s%s%s%s",
                 runs.size(),
                 acknowledged,
                 faults,
                 gaps.size(),
                 broken,
+                missedLimits == 0 ? "" : " (" + missedLimits + " only by a time limit)",
+                inconclusive == 0 ? "" : ", " + inconclusive + " inconclusive",
                 notJudged == 0 ? "" : ", " + notJudged + " not judged",
                 notDone == 0 ? "" : ", " + notDone + " of the runs could not be completed"));
         return lines;

@@ -1,8 +1,8 @@
 package io.triadmq.chaos.report;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.availability.SendsGoOn;
-import io.triadmq.chaos.checker.log.AckedIsRead;
 import io.triadmq.chaos.run.result.Judgement;
 import io.triadmq.chaos.run.result.Verdict;
 import java.util.ArrayList;
@@ -18,20 +18,22 @@ import java.util.Map;
 public final class Headline {
     private Headline() {}
 
-    /** The verdict. It says "every promise held" only when every promise was judged. */
+    /**
+     * The verdict. It first says whether anything was lost, duplicated or reordered. It says "every promise held" only when
+     * every promise was judged.
+     */
     public static String of(Report report) {
         return of(report.verdict(), report.judgement());
     }
 
     static String of(Verdict result, Judgement judgement) {
-        long broken = count(judgement, Result.Status.BROKEN);
         long open = count(judgement, Result.Status.NOT_JUDGED);
-        String verdict =
-                switch (result) {
+        String verdict = Safety.of(judgement) + "; "
+                + switch (result) {
                     case HELD ->
                         open == 0 ? "every promise held" : promises(count(judgement, Result.Status.HELD)) + " held";
-                    case BROKEN -> promises(broken) + " broke";
-                    case WEAK -> "inconclusive: no promise broke, but the run tested too little";
+                    case BROKEN -> violations(judgement);
+                    case WEAK -> "inconclusive: " + doubt(judgement);
                 };
         if (open == 0) {
             return verdict;
@@ -42,7 +44,29 @@ public final class Headline {
         return verdict + ", " + open + " not judged (" + String.join("; ", names) + ")";
     }
 
-    /** The lines that go with the verdict: date and commit, rate, power cuts, coverage, losses. */
+    private static String violations(Judgement judgement) {
+        long unsafe = judgement.all().stream().filter(Result::breaksSafety).count();
+        long late = count(judgement, Result.Status.BROKEN) - unsafe;
+        if (unsafe == 0) {
+            return missedLimits(late);
+        }
+        return promises(unsafe) + " broke" + (late == 0 ? "" : ", and " + missedLimits(late));
+    }
+
+    private static String doubt(Judgement judgement) {
+        long late = judgement.all().stream()
+                .filter(result -> result.isInconclusive() && result.anomalies().contains(Anomaly.LATE))
+                .count();
+        return late == 0
+                ? "no promise broke, but the run tested too little"
+                : missedLimits(late) + " under outside load";
+    }
+
+    private static String missedLimits(long count) {
+        return count + (count == 1 ? " time limit was" : " time limits were") + " missed";
+    }
+
+    /** The lines that go with the verdict: date and commit, rate, outside load, power cuts, coverage, losses. */
     public static List<String> facts(Report report) {
         List<String> lines = new ArrayList<>();
         lines.add("started " + report.runLog().started() + ", "
@@ -51,6 +75,7 @@ public final class Headline {
                 .acknowledgedPerSecond()
                 .ifPresent(rate -> lines.add(
                         String.format(Locale.ROOT, "%,d acknowledgements per second under load, on average", rate)));
+        lines.add(outsideLoad(report));
         PowerCuts cuts = PowerCuts.of(report.runLog().faults());
         if (!cuts.equals(PowerCuts.NONE)) {
             lines.add(cuts.toString());
@@ -60,10 +85,20 @@ public final class Headline {
                 .forEach(result -> lines.add(result.note()));
         lines.addAll(Coverage.of(report).lines());
         lines.add("acknowledged messages lost: " + lost(report)
-                + (allowedLoss(report) == 0
+                + (Safety.of(report.judgement()).lost() != Safety.Loss.ALLOWED
                         ? ""
                         : ", all of them shortly before a majority lost power under ASYNC_FLUSH"));
         return lines;
+    }
+
+    private static String outsideLoad(Report report) {
+        String what = report.spec().isOfRunningCluster() ? "stalls of this tool" : "CPU taken by other processes";
+        return report.runLog()
+                .outsideLoad()
+                .summary()
+                .map(load -> "outside load (" + what + "): " + load.meanPercent() + " % on average, "
+                        + load.peakPercent() + " % at most")
+                .orElse("outside load: not measured, so it excuses no missed time limit");
     }
 
     /** The workloads of each promise that was not judged. */
@@ -88,46 +123,30 @@ public final class Headline {
 
     /** The number of lost acknowledged messages, as text; "not known" if the loss checks could not be evaluated. */
     static String lost(Report report) {
-        List<Result> judged = aboutLoss(report.judgement().all());
-        if (judged.stream().anyMatch(Result::isBroken)) {
+        Safety.Loss loss = Safety.of(report.judgement()).lost();
+        if (loss == Safety.Loss.FOUND) {
             long least = report.judgement().results().values().stream()
                     .mapToLong(Headline::leastLost)
                     .sum();
-            return String.format(Locale.ROOT, "%,d or more", least);
+            return String.format(Locale.ROOT, "%,d or more", Math.max(1, least));
         }
-        if (allowedLoss(report) > 0) {
-            return String.format(Locale.ROOT, "%,d", allowedLoss(report));
+        if (loss == Safety.Loss.ALLOWED) {
+            return String.format(Locale.ROOT, "%,d", Safety.allowedLoss(report.judgement()));
         }
-        boolean all = !judged.isEmpty() && judged.stream().allMatch(result -> result.status() == Result.Status.HELD);
-        return all ? "none" : "not known";
-    }
-
-    /** 0 when a promise about loss broke: then not all of the loss was allowed. */
-    private static long allowedLoss(Report report) {
-        List<Result> judged = aboutLoss(report.judgement().all());
-        return judged.stream().anyMatch(Result::isBroken)
-                ? 0
-                : judged.stream()
-                        .mapToLong(result -> result.counts().getOrDefault(AckedIsRead.ALLOWED_LOSS, 0L))
-                        .sum();
+        return loss == Safety.Loss.NONE ? "none" : "not known";
     }
 
     /**
      * A lower bound for one workload. Takes the maximum and not the sum, because each node may report the same message.
      */
     private static long leastLost(List<Result> results) {
-        return aboutLoss(results).stream()
+        return results.stream()
+                .filter(Safety::isAboutLoss)
                 .filter(Result::isBroken)
                 .flatMap(result -> result.counts().entrySet().stream())
                 .filter(count -> count.getKey().startsWith("lost"))
                 .mapToLong(Map.Entry::getValue)
                 .max()
                 .orElse(0);
-    }
-
-    private static List<Result> aboutLoss(List<Result> results) {
-        return results.stream()
-                .filter(result -> result.promise().startsWith("acked-is-"))
-                .toList();
     }
 }

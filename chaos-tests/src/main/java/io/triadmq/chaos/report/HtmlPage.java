@@ -1,10 +1,8 @@
 package io.triadmq.chaos.report;
 
-import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.fault.FaultWindows;
 import io.triadmq.chaos.run.result.Verdict;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -100,17 +98,7 @@ final class HtmlPage {
     }
 
     private void evidence() {
-        List<String> lines = new ArrayList<>();
-        report.judgement().results().forEach((workload, results) -> results.stream()
-                .filter(Result::isBroken)
-                .forEach(result -> result.evidence()
-                        .forEach(each -> lines.add(workload + ": " + result.promise() + ": " + each))));
-        if (lines.isEmpty()) {
-            return;
-        }
-        page.append("<h2>What broke</h2>\n<p>The first findings of each kind.</p><pre>")
-                .append(Html.escaped(String.join("\n", lines)))
-                .append("</pre>\n");
+        page.append(PromiseSection.findings(report.judgement()));
         report.excerpts()
                 .forEach((workload, subjects) -> subjects.forEach((subject, operations) -> {
                     if (!operations.isEmpty()) {

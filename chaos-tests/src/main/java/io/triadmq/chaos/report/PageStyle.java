@@ -21,7 +21,7 @@ final class PageStyle {
             td.number, th.number { text-align: right; font-variant-numeric: tabular-nums; white-space: nowrap }
             td.name { white-space: nowrap; font-weight: 600 }
             .status { white-space: nowrap; font-weight: 600 } .status.held { color: #1a7f37 }
-            .status.broken { color: #c4261d } .status.not_judged { color: #8a6100 }
+            .status.broken { color: #c4261d } .status.not_judged, .status.inconclusive { color: #8a6100 }
             .small { color: #5b6b7b; font-size: 13px }
             figure { margin: 12px 0 } figcaption { font-size: 14px; color: #3b4a59; margin-bottom: 2px }
             svg { width: 100%; height: auto } .plot { fill: #fafbfc; stroke: #d8dfe6 }

@@ -17,9 +17,28 @@ final class PromiseSection {
     static String of(Judgement judgement) {
         PromiseSection section = new PromiseSection();
         section.page.append("<h2>The promises</h2>\n<p class='small'>Judged from what clients did and saw during the"
-                + " whole run. <i>Not judged</i>: nothing happened that could have broken it.</p>\n");
+                + " whole run. <i>Not judged</i>: nothing happened that could have broken it. <i>Inconclusive</i>: the"
+                + " findings may come from outside load, or from a stuck cluster.</p>\n");
         judgement.results().forEach(section::group);
         return section.page.toString();
+    }
+
+    /** Renders the first findings of the broken promises, and then those of the inconclusive ones. */
+    static String findings(Judgement judgement) {
+        return findings(judgement, Result.Status.BROKEN, "What broke")
+                + findings(judgement, Result.Status.INCONCLUSIVE, "What is inconclusive");
+    }
+
+    private static String findings(Judgement judgement, Result.Status status, String title) {
+        List<String> lines = new ArrayList<>();
+        judgement.results().forEach((workload, results) -> results.stream()
+                .filter(result -> result.status() == status)
+                .forEach(result -> result.evidence()
+                        .forEach(line -> lines.add(workload + ": " + result.promise() + ": " + line))));
+        return lines.isEmpty()
+                ? ""
+                : "<h2>" + title + "</h2>\n<p>The first findings of each kind.</p><pre>"
+                        + Html.escaped(String.join("\n", lines)) + "</pre>\n";
     }
 
     private void group(String workload, List<Result> results) {

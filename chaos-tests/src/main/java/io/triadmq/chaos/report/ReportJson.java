@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeSet;
 
 /** Serializes a {@link Report} as JSON. */
 final class ReportJson {
@@ -26,6 +27,8 @@ final class ReportJson {
         json.put("verdict", report.verdict().name().toLowerCase(Locale.ROOT));
         json.put("command", report.spec().command());
         json.put("headline", Headline.of(report));
+        json.put("safety", Safety.of(report.judgement()));
+        report.runLog().outsideLoad().summary().ifPresent(load -> json.put("outsideLoad", load));
         json.put("notJudged", Headline.notJudged(report.judgement()));
         json.put("coverage", Coverage.of(report));
         json.put("started", report.runLog().started());
@@ -102,6 +105,7 @@ final class ReportJson {
                     promise.put("workload", workload);
                     promise.put("promise", result.promise());
                     promise.put("status", result.status().name().toLowerCase(Locale.ROOT));
+                    promise.put("anomalies", new TreeSet<>(result.anomalies()));
                     promise.put("claim", result.claim());
                     promise.put("judged", result.judged());
                     promise.put("counts", result.counts());

@@ -1,6 +1,5 @@
 package io.triadmq.chaos.report;
 
-import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.leak.Timeline;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,7 @@ final class SoakPage {
                 .append(PageStyle.CSS)
                 .append("</style></head><body>\n<h1>TriadMQ soak</h1>\n");
         verdict();
-        evidence();
+        page.append(PromiseSection.findings(report.judgement()));
         page.append(
                 "<h2>Over time</h2>\n<p class='small'>A line is interrupted where its node was restarted, and bold if its"
                         + " process ran throughout. The harness holds the clients.</p>\n");
@@ -58,19 +57,6 @@ final class SoakPage {
         page.append("</div>\n<p class='small'>Faults: ")
                 .append(Html.escaped(String.join(", ", faults)))
                 .append(".</p>\n");
-    }
-
-    private void evidence() {
-        List<String> lines = new ArrayList<>();
-        report.judgement().results().forEach((workload, results) -> results.stream()
-                .filter(Result::isBroken)
-                .forEach(result -> result.evidence()
-                        .forEach(line -> lines.add(workload + ": " + result.promise() + ": " + line))));
-        if (!lines.isEmpty()) {
-            page.append("<h2>What broke</h2>\n<pre>")
-                    .append(Html.escaped(String.join("\n", lines)))
-                    .append("</pre>\n");
-        }
     }
 
     private void chart(Measure measure) {

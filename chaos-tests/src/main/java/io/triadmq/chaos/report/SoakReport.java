@@ -91,6 +91,7 @@ public record SoakReport(
         json.put("verdict", verdict().name().toLowerCase(Locale.ROOT));
         json.put("command", spec.command());
         json.put("headline", Headline.of(verdict(), judgement));
+        json.put("safety", Safety.of(judgement));
         json.put("notJudged", Headline.notJudged(judgement));
         json.put("profile", spec.profile());
         json.put("seed", spec.seed());

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Adds up the rounds of a soak, in memory that does not depend on their number. Not thread-safe. */
@@ -16,6 +17,10 @@ public final class SoakTotals {
 
     /** A soak corrupts no file. */
     private static final String NEVER_TRIED = "damage-is-noticed";
+
+    /** The last of these that any round has is the status of the whole soak. */
+    private static final List<Result.Status> RANK =
+            List.of(Result.Status.NOT_JUDGED, Result.Status.HELD, Result.Status.INCONCLUSIVE, Result.Status.BROKEN);
 
     /** By workload and promise. */
     private final Map<String, Map<String, Result>> results = new LinkedHashMap<>();
@@ -59,11 +64,16 @@ public final class SoakTotals {
                 result.evidence().stream()
                         .map(line -> "round " + rounds + ": " + line)
                         .toList(),
-                result.status() == Result.Status.NOT_JUDGED ? result.note() : "");
+                result.status() == Result.Status.NOT_JUDGED || result.isInconclusive() ? result.note() : "",
+                result.anomalies(),
+                List.of());
     }
 
     private static Result sum(Result earlier, Result later) {
-        Result decisive = later.isBroken() || earlier.status() == Result.Status.NOT_JUDGED ? later : earlier;
+        Result decisive = RANK.indexOf(later.status()) >= RANK.indexOf(earlier.status()) ? later : earlier;
+        List<Result> ofThatStatus = Stream.of(earlier, later)
+                .filter(result -> result.status() == decisive.status())
+                .toList();
         long broken = earlier.counts().getOrDefault(BROKEN_ROUNDS, 0L)
                 + later.counts().getOrDefault(BROKEN_ROUNDS, 0L);
         return new Result(
@@ -72,10 +82,15 @@ public final class SoakTotals {
                 decisive.status(),
                 earlier.judged() + later.judged(),
                 broken == 0 ? Map.of() : Map.of(BROKEN_ROUNDS, broken),
-                Stream.concat(earlier.evidence().stream(), later.evidence().stream())
+                ofThatStatus.stream()
+                        .flatMap(result -> result.evidence().stream())
                         .limit(MAX_LINES)
                         .toList(),
-                decisive.note());
+                decisive.note(),
+                ofThatStatus.stream()
+                        .flatMap(result -> result.anomalies().stream())
+                        .collect(Collectors.toSet()),
+                List.of());
     }
 
     /** Records a reason why the soak is inconclusive. Only the first reasons are kept. */

@@ -21,6 +21,8 @@ import io.triadmq.chaos.run.injection.FaultRound;
 import io.triadmq.chaos.run.injection.FaultScript;
 import io.triadmq.chaos.run.injection.RunScreen;
 import io.triadmq.chaos.run.injection.Supervisor;
+import io.triadmq.chaos.run.load.LoadRecorder;
+import io.triadmq.chaos.run.load.OutsideCpuUse;
 import io.triadmq.chaos.run.profile.BrokerLimits;
 import io.triadmq.chaos.run.profile.Profile;
 import io.triadmq.chaos.run.profile.Profile.Need;
@@ -126,7 +128,8 @@ public final class ChaosRun {
      * failed.
      */
     public void run() throws Exception {
-        try (Histories histories = new Histories(directory)) {
+        try (Histories histories = new Histories(directory);
+                LoadRecorder unused = recordOutsideLoad(histories)) {
             HistoryWriter clusterHistory = openRunLog(histories);
             clusterHistory.nemesis(RunLog.PHASE, "start of the nodes");
             try (ChaosCluster cluster = startCluster()) {
@@ -141,7 +144,8 @@ public final class ChaosRun {
 
     /** Runs on a cluster that other rounds use before and afterwards, with one fault. It leaves the same files as {@link #run}. */
     public void runRound(ChaosCluster cluster, Round round) throws Exception {
-        try (Histories histories = new Histories(directory, round.collectLogs())) {
+        try (Histories histories = new Histories(directory, round.collectLogs());
+                LoadRecorder unused = recordOutsideLoad(histories)) {
             HistoryWriter clusterHistory = openRunLog(histories);
             describe(cluster, clusterHistory);
             underLoad(
@@ -167,6 +171,10 @@ public final class ChaosRun {
             cluster.close();
             throw e;
         }
+    }
+
+    private LoadRecorder recordOutsideLoad(Histories histories) {
+        return LoadRecorder.start(directory, histories::now, new OutsideCpuUse());
     }
 
     private HistoryWriter openRunLog(Histories histories) throws IOException, InterruptedException {
@@ -353,7 +361,7 @@ public final class ChaosRun {
             throws Exception {
         FaultContext context = contextOf(cluster, loads, histories);
         try (Supervisor supervisor = new Supervisor(cluster.nodes(), histories, screen)) {
-            clusterHistory.nemesis(RunLog.PHASE, "faults");
+            clusterHistory.nemesis(RunLog.PHASE, RunLog.FAULTS);
             boolean recovered = inflictFaults(plan, context, supervisor, histories, acks);
             endLoad(loads, histories, clusterHistory, acks);
             if (recovered && awaitHealthy(supervisor, histories)) {
@@ -436,7 +444,7 @@ public final class ChaosRun {
         try {
             while (true) {
                 TimeUnit.MILLISECONDS.sleep(SHOW_MILLIS);
-                round.sampleCpu();
+
                 Duration elapsed = Duration.ofNanos(System.nanoTime() - begin);
                 screen.show(elapsed, spec.length(), acks.now(), acks.sinceLastAck(), round.current());
             }
@@ -459,11 +467,11 @@ public final class ChaosRun {
      * Reads back from a stuck cluster if it has leaders, because lost data may be the cause. Without a leader, nodes do
      * not know the commit index, so their data would prove nothing.
      */
-    private static void readWhatIsLeft(Supervisor supervisor, Map<Workload, Workload.Load> loads, Histories histories)
+    private void readWhatIsLeft(Supervisor supervisor, Map<Workload, Workload.Load> loads, Histories histories)
             throws InterruptedException {
         try {
             supervisor.awaitReady(STUCK_TIMEOUT);
-            new FinalRead(loads, histories).run(STUCK_TIMEOUT, RunLog.TROUBLE);
+            new FinalRead(loads, histories).run(finalWait(READ_BACK_TIMEOUT), RunLog.TROUBLE);
         } catch (InterruptedException e) {
             throw e;
         } catch (ClusterException e) {

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.soak;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -81,6 +82,7 @@ final class ShortRetention implements Checker {
                 .filter(segment -> segment.getValue().plus(DELETION_LIMIT).isBefore(now))
                 .min(Map.Entry.comparingByKey())
                 .ifPresent(segment -> findings.violation(
+                        Anomaly.LATE,
                         "not deleted",
                         segment.getKey() + " expired at " + segment.getValue() + ", and still existed at " + now));
     }
@@ -103,13 +105,6 @@ final class ShortRetention implements Checker {
         Result result = findings.result();
         return result.status() != Result.Status.NOT_JUDGED
                 ? result
-                : new Result(
-                        promise(),
-                        claim(),
-                        result.status(),
-                        0,
-                        Map.of(),
-                        List.of(),
-                        "too short to tell: no segment has been deleted yet");
+                : Result.notJudged(promise(), claim(), "too short to tell: no segment has been deleted yet");
     }
 }

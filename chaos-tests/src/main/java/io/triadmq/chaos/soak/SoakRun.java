@@ -71,7 +71,7 @@ public final class SoakRun {
     /** Below this rate a healthy cluster misses the 100 acknowledgements that {@code progress-in-minority-faults} asks for. */
     private static final int LEAST_RATE = 20;
 
-    /** After one of these has broken, further rounds would only delete the evidence in the stores. */
+    /** If one of these is broken or inconclusive, further rounds would prove nothing, and would delete the evidence. */
     private static final Set<String> ENDS_THE_SOAK =
             Set.of("acked-is-read", "acked-is-delivered", "replicas-identical", "recovers-by-itself");
 
@@ -173,7 +173,8 @@ public final class SoakRun {
                 new ChaosRun(spec, profile, workloads, jvm, own, new SoakScreen(screen, measurements))
                         .runRound(cluster, new Round(number, roundLength(), names, () -> logs.copyTo(own)));
                 if (!judge(number, measurements)) {
-                    screen.note("the soak ends here, so that the stores keep the evidence");
+                    screen.note(
+                            "the soak ends here, because messages are missing, replicas differ or the cluster is stuck");
                     return;
                 }
                 cleanUp(names, number);
@@ -244,7 +245,9 @@ public final class SoakRun {
                 outcome,
                 report.runLog().acknowledged(),
                 faults));
-        return broken.stream().noneMatch(ENDS_THE_SOAK::contains);
+        return report.judgement().all().stream()
+                .filter(result -> ENDS_THE_SOAK.contains(result.promise()))
+                .noneMatch(result -> result.isBroken() || result.isInconclusive());
     }
 
     private void cleanUp(RoundNames names, int number) {

@@ -6,6 +6,8 @@ import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.run.FinalRead;
 import io.triadmq.chaos.run.injection.AckMeter;
 import io.triadmq.chaos.run.injection.RunScreen;
+import io.triadmq.chaos.run.load.LoadRecorder;
+import io.triadmq.chaos.run.load.ToolStalls;
 import io.triadmq.chaos.run.result.Histories;
 import io.triadmq.chaos.run.result.Judgement;
 import io.triadmq.chaos.run.result.Origin;
@@ -75,6 +77,7 @@ public final class VerifyRun {
 
     public void run() throws Exception {
         try (histories;
+                LoadRecorder unused = LoadRecorder.start(directory, histories::now, new ToolStalls());
                 Admin admin = new Admin(cluster.nameServers(), ADMIN_TIMEOUT)) {
             List<Map<String, String>> settings = cluster.replicas().stream()
                     .map(node -> admin.nodes().settings(node.address()))

@@ -117,8 +117,8 @@ final class EveryPromiseCanBreakTest {
                     "follower-slows-nobody",
                     run -> run.change(
                             StoredRun.QUEUE,
-                            history -> TimedSends.around(
-                                    "pause-follower", Duration.ofMillis(5), Duration.ofMillis(50), 0))),
+                            history ->
+                                    TimedSends.around("pause-follower", Duration.ofMillis(5), Duration.ofMillis(50)))),
             entry(
                     "acked-is-delivered",
                     run -> run.change(StoredRun.QUEUE, history -> {
@@ -254,6 +254,14 @@ final class EveryPromiseCanBreakTest {
                     "node-logs-clean",
                     run -> run.append("broker-a-n0/broker.log", "ERROR [apply] java.lang.NullPointerException")));
 
+    private static final Set<String> TIME_LIMITS = Set.of(
+            "availability",
+            "commit-shows-in-time",
+            "follower-slows-nobody",
+            "leader-is-known",
+            "progress-in-minority-faults",
+            "short-waits");
+
     @TempDir
     Path directory;
 
@@ -296,11 +304,21 @@ final class EveryPromiseCanBreakTest {
     void changedRun_breaksThePromise(String promise) throws IOException {
         StoredRun run = new StoredRun(directory);
         SABOTAGES.get(promise).of(run);
-        Set<String> broken = run.judge().stream()
+        List<Result> results = run.judge();
+        Set<String> broken = results.stream()
                 .filter(Result::isBroken)
                 .map(Result::promise)
                 .collect(Collectors.toCollection(TreeSet::new));
         assertTrue(broken.contains(promise), promise + " should break, but " + broken + " did");
+        OutsideLoad overload = new OutsideLoad(
+                List.of(new OutsideLoad.Sample(0, Duration.ofHours(1).toNanos(), 90)));
+        assertEquals(
+                TIME_LIMITS.contains(promise),
+                results.stream()
+                        .filter(result -> result.promise().equals(promise))
+                        .map(overload::applyTo)
+                        .noneMatch(Result::isBroken),
+                "outside load excuses time limits, and nothing else");
     }
 
     private static List<Operation> withoutOne(List<Operation> history) {

@@ -42,7 +42,9 @@ final class HeadlineTest {
         String expected =
                 (report.judgement().all().size() - 1) + " promises held, 1 not judged (follower-slows-nobody of log)";
         String page = Files.readString(directory.resolve(Report.HTML));
-        assertTrue(page.contains("<b>" + expected + ".</b>"), Headline.of(report));
+        assertTrue(
+                page.contains("<b>Nothing was lost, duplicated or reordered; " + expected + ".</b>"),
+                Headline.of(report));
         assertFalse(page.contains("very promise held"));
         assertEquals("log", json().at("/notJudged/follower-slows-nobody/0").asText());
         Campaign campaign = new Campaign();

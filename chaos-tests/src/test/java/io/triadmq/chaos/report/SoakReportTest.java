@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Result.Status;
 import io.triadmq.chaos.run.result.Judgement;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -84,6 +86,21 @@ final class SoakReportTest {
     }
 
     @Test
+    void inconclusiveRound_isNotHiddenByLaterRounds_andHidesNoViolation() {
+        totals.add(round(Status.HELD));
+        for (int i = 0; i < SoakTotals.MAX_LINES; i++) {
+            totals.add(round(Status.INCONCLUSIVE, Set.of(Anomaly.UNDELIVERED)));
+        }
+        totals.add(round(Status.HELD));
+        assertEquals(Status.INCONCLUSIVE, total().status());
+
+        totals.add(round(Status.BROKEN, Set.of(Anomaly.DUPLICATED)));
+        assertEquals(List.of("round 23: lost"), total().evidence());
+        String headline = report(measured(60, Measure.THREADS, minute -> 0)).headline();
+        assertTrue(headline.startsWith("messages were duplicated; 1 promise broke"), headline);
+    }
+
+    @Test
     void files_haveEveryMeasure_andNoPassword() throws IOException {
         Path node = Files.createDirectories(directory.resolve("nodes/broker-a-n0"));
         Files.writeString(node.resolve("broker.conf"), "flushDiskType=SYNC_FLUSH\ninitAuthenticationUser=sesame\n");
@@ -106,10 +123,16 @@ final class SoakReportTest {
     }
 
     private static Judgement round(Status status) {
-        List<String> evidence = status == Status.BROKEN ? List.of("lost") : List.of();
+        return round(status, status == Status.BROKEN ? Set.of(Anomaly.LOST) : Set.of());
+    }
+
+    private static Judgement round(Status status, Set<Anomaly> anomalies) {
+        List<String> evidence = anomalies.isEmpty() ? List.of() : List.of("lost");
         long judged = status == Status.NOT_JUDGED ? 0 : 1;
-        return new Judgement(
-                Map.of("log", List.of(new Result("acked-is-read", "", status, judged, Map.of(), evidence, ""))));
+        return new Judgement(Map.of(
+                "log",
+                List.of(new Result(
+                        "acked-is-read", "", status, judged, Map.of(), evidence, "", anomalies, List.of()))));
     }
 
     private SoakReport report(Measurements measurements) {

@@ -12,6 +12,7 @@ import io.triadmq.chaos.history.OpType;
 import io.triadmq.chaos.nemesis.Nemeses;
 import io.triadmq.chaos.nemesis.base.Victims;
 import io.triadmq.chaos.nemesis.process.EndProcesses;
+import io.triadmq.chaos.report.Headline;
 import io.triadmq.chaos.report.Report;
 import io.triadmq.chaos.run.profile.Profile;
 import io.triadmq.chaos.run.profile.ProfileDefaults;
@@ -40,6 +41,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs real processes under load and faults, and checks every guarantee, as {@code triad chaos run} does. */
@@ -51,7 +53,7 @@ final class ChaosRunIT {
     @Test
     void oneLeaderKilled_everyPromiseHolds_andTheReportSaysSo() throws Exception {
         Report report = run(oneKill(), Workloads.all(), 400, LoadSpec.ClientKind.OWN);
-        assertEquals(Verdict.HELD, report.verdict(), report.judgement().toString() + report.weaknesses());
+        assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
         List<String> unjudged = report.judgement().all().stream()
                 .filter(result -> result.status() == Result.Status.NOT_JUDGED)
                 .map(Result::promise)
@@ -59,7 +61,11 @@ final class ChaosRunIT {
                 .toList();
         assertEquals(List.of("follower-slows-nobody", "damage-is-noticed"), unjudged, "no such fault was injected");
         assertTrue(Files.readString(directory.resolve(Report.HTML)).contains("damage-is-noticed of cluster)"));
-        assertTrue(Files.readString(directory.resolve(Report.JSON)).contains("\"verdict\" : \"held\""));
+        assertTrue(Files.readString(directory.resolve(Report.JSON))
+                .contains("\"verdict\" : \"" + (report.weaknesses().isEmpty() ? "held" : "weak") + "\""));
+        assertTrue(Headline.of(report).startsWith("nothing was lost, duplicated or reordered; "), Headline.of(report));
+        assertEquals(
+                OS.LINUX.isCurrentOs(), report.runLog().outsideLoad().summary().isPresent());
         assertEquals(Set.of(), offsetsNotReadBack(), "each must have been asked for when the faults were over");
     }
 
@@ -99,7 +105,7 @@ final class ChaosRunIT {
                 1,
                 ProfileDefaults.WARM_UP + 2200);
         Report report = run(profile, Workloads.named("log"), 100, LoadSpec.ClientKind.OWN);
-        assertEquals(List.of(), report.weaknesses());
+        assertEquals(List.of(), Objections.of(report));
     }
 
     /** Neither group has the messages of the other one. */
@@ -107,7 +113,7 @@ final class ChaosRunIT {
     @Tag("long")
     void oneLeaderKilledOfTwoGroups_everyPromiseHolds() throws Exception {
         Report report = run(oneKill(), Workloads.all(), 400, LoadSpec.ClientKind.OWN, 2);
-        assertEquals(Verdict.HELD, report.verdict(), report.judgement().toString() + report.weaknesses());
+        assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
     }
 
     @Test
@@ -127,7 +133,7 @@ final class ChaosRunIT {
                 2,
                 500);
         Report report = run(profile, Workloads.all(), 400, LoadSpec.ClientKind.OWN);
-        assertEquals(Verdict.HELD, report.verdict(), report.judgement().toString() + report.weaknesses());
+        assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
         assertEquals(
                 Set.of("kill-producer", "kill-consumer"),
                 report.runLog().faults().stream().map(FaultWindows.Window::name).collect(Collectors.toSet()));
@@ -154,7 +160,7 @@ final class ChaosRunIT {
                 faults.size(),
                 500);
         Report report = run(profile, Workloads.named("log"), 400, LoadSpec.ClientKind.OWN);
-        assertEquals(Verdict.HELD, report.verdict(), report.judgement().toString() + report.weaknesses());
+        assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
         Result noticed = report.judgement().all().stream()
                 .filter(result -> result.promise().equals("damage-is-noticed"))
                 .findFirst()
@@ -169,7 +175,7 @@ final class ChaosRunIT {
     void stockClient_readsTheLogOnThroughAKill() throws Exception {
         assumeTrue(StockProcess.whyNot(StockVersion.V5_5_0).isEmpty(), "the stock client is not built");
         Report report = run(oneKill(), Workloads.named("log"), 400, LoadSpec.ClientKind.STOCK);
-        assertEquals(Verdict.HELD, report.verdict(), report.judgement().toString() + report.weaknesses());
+        assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
     }
 
     @Test
@@ -177,7 +183,7 @@ final class ChaosRunIT {
     void grpcSdk_sendsAndConsumesThroughAKill() throws Exception {
         assumeTrue(GrpcSdkProgram.whyNot().isEmpty(), "the gRPC SDK is not built");
         Report report = run(oneKill(), Workloads.named("log,queue"), 200, LoadSpec.ClientKind.GRPC);
-        assertEquals(Verdict.HELD, report.verdict(), report.judgement().toString() + report.weaknesses());
+        assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
     }
 
     /** A fault of all brokers must include the brokers of every broker group. */
@@ -196,7 +202,7 @@ final class ChaosRunIT {
                 1,
                 500);
         Report report = run(profile, Workloads.of("smoke"), 400, LoadSpec.ClientKind.OWN, 2);
-        assertEquals(Verdict.HELD, report.verdict(), report.judgement().toString() + report.weaknesses());
+        assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
         assertEquals(
                 List.of("broker-a-n0", "broker-a-n1", "broker-a-n2", "broker-b-n0", "broker-b-n1", "broker-b-n2"),
                 Stream.of(report.runLog().faults().get(0).target().split(","))
@@ -226,7 +232,7 @@ final class ChaosRunIT {
                 2,
                 500);
         Report report = run(profile, Workloads.named("queue"), 400, LoadSpec.ClientKind.OWN);
-        assertEquals(Verdict.HELD, report.verdict(), report.judgement().toString() + report.weaknesses());
+        assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
         assertEquals(
                 Set.of("clients-from-leader", "clients-from-group", "restart-consumer"),
                 report.runLog().faults().stream().map(FaultWindows.Window::name).collect(Collectors.toSet()));

@@ -1,6 +1,7 @@
 package io.triadmq.chaos.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,17 +10,22 @@ import io.triadmq.chaos.cluster.ChaosCluster;
 import io.triadmq.chaos.nemesis.Nemeses;
 import io.triadmq.chaos.nemesis.base.Nemesis;
 import io.triadmq.chaos.plant.PlantedBug;
+import io.triadmq.chaos.report.Headline;
+import io.triadmq.chaos.report.Report;
+import io.triadmq.chaos.run.load.LoadRecorder;
 import io.triadmq.chaos.run.profile.Profile;
 import io.triadmq.chaos.run.profile.Profiles;
 import io.triadmq.chaos.run.profile.TimedFault;
 import io.triadmq.chaos.run.result.Judgement;
 import io.triadmq.chaos.run.result.RunSpec;
+import io.triadmq.chaos.run.result.Verdict;
 import io.triadmq.chaos.workload.Workloads;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.Workload;
 import io.triadmq.ops.cluster.DirectoryTree;
 import io.triadmq.ops.cluster.FlushMode;
 import io.triadmq.ops.cluster.JvmSpec;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,6 +113,29 @@ final class PlantedBugsIT {
                 "never-early of delays",
                 "unfinished-comes-again of pop");
         assertTrue(broken.containsAll(expected), broken::toString);
+    }
+
+    /** Other tests may load the machine. So this run is judged again without its record of the outside load. */
+    @Test
+    void stalledLeader_missesATimeLimit_andBreaksNoSafetyPromise() throws Exception {
+        assumeSelected(PlantedBug.STALL_NEW_LEADER.word());
+        Profile profile = shortened("smoke", "kill-leader kill-leader");
+        RunSpec spec = spec(profile, 400, SEED);
+        newRun(PlantedBug.STALL_NEW_LEADER.word(), spec, profile, Workloads.named("log"))
+                .run();
+
+        assertNotEquals(Verdict.HELD, Report.of(files(), spec, profile).verdict());
+        Files.delete(files().resolve(LoadRecorder.FILE));
+        Report report = Report.of(files(), spec, profile);
+        System.out.println(Headline.of(report));
+        assertEquals(Verdict.BROKEN, report.verdict());
+        List<Result> results = report.judgement().all();
+        assertEquals(List.of(), results.stream().filter(Result::breaksSafety).toList());
+        assertTrue(
+                results.stream()
+                        .anyMatch(
+                                result -> result.isBroken() && result.promise().equals("short-waits")),
+                results::toString);
     }
 
     @Test

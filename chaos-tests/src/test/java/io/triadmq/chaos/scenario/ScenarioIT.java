@@ -6,9 +6,9 @@ import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.cluster.Together;
 import io.triadmq.chaos.report.Report;
 import io.triadmq.chaos.run.ChaosRun;
+import io.triadmq.chaos.run.Objections;
 import io.triadmq.chaos.run.Printing;
 import io.triadmq.chaos.run.profile.Profile;
-import io.triadmq.chaos.run.result.Verdict;
 import io.triadmq.ops.cluster.JvmSpec;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,7 +56,7 @@ final class ScenarioIT {
             Report report = replay(Scenarios.named(name), directory.resolve("run-" + names.indexOf(name)));
             System.out.println(name + ": " + report.verdict() + " after "
                     + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin) + " s");
-            if (report.verdict() != Verdict.HELD) {
+            if (!Objections.of(report).isEmpty()) {
                 failures.add(name + ": "
                         + report.judgement().all().stream()
                                 .filter(Result::isBroken)

@@ -2,6 +2,7 @@ package io.triadmq.chaos.checker.availability;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.checker.fault.FaultWindows;
@@ -36,11 +37,16 @@ public final class Availability implements Checker {
     /**
      * The part of a gap that is charged to one fault.
      *
+     * @param end the time at which this part ended
      * @param from the history index of the previous acknowledgement, or of the first waiting send
      * @param to the history index of the response at which the gap reached this length
      */
-    record Gap(long nanos, long from, long to) {
-        static final Gap NONE = new Gap(0, 0, 0);
+    record Gap(long nanos, long end, long from, long to) {
+        static final Gap NONE = new Gap(0, 0, 0, 0);
+
+        Overrun over(long limitNanos) {
+            return Overrun.ofWait(end - nanos, end, limitNanos);
+        }
 
         /** The report parses the words "operation N", and shows these operations. */
         @Override
@@ -128,7 +134,7 @@ public final class Availability implements Checker {
             if (part > 0) {
                 calm = false;
                 if (part > gapNanos(window)) {
-                    longest.put(window, new Gap(part, queue.sinceIndex, answer.index()));
+                    longest.put(window, new Gap(part, Math.min(to, next), queue.sinceIndex, answer.index()));
                 }
             }
         }
@@ -172,7 +178,8 @@ public final class Availability implements Checker {
             if (window.minority()) {
                 most = Math.max(most, gap);
                 if (gap > longestAllowed.toNanos()) {
-                    findings.violation(
+                    findings.missed(
+                            gap(window).over(longestAllowed.toNanos()),
                             "too long",
                             window.name() + " of " + window.target() + " at " + Times.text(window.begin()) + ": "
                                     + gap(window));

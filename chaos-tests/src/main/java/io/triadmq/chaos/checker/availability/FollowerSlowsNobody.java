@@ -2,11 +2,11 @@ package io.triadmq.chaos.checker.availability;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.checker.fault.CalmTime;
 import io.triadmq.chaos.checker.fault.FaultWindows;
-import io.triadmq.chaos.checker.fault.MachineShare;
 import io.triadmq.chaos.history.OpType;
 import io.triadmq.chaos.history.Operation;
 import java.time.Duration;
@@ -41,7 +41,7 @@ public final class FollowerSlowsNobody implements Checker {
     private final FaultWindows faults;
     private final Set<String> sends;
     private final CalmTime calm = new CalmTime();
-    private final MachineShare machine = new MachineShare();
+
     private final Map<Integer, Operation> begun = new HashMap<>();
     /** The latencies without a fault, in nanoseconds. */
     private final Histogram usual = new Histogram(DIGITS);
@@ -51,10 +51,14 @@ public final class FollowerSlowsNobody implements Checker {
     /** The latencies of the sends that started during one fault. */
     private static final class During {
         final Histogram times = new Histogram(DIGITS);
+        /** The time of the last acknowledgement. */
+        long end;
+
         long slowest = -1;
         String slowestOperations = "";
 
         void add(Operation begin, Operation end) {
+            this.end = end.time();
             long nanos = end.time() - begin.time();
             times.recordValue(nanos);
             if (nanos > slowest) {
@@ -84,7 +88,7 @@ public final class FollowerSlowsNobody implements Checker {
     @Override
     public void see(Operation operation) {
         calm.accept(operation);
-        machine.accept(operation);
+
         if (operation.isNemesis() || !sends.contains(operation.f())) {
             return;
         }
@@ -136,13 +140,16 @@ public final class FollowerSlowsNobody implements Checker {
     /** Returns the median latency during the fault. */
     private long judge(FaultWindows.Window window, During sent, long usualMedian, Findings findings) {
         long median = sent.times.getValueAtPercentile(MEDIAN);
-        long others = machine.others(window.begin(), window.end());
-        if (MachineShare.leftOf(median, others) > TIMES_AS_LONG * usualMedian + SLACK.toNanos()) {
-            findings.violation(
+        long limit = TIMES_AS_LONG * usualMedian + SLACK.toNanos();
+        if (median > limit) {
+            // The share of the fault's time that exceeds the limit is the same as in the median send.
+            long excess = (long) ((sent.end - window.begin()) * (1 - (double) limit / median));
+            findings.missed(
+                    new Overrun(window.begin(), sent.end, excess),
                     "slowed",
                     window.name() + " of " + window.target() + " at " + Times.text(window.begin()) + ": half of "
                             + sent.times.getTotalCount() + " sends took " + Times.text(median) + " or more, "
-                            + Times.text(usualMedian) + " without a fault" + MachineShare.inWords(others)
+                            + Times.text(usualMedian) + " without a fault"
                             + "; the slowest " + sent.slowestOperations);
         }
         return median;

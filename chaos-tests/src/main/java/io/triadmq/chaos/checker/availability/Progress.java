@@ -2,6 +2,7 @@ package io.triadmq.chaos.checker.availability;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.checker.fault.FaultWindows;
@@ -103,7 +104,8 @@ public final class Progress implements Checker {
     private void judge(FaultWindows.Window window, String group, long count, Findings findings) {
         long expected = LEAST_ACKS / groups.size();
         if (count < expected) {
-            findings.violation(
+            findings.missed(
+                    Overrun.ofPeriod(window.begin(), window.end()),
                     "stood still",
                     window.name() + " of " + window.target() + " from " + Times.text(window.begin()) + " to "
                             + Times.text(window.end()) + ": " + count + " acknowledgements"

@@ -2,6 +2,7 @@ package io.triadmq.chaos.checker.availability;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.checker.fault.FaultWindows;
@@ -22,6 +23,9 @@ public final class SendsGoOn implements Checker {
 
     /** The error of a transaction that its producer rolled back on purpose. */
     public static final Keyword ROLLED_BACK = Keyword.of("rolled-back");
+
+    /** The default send timeout of RocketMQ's clients. A send that fails sooner has not timed out. */
+    private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(3);
 
     private final Findings findings = new Findings(this);
     private final String change;
@@ -75,7 +79,7 @@ public final class SendsGoOn implements Checker {
         if (send.type() != OpType.OK && !ROLLED_BACK.equals(send.error())) {
             failed++;
             if (!faulty) {
-                findings.violation("failed", "operation " + send.index() + " during " + step + ": " + send.error());
+                reportFailure(send, nanos);
             }
         }
         if (nanos > longestNanos) {
@@ -83,7 +87,19 @@ public final class SendsGoOn implements Checker {
             longestIn = step;
         }
         if (!faulty && nanos > longestAllowed.toNanos()) {
-            findings.violation("too long", "operation " + send.index() + " waited " + Times.text(nanos));
+            findings.missed(
+                    Overrun.ofWait(send.time() - nanos, send.time(), longestAllowed.toNanos()),
+                    "too long",
+                    "operation " + send.index() + " waited " + Times.text(nanos));
+        }
+    }
+
+    private void reportFailure(Operation send, long nanos) {
+        String example = "operation " + send.index() + " during " + step + ": " + send.error();
+        if (nanos >= SHORTEST_TIMEOUT.toNanos()) {
+            findings.missed(Overrun.ofPeriod(send.time() - nanos, send.time()), "failed", example);
+        } else {
+            findings.violation("failed", example);
         }
     }
 

@@ -2,11 +2,11 @@ package io.triadmq.chaos.checker.availability;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Miss;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.checker.fault.FaultWindows;
-import io.triadmq.chaos.checker.fault.MachineShare;
-import io.triadmq.chaos.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,33 +19,30 @@ import java.util.TreeMap;
  * longest time in which clients sent to a queue and got no acknowledgement. Only faults that overlap no other fault and
  * leave a healthy majority are judged.
  *
- * <p>The limits assume an otherwise idle machine. So the checker subtracts the longest gap before the first fault, and
- * scales the rest by the CPU share that other processes left ({@link MachineShare}).
+ * <p>Clients also wait without a fault, so the checker subtracts the longest gap before the first fault.
  */
 public final class ShortWaits implements Checker {
     /** With fewer gaps, the median is the minimum or the maximum. */
     private static final int FEWEST_FOR_A_MEDIAN = 3;
 
-    /**
-     * @param usual the longest gap before the first fault, in nanoseconds
-     * @param others the other processes' CPU use, in percent
-     */
-    private record Wait(FaultWindows.Window window, Availability.Gap gap, long usual, long others) {
-        /** The part of the gap that is charged to the fault. */
-        long counted() {
-            return MachineShare.leftOf(Math.max(0, gap.nanos() - usual), others);
+    /** @param usual the longest gap before the first fault, in nanoseconds */
+    private record Wait(FaultWindows.Window window, Availability.Gap gap, long usual) {
+        boolean exceeds(Duration limit) {
+            return over(limit).excess() > 0;
+        }
+
+        Overrun over(Duration limit) {
+            return gap.over(usual + limit.toNanos());
         }
 
         @Override
         public String toString() {
-            return window.name() + " of " + window.target() + " at " + Times.text(window.begin()) + ": " + gap
-                    + MachineShare.inWords(others);
+            return window.name() + " of " + window.target() + " at " + Times.text(window.begin()) + ": " + gap;
         }
     }
 
     private final FaultWindows faults;
     private final Availability availability;
-    private final MachineShare machine = new MachineShare();
 
     /** @param availability has to see the same history */
     public ShortWaits(FaultWindows faults, Availability availability) {
@@ -70,11 +67,6 @@ public final class ShortWaits implements Checker {
     }
 
     @Override
-    public void see(Operation operation) {
-        machine.accept(operation);
-    }
-
-    @Override
     public Result result() {
         Findings findings = new Findings(this);
         waits().forEach((fault, waits) ->
@@ -89,36 +81,36 @@ public final class ShortWaits implements Checker {
         for (int i = 0; i < all.size(); i++) {
             FaultWindows.Window window = all.get(i);
             if (window.minority() && !window.isOpen() && faults.isAlone(i)) {
-                long next = i + 1 < all.size() ? all.get(i + 1).begin() : Long.MAX_VALUE;
+
                 waits.computeIfAbsent(window.name(), name -> new ArrayList<>())
-                        .add(new Wait(
-                                window,
-                                availability.gap(window),
-                                availability.calmGapNanos(),
-                                machine.others(window.begin(), next)));
+                        .add(new Wait(window, availability.gap(window), availability.calmGapNanos()));
             }
         }
         return waits;
     }
 
     private static void judge(String fault, List<Wait> waits, StallLimit stallLimit, Findings findings) {
-        waits.sort(Comparator.comparingLong(Wait::counted));
+        waits.sort(Comparator.comparingLong(wait -> wait.gap().nanos()));
         findings.judged(waits.size());
         Wait median = waits.get((waits.size() - 1) / 2);
-        // The figures are the waits as clients saw them. Their order can differ from that of the counted waits.
-        long[] seen = waits.stream().mapToLong(ShortWaits::millis).sorted().toArray();
-        findings.count(fault + " p50, ms", seen[(seen.length - 1) / 2]);
-        findings.count(fault + " max, ms", seen[seen.length - 1]);
-        if (waits.size() >= FEWEST_FOR_A_MEDIAN
-                && median.counted() > stallLimit.median().toNanos()) {
-            findings.violation(
+        findings.count(fault + " p50, ms", millis(median));
+        findings.count(fault + " max, ms", millis(waits.get(waits.size() - 1)));
+        if (waits.size() >= FEWEST_FOR_A_MEDIAN && median.exceeds(stallLimit.median())) {
+            List<Overrun> overruns = waits.stream()
+                    .filter(wait -> wait.exceeds(stallLimit.median()))
+                    .map(wait -> wait.over(stallLimit.median()))
+                    .toList();
+            findings.missed(new Miss(
                     "mostly too long",
                     "the median of " + waits.size() + " waits is too long: " + median + "; the limit is "
-                            + stallLimit.median().toSeconds() + " s");
+                            + stallLimit.median().toSeconds() + " s",
+                    overruns,
+                    waits.size() / 2));
         }
         waits.stream()
-                .filter(wait -> wait.counted() > stallLimit.longest().toNanos())
-                .forEach(wait -> findings.violation(
+                .filter(wait -> wait.exceeds(stallLimit.longest()))
+                .forEach(wait -> findings.missed(
+                        wait.over(stallLimit.longest()),
                         "too long",
                         wait + "; the limit is " + stallLimit.longest().toSeconds() + " s"));
     }

@@ -2,6 +2,7 @@ package io.triadmq.chaos.checker.consensus;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.checker.fault.FaultWindows;
@@ -43,7 +44,7 @@ public final class LeaderIsKnown implements Checker {
     private record Leadership(long term, @Nullable String leader, long since) {}
 
     /** A route that named another node than the known leader. It becomes a violation if that leader keeps its term. */
-    private record SuspectRoute(Leadership leadership, long time, String what) {}
+    private record SuspectRoute(Leadership leadership, Overrun delay, String what) {}
 
     private final Findings findings = new Findings(this);
     private final Set<String> nameServers = new HashSet<>();
@@ -117,9 +118,9 @@ public final class LeaderIsKnown implements Checker {
             for (SuspectRoute suspect : List.copyOf(ofGroup)) {
                 if (!suspect.leadership().equals(leadership)) {
                     ofGroup.remove(suspect);
-                } else if (time - suspect.time() >= LEARN_NANOS) {
+                } else if (time - suspect.delay().to() >= LEARN_NANOS) {
                     ofGroup.remove(suspect);
-                    findings.violation("another leader", suspect.what());
+                    findings.missed(suspect.delay(), "another leader", suspect.what());
                 }
             }
         }
@@ -144,7 +145,7 @@ public final class LeaderIsKnown implements Checker {
             suspects.computeIfAbsent(group, absent -> new ArrayList<>())
                     .add(new SuspectRoute(
                             leadership,
-                            operation.time(),
+                            Overrun.ofWait(Math.max(leadership.since(), connectedSince), operation.time(), LEARN_NANOS),
                             "at " + Times.text(operation.time()) + " " + teller + " named " + leader + " in operation "
                                     + operation.index() + ", and " + leadership.leader() + " had led " + group
                                     + " in term "

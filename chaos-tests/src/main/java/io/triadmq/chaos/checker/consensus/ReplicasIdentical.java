@@ -2,6 +2,7 @@ package io.triadmq.chaos.checker.consensus;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.facts.LogFacts;
 import io.triadmq.chaos.history.Operation;
@@ -29,6 +30,9 @@ public final class ReplicasIdentical implements Checker {
     private final Map<String, Map<String, Map<String, String>>> digests = new TreeMap<>();
     /** The nodes that reported digests, by broker group. */
     private final Map<String, Set<String>> nodes = new TreeMap<>();
+
+    /** By broker group: when the run began to compare its nodes. */
+    private final Map<String, Long> comparisonBegins = new TreeMap<>();
 
     private final String compared;
 
@@ -61,8 +65,13 @@ public final class ReplicasIdentical implements Checker {
         if (operation.isNemesis()) {
             return;
         }
-        if (operation.f().equals("digest") && operation.error() != null) {
-            findings.violation("not readable", String.valueOf(operation.error()));
+        if (operation.f().equals("digest")) {
+            long begin = comparisonBegins.computeIfAbsent(String.valueOf(operation.value()), group -> operation.time());
+            if (operation.error() != null) {
+                // The run has waited in vain for the nodes to catch up, or to answer.
+                findings.missed(
+                        Overrun.ofPeriod(begin, operation.time()), "not readable", String.valueOf(operation.error()));
+            }
         }
         String node = operation.text(LogFacts.NODE);
         if (node != null && operation.extras().get(DIGESTS) instanceof Map<?, ?> said) {

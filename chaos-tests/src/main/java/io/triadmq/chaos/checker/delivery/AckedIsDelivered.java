@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.delivery;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -46,6 +47,7 @@ public final class AckedIsDelivered implements Checker {
                     findings.judged(1);
                     if (!delivered && !log.isAllowedLoss(sends, i)) {
                         findings.violation(
+                                Anomaly.UNDELIVERED,
                                 "lost",
                                 "value " + Values.name(Values.of(sends.producer(), i)) + " was acknowledged "
                                         + Times.text(sends.endTime(i))

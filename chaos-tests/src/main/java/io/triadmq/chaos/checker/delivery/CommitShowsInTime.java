@@ -2,6 +2,7 @@ package io.triadmq.chaos.checker.delivery;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.checker.facts.LogFacts;
@@ -67,7 +68,8 @@ public final class CommitShowsInTime implements Checker {
         long waited = calm.between(committed, operation.time());
         longest = Math.max(longest, waited);
         if (waited > allowed.toNanos()) {
-            findings.violation(
+            findings.missed(
+                    new Overrun(committed, operation.time(), waited - allowed.toNanos()),
                     "late",
                     "value " + Values.name(value) + " was committed at " + Times.text(committed) + " and first read at "
                             + Times.text(operation.time()) + ", " + Times.text(waited) + " of it without a fault");

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.delivery;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -105,6 +106,7 @@ public final class DuplicatesBounded implements Checker {
             duplicates.merge(cause.episode(), 1L, Long::sum);
         } else {
             findings.violation(
+                    Anomaly.DUPLICATED,
                     "again without a fault",
                     "value " + Values.name(again.value()) + " at " + Times.text(again.time()) + ", operation "
                             + again.index());
@@ -150,7 +152,9 @@ public final class DuplicatesBounded implements Checker {
     private void judge(long again, long allowed, String what) {
         if (again > allowed) {
             findings.violation(
-                    "too many", again + " messages were redelivered after " + what + ", the limit is " + allowed);
+                    Anomaly.DUPLICATED,
+                    "too many",
+                    again + " messages were redelivered after " + what + ", the limit is " + allowed);
         }
     }
 }

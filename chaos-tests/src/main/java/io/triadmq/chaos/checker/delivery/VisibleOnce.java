@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.delivery;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -30,7 +31,8 @@ public final class VisibleOnce implements Checker {
         facts.deliveries().forEach((value, times) -> {
             findings.judged(1);
             if (times > 1) {
-                findings.violation("twice", "value " + Values.name(value) + " appears " + times + " times");
+                findings.violation(
+                        Anomaly.DUPLICATED, "twice", "value " + Values.name(value) + " appears " + times + " times");
             }
         });
         return findings.result();

@@ -2,11 +2,13 @@ package io.triadmq.chaos.checker.fault;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Checks that the cluster recovered from each fault. After healing, the run records either {@code :recovered} with the recovery time
@@ -20,8 +22,17 @@ public final class Recovers implements Checker {
     /** A broker exited by itself, and the harness restarted it as a service manager would. */
     public static final String RESTARTED = "restarted";
 
+    /** A phase of the run starts. */
+    public static final String PHASE_STARTS = "phase";
+
+    /** The run's shortest timeout for a recovery. If it gave up sooner, a node had exited, and no time limit was missed. */
+    private static final long SHORTEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
     private final Findings findings = new Findings(this);
     private final List<Long> millis = new ArrayList<>();
+
+    /** The time of the last event after which the run waits for the cluster. */
+    private long waitBegan;
 
     @Override
     public String promise() {
@@ -39,6 +50,11 @@ public final class Recovers implements Checker {
         if (!operation.isNemesis()) {
             return;
         }
+        if (operation.f().equals(RECOVERED)
+                || operation.f().equals(PHASE_STARTS)
+                || FaultWindows.END.equals(operation.text(FaultWindows.PHASE))) {
+            waitBegan = operation.time();
+        }
         if (operation.f().equals(RECOVERED)) {
             findings.judged(1);
             if (operation.value() instanceof Long value) {
@@ -46,7 +62,12 @@ public final class Recovers implements Checker {
             }
         } else if (operation.f().equals(STUCK)) {
             findings.judged(1);
-            findings.violation("stuck", Times.text(operation.time()) + " into the run: " + operation.value());
+            String example = Times.text(operation.time()) + " into the run: " + operation.value();
+            if (operation.time() - waitBegan >= SHORTEST_TIMEOUT_NANOS) {
+                findings.missed(Overrun.ofPeriod(waitBegan, operation.time()), "stuck", example);
+            } else {
+                findings.violation("stuck", example);
+            }
         }
     }
 

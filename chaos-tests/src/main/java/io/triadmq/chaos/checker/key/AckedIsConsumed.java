@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.key;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -30,7 +31,7 @@ public final class AckedIsConsumed implements Checker {
             findings.judged(facts.acknowledged.size());
             facts.acknowledged.stream()
                     .filter(value -> !values.containsKey(value))
-                    .forEach(value -> findings.violation("lost for " + group, Values.name(value)));
+                    .forEach(value -> findings.violation(Anomaly.UNDELIVERED, "lost for " + group, Values.name(value)));
             values.keySet().stream()
                     .filter(value -> !facts.mayBeStored.contains(value))
                     .forEach(value -> findings.violation("unexpected for " + group, Values.name(value)));

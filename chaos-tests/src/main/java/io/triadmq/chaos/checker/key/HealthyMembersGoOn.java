@@ -2,12 +2,14 @@ package io.triadmq.chaos.checker.key;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.history.Operation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -26,6 +28,9 @@ public final class HealthyMembersGoOn implements Checker {
     private final List<String> groups;
     private final Map<String, Set<Long>> sentByRollout = new TreeMap<>();
     private final Map<During, Set<Long>> consumed = new HashMap<>();
+
+    /** By rollout: from its first operation to its last. */
+    private final Map<String, Overrun> periods = new HashMap<>();
 
     public HealthyMembersGoOn(List<String> groups) {
         this.groups = groups;
@@ -48,6 +53,10 @@ public final class HealthyMembersGoOn implements Checker {
         if (rollout == null || !(operation.value() instanceof Long value)) {
             return;
         }
+        periods.merge(
+                rollout,
+                Overrun.ofPeriod(operation.time(), operation.time()),
+                (earlier, now) -> Overrun.ofPeriod(earlier.from(), now.to()));
         String group = operation.text(KeyFacts.GROUP);
         if (group != null) {
             consumed.computeIfAbsent(new During(rollout, group), key -> new HashSet<>())
@@ -68,8 +77,10 @@ public final class HealthyMembersGoOn implements Checker {
                 findings.judged(sent.size());
                 findings.count("consumed by " + group + " during " + rollout + ", %", 100 * count / sent.size());
                 if (2 * count < sent.size()) {
-                    findings.violation(
-                            "stalled for " + group, count + " of " + sent.size() + " messages during " + rollout);
+                    findings.missed(
+                            Objects.requireNonNull(periods.get(rollout)),
+                            "stalled for " + group,
+                            count + " of " + sent.size() + " messages during " + rollout);
                 }
             }
         });

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.key;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -36,6 +37,7 @@ public final class KeyOrderKept implements Checker {
                     long highest = newest.merge(Values.producer(value), value, Math::max);
                     if (highest > value) {
                         findings.violation(
+                                Anomaly.REORDERED,
                                 "out of order for " + group,
                                 Values.name(value) + " in operation " + index + " came after message "
                                         + Values.sequence(highest));

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.key;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -37,7 +38,8 @@ public final class RolloutSkipsNothing implements Checker {
             findings.judged(wanted.size());
             wanted.stream()
                     .filter(value -> !values.containsKey(value))
-                    .forEach(value -> findings.violation("skipped for " + group, Values.name(value)));
+                    .forEach(value ->
+                            findings.violation(Anomaly.UNDELIVERED, "skipped for " + group, Values.name(value)));
             values.keySet().stream()
                     .filter(value -> !facts.mayBeStored.contains(value))
                     .forEach(value -> findings.violation("unexpected for " + group, Values.name(value)));

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.log;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -22,9 +23,20 @@ public final class AckedIsRead implements Checker {
     public static final String ALLOWED_LOSS = "allowed loss, messages";
 
     private final LogFacts facts;
+    private final Anomaly absence;
 
     public AckedIsRead(LogFacts facts) {
+        this(facts, Anomaly.LOST);
+    }
+
+    private AckedIsRead(LogFacts facts, Anomaly absence) {
         this.facts = facts;
+        this.absence = absence;
+    }
+
+    /** A committed message may wait for a transaction check, and is in no queue until then. */
+    public static AckedIsRead ofTransactions(LogFacts facts) {
+        return new AckedIsRead(facts, Anomaly.UNDELIVERED);
     }
 
     @Override
@@ -110,6 +122,7 @@ public final class AckedIsRead implements Checker {
             if (!copy.holds(sends.producer(), i) && !facts.isAllowedLoss(sends, i)) {
                 String place = kept.getOrDefault(sends.key(i), new Kept()).place(i);
                 findings.violation(
+                        absence,
                         "lost on " + copy.reader() + ", " + place,
                         "value " + Values.name(Values.of(sends.producer(), i)) + " was acknowledged "
                                 + Times.text(sends.endTime(i)) + " into the run for queue " + sends.key(i)

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.log;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -39,7 +40,7 @@ public final class DenseOffsets implements Checker {
                 findings.judged(queue.size());
                 for (int offset = 0; offset < queue.size(); offset++) {
                     if (queue.get(offset) == LongColumn.NONE) {
-                        findings.violation("hole", describe(copy, key, offset));
+                        findings.violation(Anomaly.LOST, "hole", describe(copy, key, offset));
                     }
                 }
             });

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.log;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -63,6 +64,7 @@ public final class LaterIsBehind implements Checker {
         findings.judged(1);
         if (send.offset() <= before) {
             findings.violation(
+                    Anomaly.REORDERED,
                     "overtook",
                     "operation " + operation.index() + " stored at offset " + send.offset() + " of queue " + send.key()
                             + "; when it began, offset " + before + " was acknowledged");

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.log;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -52,6 +53,7 @@ public final class NoValueTwice implements Checker {
         BitSet sequences = seen.computeIfAbsent(Values.producer(value), producer -> new BitSet());
         if (sequences.get(Values.sequence(value))) {
             findings.violation(
+                    Anomaly.DUPLICATED,
                     "stored twice",
                     "value " + Values.name(value) + " is duplicated at offset " + offset + " of queue " + key
                             + ", according to " + copy.reader());

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.log;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -43,6 +44,7 @@ public final class OrderKept implements Checker {
                     Long before = last.put(Values.producer(value), value);
                     if (before != null && before > value) {
                         findings.violation(
+                                Anomaly.REORDERED,
                                 "reordered",
                                 "value " + Values.name(value) + " is at offset " + offset + " of queue " + key
                                         + ", after " + Values.name(before) + ", according to " + copy.reader());

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.log;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -59,6 +60,7 @@ public final class PollsGoOn implements Checker {
             return;
         }
         findings.violation(
+                message.offset() > expected ? Anomaly.LOST : Anomaly.DUPLICATED,
                 message.offset() > expected ? "skipped" : "went back",
                 "process " + operation.process() + " got offset " + message.offset() + " of queue " + message.key()
                         + " (" + Values.name(message.value()) + ") where " + expected + " comes next, in operation "

@@ -2,12 +2,16 @@ package io.triadmq.chaos.checker.node;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.history.Operation;
 import io.triadmq.ops.text.Texts;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +75,9 @@ public final class NodeLogsClean implements Checker {
     private final List<Excuse> excuses;
     private final Findings findings = new Findings(this);
 
+    /** The lengths of the log files, by the time at which the run noted them. */
+    private final NavigableMap<Long, Map<String, Long>> lengths = new TreeMap<>();
+
     /** @param excuses the errors that are allowed */
     public NodeLogsClean(NodeLogs logs, List<Excuse> excuses) {
         this.logs = logs;
@@ -89,7 +96,9 @@ public final class NodeLogsClean implements Checker {
 
     @Override
     public void see(Operation operation) {
-        if (operation.f().equals(CLIENT_DIED)) {
+        if (operation.f().equals(NodeLogs.LENGTHS)) {
+            lengths.put(operation.time(), NodeLogs.lengths(operation));
+        } else if (operation.f().equals(CLIENT_DIED)) {
             findings.violation("client died", Times.text(operation.time()) + " into the run: " + operation.value());
         }
     }
@@ -105,6 +114,9 @@ public final class NodeLogsClean implements Checker {
                 }
                 if (excuses.stream().anyMatch(excuse -> excuse.explains(line))) {
                     excused[0]++;
+                } else if (PEER_IS_AWAY.stream().anyMatch(excuse -> excuse.explains(line))) {
+                    // Without a fault, a peer seems to be away if it answers too late.
+                    findings.missed(periodOf(line), "in " + line.log(), shortened(line.text()));
                 } else {
                     findings.violation("in " + line.log(), shortened(line.text()));
                 }
@@ -114,6 +126,18 @@ public final class NodeLogsClean implements Checker {
         }
         findings.count("explained by faults", excused[0]);
         return findings.result();
+    }
+
+    /** The period in which the line was written. It is empty for a line after the last lengths. */
+    private Overrun periodOf(NodeLogs.Line line) {
+        long from = 0;
+        for (Map.Entry<Long, Map<String, Long>> noted : lengths.entrySet()) {
+            if (line.position() < noted.getValue().getOrDefault(line.log(), 0L)) {
+                return Overrun.ofPeriod(from, noted.getKey());
+            }
+            from = noted.getKey();
+        }
+        return Overrun.ofPeriod(from, from);
     }
 
     private static String shortened(String line) {

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.pipeline;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -33,14 +34,14 @@ public final class AckedIsApplied implements Checker {
         findings.judged(facts.committed.size());
         for (long value : facts.acknowledged) {
             if (!facts.committed.containsKey(value)) {
-                findings.violation("lost in the database", PipelineFacts.name(value));
+                findings.violation(Anomaly.LOST, "lost in the database", PipelineFacts.name(value));
             }
         }
         for (PipelineFacts.Stage stage : facts.stages) {
             Set<Long> arrived = new HashSet<>(stage.values());
             for (long value : facts.committed.keySet()) {
                 if (!arrived.contains(value)) {
-                    findings.violation("lost before " + stage.name(), PipelineFacts.name(value));
+                    findings.violation(Anomaly.UNDELIVERED, "lost before " + stage.name(), PipelineFacts.name(value));
                 }
             }
         }

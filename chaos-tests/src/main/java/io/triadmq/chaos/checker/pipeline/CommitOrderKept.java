@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.pipeline;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -42,7 +43,9 @@ public final class CommitOrderKept implements Checker {
                 findings.judged(1);
                 if (latestByKey.merge(Values.producer(value), position, Math::max) > position) {
                     findings.violation(
-                            "out of order in " + stage.name(), PipelineFacts.name(value) + " follows a later commit");
+                            Anomaly.REORDERED,
+                            "out of order in " + stage.name(),
+                            PipelineFacts.name(value) + " follows a later commit");
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.triadmq.chaos.checker.pipeline;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.checker.fault.FaultWindows;
@@ -56,7 +57,10 @@ public final class CommitsNeedNoBroker implements Checker {
         findings.judged(1);
         longestNanos = Math.max(longestNanos, nanos);
         if (nanos > limit.toNanos()) {
-            findings.violation("stalled", "operation " + operation.index() + " took " + Times.text(nanos));
+            findings.missed(
+                    Overrun.ofWait(operation.time() - nanos, operation.time(), limit.toNanos()),
+                    "stalled",
+                    "operation " + operation.index() + " took " + Times.text(nanos));
         }
         boolean inOutage = faults.near(operation.time(), nanos).stream().anyMatch(fault -> !fault.minority());
         if (operation.type() != OpType.OK) {

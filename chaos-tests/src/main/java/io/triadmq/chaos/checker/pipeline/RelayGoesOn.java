@@ -2,6 +2,7 @@ package io.triadmq.chaos.checker.pipeline;
 
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
+import io.triadmq.chaos.checker.Overrun;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Times;
 import io.triadmq.chaos.checker.fault.FaultWindows;
@@ -75,7 +76,8 @@ public final class RelayGoesOn implements Checker {
             findings.judged(1);
             longest = Math.max(longest, wait);
             if (wait > limit.toNanos()) {
-                findings.violation(
+                findings.missed(
+                        Overrun.ofWait(since, arrival, limit.toNanos()),
                         "late",
                         PipelineFacts.name(commit.getKey()) + " waited from " + Times.text(since) + " to "
                                 + Times.text(arrival));

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.pipeline;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -35,7 +36,7 @@ public final class StoredAndAppliedOnce implements Checker {
             Set<Long> seen = new HashSet<>();
             for (long value : stage.values()) {
                 if (!seen.add(value)) {
-                    findings.violation("twice in " + stage.name(), PipelineFacts.name(value));
+                    findings.violation(Anomaly.DUPLICATED, "twice in " + stage.name(), PipelineFacts.name(value));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.pop;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -56,6 +57,7 @@ public final class FinishedIsOver implements Checker {
             Long end = finished.get(value);
             if (end != null && end < begin) {
                 findings.violation(
+                        Anomaly.DUPLICATED,
                         "again after its end",
                         "value " + Values.name(value) + " was acknowledged by operation " + end + " and delivered at "
                                 + Times.text(operation.time()) + " by operation " + operation.index()

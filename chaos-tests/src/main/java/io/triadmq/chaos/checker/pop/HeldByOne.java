@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.pop;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -77,6 +78,7 @@ public final class HeldByOne implements Checker {
             for (Lease lease : inOrder) {
                 if (longest != null && lease.begin < longest.end) {
                     findings.violation(
+                            Anomaly.DUPLICATED,
                             "taken from its holder",
                             "value " + Values.name(message.getKey()) + " was invisible from " + longest.begin + " to "
                                     + longest.end + " (operation " + longest.index + ") and delivered at "

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.checker.pop;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Findings;
 import io.triadmq.chaos.checker.Result;
@@ -74,6 +75,7 @@ public final class UnfinishedComesAgain implements Checker {
     @Override
     public Result result() {
         unfinished.forEach((value, delivery) -> findings.violation(
+                Anomaly.UNDELIVERED,
                 "never came again",
                 "value " + Values.name(value) + " was delivered at " + Times.text(delivery.time()) + ", operation "
                         + delivery.index() + ", and neither acknowledged nor redelivered"));

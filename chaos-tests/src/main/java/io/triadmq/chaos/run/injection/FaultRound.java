@@ -1,6 +1,5 @@
 package io.triadmq.chaos.run.injection;
 
-import io.triadmq.chaos.checker.fault.MachineShare;
 import io.triadmq.chaos.checker.fault.Recovers;
 import io.triadmq.chaos.nemesis.base.FaultContext;
 import io.triadmq.chaos.nemesis.base.Injection;
@@ -38,7 +37,7 @@ public final class FaultRound {
     private final Histories histories;
     private final AckMeter acks;
     private final RunScreen screen;
-    private final ExternalCpuUse externalCpu = new ExternalCpuUse();
+
     private final Set<String> skipped = new HashSet<>();
     private volatile String current = "";
 
@@ -49,11 +48,6 @@ public final class FaultRound {
         this.histories = histories;
         this.acks = acks;
         this.screen = screen;
-    }
-
-    /** Samples the CPU use of other processes. Call it once a second. */
-    public void sampleCpu() {
-        externalCpu.look();
     }
 
     /** The active fault, or the fault from which the cluster is recovering; empty between faults. */
@@ -184,7 +178,7 @@ public final class FaultRound {
             if (waiting.isEmpty()) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - healed);
                 screen.note(fault + " ended, all nodes recovered after " + millis + " ms");
-                histories.nemesis(Recovers.RECOVERED, millis, Map.of(MachineShare.OTHERS, externalCpu.takeMost()));
+                histories.nemesis(Recovers.RECOVERED, millis, Map.of());
                 // A node that has discarded its store meanwhile cannot vote yet, so the next fault would take out a
                 // majority.
                 supervisor.awaitReady(RECOVERY_TIMEOUT);

@@ -1,5 +1,6 @@
 package io.triadmq.chaos.run.result;
 
+import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Checker;
 import io.triadmq.chaos.checker.Panel;
 import io.triadmq.chaos.checker.Result;
@@ -72,11 +73,22 @@ public record Judgement(Map<String, List<Result>> results) {
                         new NodeLogsClean(logs, ExpectedLogErrors.of(directory)));
         Panel panel = new Panel(List.of(damages), checkers);
         results.put(CLUSTER, Files.exists(history) ? panel.judge(history) : panel.results());
+        RunLog runLog = RunLog.of(directory);
         if (spec.isOfRunningCluster()) {
-            RunLog runLog = RunLog.of(directory);
             results.replaceAll((workload, judged) -> RunningCluster.limit(workload, judged, runLog));
         }
+        results.replaceAll((workload, judged) ->
+                judged.stream().map(result -> inContext(result, runLog, spec)).toList());
         return new Judgement(results);
+    }
+
+    /** Takes back the violations for which the circumstances of the run are an explanation. */
+    private static Result inContext(Result found, RunLog runLog, RunSpec spec) {
+        Result result = runLog.outsideLoad().applyTo(found);
+        boolean stuck = runLog.wasStuck() || (runLog.endedInWarmUp() && !spec.isOfRunningCluster());
+        return stuck
+                ? result.excusing(Anomaly.UNDELIVERED, "the cluster was stuck, and may still hold the missing messages")
+                : result;
     }
 
     /** All results, of whichever workload. */

@@ -1,11 +1,14 @@
 package io.triadmq.chaos.run.result;
 
+import io.triadmq.chaos.checker.OutsideLoad;
 import io.triadmq.chaos.checker.fault.FaultWindows;
+import io.triadmq.chaos.checker.fault.Recovers;
 import io.triadmq.chaos.checker.node.Damages;
 import io.triadmq.chaos.checker.node.NodeLogs;
 import io.triadmq.chaos.history.HistoryFile;
 import io.triadmq.chaos.history.Operation;
 import io.triadmq.chaos.nemesis.base.Detail;
+import io.triadmq.chaos.run.load.LoadRecorder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +35,7 @@ public final class RunLog implements Consumer<Operation> {
     public static final String STAGE = "stage";
 
     /** Event: a phase starts. The value is its name. */
-    public static final String PHASE = "phase";
+    public static final String PHASE = Recovers.PHASE_STARTS;
 
     /** Event at the start: the value is the time in UTC, as ISO 8601. */
     public static final String STARTED = "started";
@@ -43,6 +46,9 @@ public final class RunLog implements Consumer<Operation> {
     /** Event at the start: the value is the version of the harness. */
     public static final String VERSION = "version";
 
+    /** The phase after the warm-up. A run on a running cluster has no such phase. */
+    public static final String FAULTS = "faults";
+
     /** The phase in which clients start no more operations. */
     public static final String LOAD_ENDS = "end of the load";
 
@@ -51,6 +57,12 @@ public final class RunLog implements Consumer<Operation> {
 
     /** The phase in which the nodes are stopped, so errors about unreachable peers are expected again. */
     public static final String ENDING = "end of the nodes";
+
+    /**
+     * An extra of {@link Recovers#RECOVERED} in runs that have no {@link LoadRecorder#FILE}. It holds the other processes'
+     * CPU use in percent, in the busiest second since the previous recovery.
+     */
+    private static final String OTHERS = "others";
 
     private final FaultWindows faults = new FaultWindows();
     private final Damages damaged = new Damages();
@@ -66,6 +78,9 @@ public final class RunLog implements Consumer<Operation> {
     private String commit = Origin.UNKNOWN;
     private String version = Origin.UNKNOWN;
     private int withoutEffect;
+    private final List<OutsideLoad.Sample> loadByRecovery = new ArrayList<>();
+    private OutsideLoad outsideLoad = new OutsideLoad(List.of());
+    private boolean stuck;
     private boolean incomplete;
     private boolean leaderless;
     private boolean recoveryUnseen;
@@ -81,6 +96,7 @@ public final class RunLog implements Consumer<Operation> {
             HistoryFile.read(history, runLog);
             runLog.damages = runLog.damaged.all(new NodeLogs(directory.resolve(Judgement.NODES)));
         }
+        runLog.outsideLoad = LoadRecorder.read(directory).orElseGet(() -> new OutsideLoad(runLog.loadByRecovery));
         return runLog;
     }
 
@@ -112,6 +128,8 @@ public final class RunLog implements Consumer<Operation> {
             case RunningCluster.TRIED -> tried.add(String.valueOf(operation.value()));
             case RunningCluster.RECOVERY_UNSEEN -> recoveryUnseen = true;
             case RunningCluster.SLOW_ELECTIONS -> slowElections = true;
+            case Recovers.STUCK -> stuck = true;
+            case Recovers.RECOVERED -> noteLoadUntil(operation);
             case VERSION -> version = String.valueOf(operation.value());
             case ACKED -> acknowledged = operation.value() instanceof Long count ? count : 0;
             case PHASE -> phases.put(String.valueOf(operation.value()), operation.time());
@@ -120,6 +138,30 @@ public final class RunLog implements Consumer<Operation> {
             case STAGE -> stage.add(String.valueOf(operation.value()));
             default -> {}
         }
+    }
+
+    private void noteLoadUntil(Operation recovery) {
+        if (recovery.extras().get(OTHERS) instanceof Long percent) {
+            long from = loadByRecovery.isEmpty()
+                    ? 0
+                    : loadByRecovery.get(loadByRecovery.size() - 1).to();
+            loadByRecovery.add(new OutsideLoad.Sample(from, recovery.time(), percent.intValue()));
+        }
+    }
+
+    /** The load from outside the run, as far as it was measured. */
+    public OutsideLoad outsideLoad() {
+        return outsideLoad;
+    }
+
+    /** Whether the cluster did not recover, or did not answer the final read. */
+    boolean wasStuck() {
+        return stuck;
+    }
+
+    /** Whether the load ended without the phase {@link #FAULTS}. */
+    boolean endedInWarmUp() {
+        return phases.containsKey(LOAD_ENDS) && !phases.containsKey(FAULTS);
     }
 
     /** The injected file corruptions, in the order in which their faults ended. */

@@ -5,7 +5,6 @@ import io.triadmq.chaos.checker.fault.FaultWindows;
 import io.triadmq.chaos.run.profile.Profile;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Decides which promises a run of {@code triad chaos verify} can judge. The harness does not control that cluster. */
@@ -100,6 +99,6 @@ public final class RunningCluster {
     }
 
     private static Result notJudged(Result result, String why) {
-        return new Result(result.promise(), result.claim(), Result.Status.NOT_JUDGED, 0, Map.of(), List.of(), why);
+        return Result.notJudged(result.promise(), result.claim(), why);
     }
 }

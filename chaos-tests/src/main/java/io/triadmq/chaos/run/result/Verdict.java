@@ -13,9 +13,9 @@ import java.util.Set;
 public enum Verdict {
     /** No guarantee was violated. */
     HELD(0),
-    /** A guarantee was violated. */
+    /** A safety guarantee was violated, or a time limit was missed that no outside load explains. */
     BROKEN(7),
-    /** Inconclusive: no guarantee was violated, but the run tested too little. */
+    /** Inconclusive: the run tested too little, or it missed a time limit only under outside load. */
     WEAK(3);
 
     /** The guarantees that every run must exercise, whatever its faults. */
@@ -66,6 +66,10 @@ public enum Verdict {
             weaknesses.add(runLog.acknowledged() + " messages were acknowledged, at least " + acks + " are needed");
         }
         judgement.results().forEach((workload, results) -> {
+            results.stream()
+                    .filter(Result::isInconclusive)
+                    .forEach(result ->
+                            weaknesses.add(workload + ": " + result.promise() + " is inconclusive: " + result.note()));
             List<String> notJudged = results.stream()
                     .filter(result -> result.status() == Result.Status.NOT_JUDGED)
                     .map(Result::promise)

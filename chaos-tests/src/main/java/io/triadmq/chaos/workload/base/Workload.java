@@ -62,6 +62,7 @@ public interface Workload {
         /**
          * Performs the final read, after {@link #endLoad}, when the faults are healed and all nodes are up.
          *
+         * @param timeout the longest wait without progress
          * @throws UnreadableException if the cluster does not return data whose absence no checker would detect
          */
         void readBack(Duration timeout) throws Exception;

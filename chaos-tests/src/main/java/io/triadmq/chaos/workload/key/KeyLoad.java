@@ -7,6 +7,7 @@ import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.history.TestBody;
 import io.triadmq.chaos.history.Values;
 import io.triadmq.chaos.nemesis.operation.ChangeLayout;
+import io.triadmq.chaos.workload.base.Drain;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.Target;
 import io.triadmq.chaos.workload.base.Workload;
@@ -212,14 +213,9 @@ final class KeyLoad implements Workload.Load {
     @Override
     public void readBack(Duration timeout) throws InterruptedException {
         consumers.forEach(KeyConsumers::catchUp);
-        int missing = Integer.MAX_VALUE;
-        long progressed = System.nanoTime();
-        while (missing > 0 && System.nanoTime() - progressed < timeout.toNanos()) {
-            TimeUnit.MILLISECONDS.sleep(200);
-            int now = consumers.stream().mapToInt(KeyConsumers::missing).sum();
-            progressed = now < missing ? System.nanoTime() : progressed;
-            missing = now;
-        }
+        Drain.await(
+                timeout,
+                () -> consumers.stream().mapToInt(KeyConsumers::missing).sum());
     }
 
     @Override

@@ -68,7 +68,21 @@ final class LogReading implements AutoCloseable {
      * Lets the consumers reach the end of each queue, and reads every replica. Call this after the sends have stopped.
      */
     void finish(Duration timeout) throws Exception {
-        Map<Integer, Long> ends = ends(timeout);
+        Map<Integer, Long> ends;
+        try {
+            ends = ends(timeout);
+        } catch (UnreadableException e) {
+            // The replicas can still show a loss. A commit by transaction check has no acknowledged offset
+            // and would look lost, so the run must also learn that this read was incomplete.
+            if (!mayBeDown()) {
+                readTo(acknowledgedEnds(), timeout);
+            }
+            throw e;
+        }
+        readTo(ends, timeout);
+    }
+
+    private void readTo(Map<Integer, Long> ends, Duration timeout) throws Exception {
         consumers.forEach(consumer -> consumer.endAt(ends));
         try (RpcClient rpc = RpcClients.create()) {
             ReplicaReader copies = new ReplicaReader(rpc, group, mayBeDown());
@@ -80,10 +94,7 @@ final class LogReading implements AutoCloseable {
         }
     }
 
-    /**
-     * Asks the leaders for each queue's end offset, by key. After a timeout, a local run falls back to the acknowledged
-     * offsets.
-     */
+    /** Asks the leaders for each queue's end offset, by key. */
     private Map<Integer, Long> ends(Duration timeout) throws InterruptedException, UnreadableException {
         long deadline = System.nanoTime() + timeout.toNanos();
         try (PullConsumer consumer =
@@ -99,11 +110,7 @@ final class LogReading implements AutoCloseable {
                     return ends;
                 } catch (TriadClientException e) {
                     if (System.nanoTime() - deadline >= 0) {
-                        if (mayBeDown()) {
-                            // A commit by transaction check has no acknowledged offset, and would look lost.
-                            throw new UnreadableException("the ends of the queues are unknown: " + e.getMessage());
-                        }
-                        return acknowledgedEnds();
+                        throw new UnreadableException("the ends of the queues are unknown: " + e.getMessage());
                     }
                     TimeUnit.MILLISECONDS.sleep(200);
                 }

@@ -5,6 +5,7 @@ import io.triadmq.chaos.history.ClientProcess;
 import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.history.Keyword;
 import io.triadmq.chaos.history.MicroOp;
+import io.triadmq.chaos.workload.base.Drain;
 import io.triadmq.chaos.workload.client.MessageReader;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.TriadClientException;
@@ -33,6 +34,9 @@ final class PollLoop implements Runnable {
     private final Thread thread;
     private volatile @Nullable Map<Integer, Long> ends;
     private volatile boolean closed;
+
+    /** The number of messages before the {@link #ends}. */
+    private volatile long unread = Long.MAX_VALUE;
 
     /**
      * @param reader is closed when the loop ends
@@ -64,7 +68,7 @@ final class PollLoop implements Runnable {
 
     /** Waits for the loop to stop. A timeout is no error here, because the checkers report unread messages. */
     void awaitEnd(Duration timeout) throws InterruptedException {
-        thread.join(timeout.toMillis());
+        Drain.await(timeout, () -> thread.isAlive() ? unread : 0, () -> !thread.isAlive());
     }
 
     @Override
@@ -111,8 +115,12 @@ final class PollLoop implements Runnable {
 
     private boolean isAtEnd() {
         Map<Integer, Long> goals = ends;
-        return goals != null
-                && keys.stream().allMatch(key -> next.getOrDefault(key, 0L) >= goals.getOrDefault(key, 0L));
+        if (goals != null) {
+            unread = keys.stream()
+                    .mapToLong(key -> Math.max(0, goals.getOrDefault(key, 0L) - next.getOrDefault(key, 0L)))
+                    .sum();
+        }
+        return unread == 0;
     }
 
     void close() {

@@ -48,7 +48,8 @@ final class ReplicaReader {
 
     /**
      * @param rpc is not closed by this class
-     * @param mayBeDown whether the messages of an unresponsive node count as unknown instead of lost
+     * @param mayBeDown whether the messages of a node that answers with errors count as unknown instead of lost. Those of a
+     *     silent node are always unknown.
      */
     ReplicaReader(RpcClient rpc, String consumerGroup, boolean mayBeDown) {
         this.rpc = rpc;
@@ -119,6 +120,7 @@ final class ReplicaReader {
             process.invoke("poll", MicroOp.poll());
             String failure;
             boolean endsHere = false;
+            boolean silent = false;
             try {
                 Command answer = rpc.invoke(node.address(), pull(node, queue, next), PULL_TIMEOUT)
                         .get();
@@ -143,10 +145,11 @@ final class ReplicaReader {
                         : "code " + answer.code() + " " + answer.remark();
             } catch (ExecutionException e) {
                 failure = String.valueOf(e.getCause());
+                silent = true;
             }
             process.fail(List.of(Keyword.of("pull"), failure));
             if (System.nanoTime() - progress > timeout.toNanos()) {
-                if (mayBeDown && !endsHere) {
+                if (silent || (mayBeDown && !endsHere)) {
 
                     throw new UnreadableException(place(next, key, node) + ": " + failure);
                 }

@@ -8,6 +8,7 @@ import io.triadmq.chaos.history.MicroOp;
 import io.triadmq.chaos.history.TestBody;
 import io.triadmq.chaos.history.Values;
 import io.triadmq.chaos.workload.base.Arrivals;
+import io.triadmq.chaos.workload.base.Drain;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.Target;
 import io.triadmq.chaos.workload.base.Topics;
@@ -158,10 +159,7 @@ final class TransactionLoad implements Workload.Load {
     /** First waits for the commits that the broker learns only from a transaction check. */
     @Override
     public void readBack(Duration timeout) throws Exception {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!arrivals.isComplete() && System.nanoTime() - deadline < 0) {
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        Drain.await(timeout, arrivals::missing);
         reading.finish(timeout);
     }
 

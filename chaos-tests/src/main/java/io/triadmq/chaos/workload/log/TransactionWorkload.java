@@ -59,7 +59,7 @@ public final class TransactionWorkload implements Workload {
                         new VisibleOnce(queue),
                         new NotBeforeCommit(queue),
                         new CommitShowsInTime(queue, calm, CHECK_INTERVAL.multipliedBy(CHECKS)),
-                        new AckedIsRead(log),
+                        AckedIsRead.ofTransactions(log),
                         new OneValuePerOffset(log),
                         new DenseOffsets(log),
                         new FailedIsNeverVisible(log),

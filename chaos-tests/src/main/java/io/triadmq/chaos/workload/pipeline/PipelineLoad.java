@@ -7,6 +7,7 @@ import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.history.Values;
 import io.triadmq.chaos.nemesis.base.ClientProgram;
 import io.triadmq.chaos.workload.base.Arrivals;
+import io.triadmq.chaos.workload.base.Drain;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.Target;
 import io.triadmq.chaos.workload.base.Topics;
@@ -41,7 +42,6 @@ final class PipelineLoad implements Workload.Load {
     private static final int LEAST_PER_SECOND = 10;
     private static final int ROLL_BACK_ONE_IN = 10;
     private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
-    private static final long POLL_MILLIS = 500;
 
     private final Target target;
     private final LoadSpec spec;
@@ -171,22 +171,20 @@ final class PipelineLoad implements Workload.Load {
 
     @Override
     public void readBack(Duration timeout) throws SQLException, InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
         List<Long> committed = tables.read(PipelineTables.Journal.SENT);
         committed.forEach(arrivals::acknowledged);
-        while (hasBacklog(committed.size()) && System.nanoTime() - deadline < 0) {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
+        Drain.await(timeout, () -> backlog(committed.size()));
         // A wrong answer to the brokers' next check would deliver a message that was rolled back.
         TimeUnit.MILLISECONDS.sleep(2 * TransactionWorkload.CHECK_INTERVAL.toMillis());
-        Objects.requireNonNull(reader).drain(Duration.ofNanos(deadline - System.nanoTime()));
+        Objects.requireNonNull(reader).drain(timeout);
         record(PipelineFacts.COMMITTED, committed);
         record(PipelineFacts.APPLIED, tables.read(PipelineTables.Journal.APPLIED));
         history.nemesis(PipelineFacts.TABLES_READ, committed.size());
     }
 
-    private boolean hasBacklog(int committed) throws SQLException {
-        return tables.count(PipelineTables.Journal.APPLIED) < committed || (config.outbox() && tables.outboxRows() > 0);
+    private long backlog(int committed) throws SQLException {
+        return Math.max(0, committed - tables.count(PipelineTables.Journal.APPLIED))
+                + (config.outbox() ? tables.outboxRows() : 0);
     }
 
     private void record(String operation, List<Long> values) {

@@ -2,6 +2,7 @@ package io.triadmq.chaos.workload.pop;
 
 import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.workload.base.Arrivals;
+import io.triadmq.chaos.workload.base.Drain;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.Target;
 import io.triadmq.chaos.workload.base.Topics;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs the producer and the consumers of the {@link PopWorkload}. */
@@ -102,14 +102,10 @@ final class PopLoad implements Workload.Load {
     @Override
     public void readBack(Duration timeout) throws InterruptedException {
         consumers.forEach(PopLoop::acknowledgeAll);
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            boolean quiet = System.nanoTime() - lastArrival.get() > QUIET.toNanos();
-            if (quiet && arrivals.isComplete() && unacknowledged.isEmpty()) {
-                return;
-            }
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        Drain.await(
+                timeout,
+                () -> (long) arrivals.missing() + unacknowledged.size(),
+                () -> System.nanoTime() - lastArrival.get() > QUIET.toNanos());
     }
 
     @Override

@@ -26,7 +26,7 @@ final class Unacknowledged {
         }
     }
 
-    synchronized boolean isEmpty() {
-        return values.isEmpty();
+    synchronized int size() {
+        return values.size();
     }
 }

@@ -6,6 +6,7 @@ import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.history.Values;
 import io.triadmq.chaos.nemesis.base.ClientProgram;
 import io.triadmq.chaos.workload.base.Arrivals;
+import io.triadmq.chaos.workload.base.Drain;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.Target;
 import io.triadmq.chaos.workload.base.Topics;
@@ -130,14 +131,7 @@ final class QueueLoad implements Workload.Load {
     /** Waits until all acknowledged messages are delivered and deliveries have stopped. */
     @Override
     public void readBack(Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            boolean quiet = System.nanoTime() - lastArrival.get() > QUIET.toNanos();
-            if (quiet && arrivals.isComplete()) {
-                return;
-            }
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        Drain.await(timeout, arrivals::missing, () -> System.nanoTime() - lastArrival.get() > QUIET.toNanos());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.history.Keyword;
 import io.triadmq.chaos.history.TestBody;
 import io.triadmq.chaos.workload.base.Arrivals;
+import io.triadmq.chaos.workload.base.Drain;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.TriadClientException;
@@ -58,12 +59,9 @@ public final class TopicReader implements Runnable {
         thread.start();
     }
 
-    /** Waits until all acknowledged messages are delivered and a poll is empty, or until the timeout. */
+    /** Waits until all acknowledged messages are delivered and a poll is empty, or until none has arrived for the timeout. */
     public void drain(Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!(quiet && arrivals.isComplete()) && System.nanoTime() - deadline < 0) {
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        Drain.await(timeout, arrivals::missing, () -> quiet);
     }
 
     public void close() {

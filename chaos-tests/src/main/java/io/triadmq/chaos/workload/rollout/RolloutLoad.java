@@ -8,6 +8,7 @@ import io.triadmq.chaos.history.HistoryWriter;
 import io.triadmq.chaos.history.Values;
 import io.triadmq.chaos.nemesis.base.Deployable;
 import io.triadmq.chaos.workload.base.Arrivals;
+import io.triadmq.chaos.workload.base.Drain;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.LoadSpec.ClientKind;
 import io.triadmq.chaos.workload.base.Target;
@@ -263,7 +264,7 @@ final class RolloutLoad implements Workload.Load, Deployable {
         step.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Waits until each consumer group has had no backlog for a moment. The checker reports the messages that never come. */
+    /** Waits until each consumer group has had no backlog for a moment.  */
     private void awaitBacklog(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         for (Arrivals group : arrivals) {
@@ -293,7 +294,7 @@ final class RolloutLoad implements Workload.Load, Deployable {
 
     @Override
     public void readBack(Duration timeout) throws InterruptedException {
-        awaitBacklog(timeout);
+        Drain.await(timeout, () -> arrivals.stream().mapToInt(Arrivals::missing).sum());
     }
 
     @Override

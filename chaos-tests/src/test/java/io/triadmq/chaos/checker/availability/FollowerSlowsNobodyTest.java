@@ -3,6 +3,7 @@ package io.triadmq.chaos.checker.availability;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.chaos.checker.OutsideLoad;
 import io.triadmq.chaos.checker.Panel;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Result.Status;
@@ -19,25 +20,32 @@ final class FollowerSlowsNobodyTest {
 
     @Test
     void sendsThatTakeLongerThroughout_breakIt_thoughNoWaitIsLong() {
-        assertEquals(Status.HELD, judge("disk-slow-follower", 43, 0).status());
-        Result result = judge("disk-slow-follower", 47, 0);
+        assertEquals(Status.HELD, judge("disk-slow-follower", 43).status());
+        Result result = judge("disk-slow-follower", 47);
         assertEquals(Status.BROKEN, result.status());
         assertTrue(result.evidence().get(0).endsWith("from operation 401 to operation 402"), result.toString());
     }
 
     @Test
     void faultOfALeader_isNotJudged() {
-        assertEquals(Status.NOT_JUDGED, judge("disk-slow-leader", 500, 0).status());
+        assertEquals(Status.NOT_JUDGED, judge("disk-slow-leader", 500).status());
     }
 
     @Test
-    void machineThatIsBusyWithSomethingElse_countsForWhatItLeaves() {
-        assertEquals(Status.HELD, judge("pause-follower", 86, 50).status());
-        assertEquals(Status.BROKEN, judge("pause-follower", 94, 50).status());
+    void slowdownThatOutsideLoadExplains_isInconclusive() {
+        Result result = judge("pause-follower", 47);
+
+        assertEquals(Status.INCONCLUSIVE, throughout(7).applyTo(result).status());
+        assertEquals(Status.BROKEN, throughout(2).applyTo(result).status());
     }
 
-    private static Result judge(String fault, long millis, long others) {
-        List<Operation> history = TimedSends.around(fault, USUAL, Duration.ofMillis(millis), others);
+    private static OutsideLoad throughout(int percent) {
+        return new OutsideLoad(
+                List.of(new OutsideLoad.Sample(0, Duration.ofMinutes(1).toNanos(), percent)));
+    }
+
+    private static Result judge(String fault, long millis) {
+        List<Operation> history = TimedSends.around(fault, USUAL, Duration.ofMillis(millis));
         FaultWindows faults = new FaultWindows();
         Panel panel = new Panel(List.of(faults), List.of(new FollowerSlowsNobody(faults, Set.of("enqueue"))));
         history.forEach(panel::see);

@@ -1,12 +1,13 @@
 package io.triadmq.chaos.checker.availability;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.chaos.checker.OutsideLoad;
 import io.triadmq.chaos.checker.Panel;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Result.Status;
 import io.triadmq.chaos.checker.fault.FaultWindows;
-import io.triadmq.chaos.checker.fault.MachineShare;
 import io.triadmq.chaos.checker.fault.Recovers;
 import io.triadmq.chaos.history.MicroOp;
 import io.triadmq.chaos.history.OpType;
@@ -28,12 +29,12 @@ final class ShortWaitsTest {
 
     @Test
     void leaderKilled_mayTakeFiveSeconds_butNotMostly() {
-        fault("kill-leader", 4.9, 0);
-        fault("kill-leader", 0.3, 0);
-        fault("kill-leader", 1.9, 0);
+        fault("kill-leader", 4.9);
+        fault("kill-leader", 0.3);
+        fault("kill-leader", 1.9);
         assertEquals(Status.HELD, judge().status());
-        fault("kill-leader", 2.1, 0);
-        fault("kill-leader", 2.1, 0);
+        fault("kill-leader", 2.1);
+        fault("kill-leader", 2.1);
         Result result = judge();
         assertEquals(1, result.counts().get("mostly too long"), result.toString());
         assertEquals(2100, result.counts().get("kill-leader p50, ms"));
@@ -42,11 +43,11 @@ final class ShortWaitsTest {
 
     @Test
     void eachKindOfFault_hasItsOwnBar() {
-        fault("kill-leader", 5.1, 0);
-        fault("kill-follower", 1.1, 0);
-        fault("isolate-leader", 8.1, 0);
-        fault("pause-leader", 7.9, 0);
-        fault("rolling-restart", 25, 0);
+        fault("kill-leader", 5.1);
+        fault("kill-follower", 1.1);
+        fault("isolate-leader", 8.1);
+        fault("pause-leader", 7.9);
+        fault("rolling-restart", 25);
         Result result = judge();
         assertEquals(3, result.counts().get("too long"), result.toString());
         assertEquals(4, result.judged());
@@ -54,7 +55,7 @@ final class ShortWaitsTest {
 
     @Test
     void waitThatIsTooLong_namesTheOperationsAtItsEnds() {
-        fault("kill-leader", 5.1, 0);
+        fault("kill-leader", 5.1);
         assertEquals(
                 List.of("too long: kill-leader of broker-a-n0 at 21.000 s: a queue waited 5.100 s, from operation 1 to"
                         + " operation 2; the limit is 5 s"),
@@ -65,38 +66,49 @@ final class ShortWaitsTest {
     @Test
     void faultsThatComeTogether_areNotHeldAgainstIt() {
         nemesis("kill", Map.of(FaultWindows.FAULT, "pause-follower", FaultWindows.PHASE, FaultWindows.BEGIN));
-        fault("kill-leader", 15, 0);
+        fault("kill-leader", 15);
         nemesis("kill", Map.of(FaultWindows.FAULT, "pause-follower", FaultWindows.PHASE, FaultWindows.END));
         assertEquals(Status.NOT_JUDGED, judge().status());
     }
 
-    /** If other processes use two thirds of the CPU, a wait of 3 s counts as 1 s. */
     @Test
-    void machineThatIsBusyWithSomethingElse_countsForWhatItLeaves() {
-        fault("kill-leader", 14, 66);
-        assertEquals(Status.HELD, judge().status());
-        fault("kill-leader", 15, 66);
-        assertEquals(Status.BROKEN, judge().status());
+    void median_isInconclusive_onlyIfItWouldHoldWithoutTheWaitsUnderLoad() {
+        List<OutsideLoad.Sample> load = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            fault("kill-leader", 3);
+            load.add(new OutsideLoad.Sample(now - 3 * SECOND, now, 60));
+        }
+
+        assertEquals(
+                Status.BROKEN,
+                new OutsideLoad(load.subList(0, 1)).applyTo(judge()).status());
+        assertEquals(
+                Status.INCONCLUSIVE,
+                new OutsideLoad(load.subList(0, 2)).applyTo(judge()).status());
     }
 
-    /** The longest wait counts for less than the median here, because the machine was busy then. */
     @Test
-    void figures_areTheWaitsThatClientsSaw_whateverTheyCountFor() {
-        fault("kill-leader", 0.2, 0);
-        fault("kill-leader", 0.25, 0);
-        fault("kill-leader", 0.5, 55);
-        Result result = judge();
-        assertEquals(250, result.counts().get("kill-leader p50, ms"));
-        assertEquals(500, result.counts().get("kill-leader max, ms"));
+    void waitOnAQuietMachine_breaksIt_andLeadsTheEvidence_afterManyWaitsUnderLoad() {
+        for (int i = 0; i < 6; i++) {
+            fault("pause-leader", 9);
+        }
+        OutsideLoad load = new OutsideLoad(List.of(new OutsideLoad.Sample(0, now, 60)));
+        fault("pause-leader", 8.5);
+
+        Result result = load.applyTo(judge());
+
+        assertEquals(Status.BROKEN, result.status());
+        assertTrue(result.evidence().get(0).contains("waited 8.500 s"), result.toString());
+        assertTrue(result.evidence().get(1).endsWith(", under an outside load of 60 %"), result.toString());
     }
 
     /** Clients also wait without a fault, for example for the disk. */
     @Test
     void whatClientsWaitWithoutAFault_isNotTheFaults() {
         send(0.9);
-        fault("kill-follower", 1.8, 0);
+        fault("kill-follower", 1.8);
         assertEquals(Status.HELD, judge().status());
-        fault("kill-follower", 2, 0);
+        fault("kill-follower", 2);
         assertEquals(Status.BROKEN, judge().status());
     }
 
@@ -108,15 +120,14 @@ final class ShortWaitsTest {
         return panel.results().get(1);
     }
 
-    /** @param others the percentage of the CPU that other processes used during the fault */
-    private void fault(String name, double waitSeconds, long others) {
+    private void fault(String name, double waitSeconds) {
         now += BETWEEN;
         nemesis(
                 "kill",
                 Map.of(FaultWindows.FAULT, name, FaultWindows.PHASE, FaultWindows.BEGIN, FaultWindows.MINORITY, true));
         send(waitSeconds);
         nemesis("start", Map.of(FaultWindows.FAULT, name, FaultWindows.PHASE, FaultWindows.END));
-        nemesis(Recovers.RECOVERED, Map.of(MachineShare.OTHERS, others));
+        nemesis(Recovers.RECOVERED, Map.of());
     }
 
     private void send(double seconds) {

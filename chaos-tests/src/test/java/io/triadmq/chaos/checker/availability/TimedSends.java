@@ -2,7 +2,6 @@ package io.triadmq.chaos.checker.availability;
 
 import io.triadmq.chaos.checker.StoredRun;
 import io.triadmq.chaos.checker.fault.FaultWindows;
-import io.triadmq.chaos.checker.fault.MachineShare;
 import io.triadmq.chaos.checker.fault.Recovers;
 import io.triadmq.chaos.history.OpType;
 import io.triadmq.chaos.history.Operation;
@@ -20,11 +19,8 @@ public final class TimedSends {
 
     private TimedSends() {}
 
-    /**
-     * Generates equally many sends before and during a fault. {@code others} is the CPU percentage that other processes
-     * use.
-     */
-    public static List<Operation> around(String fault, Duration usual, Duration during, long others) {
+    /** Generates equally many sends before and during a fault. */
+    public static List<Operation> around(String fault, Duration usual, Duration during) {
         TimedSends sends = new TimedSends();
         sends.send(usual);
         sends.nemesis(
@@ -32,7 +28,7 @@ public final class TimedSends {
                 Map.of(FaultWindows.FAULT, fault, FaultWindows.PHASE, FaultWindows.BEGIN, FaultWindows.MINORITY, true));
         sends.send(during);
         sends.nemesis("heal", Map.of(FaultWindows.FAULT, fault, FaultWindows.PHASE, FaultWindows.END));
-        sends.nemesis(Recovers.RECOVERED, Map.of(MachineShare.OTHERS, others));
+        sends.nemesis(Recovers.RECOVERED, Map.of());
         return sends.history;
     }
 

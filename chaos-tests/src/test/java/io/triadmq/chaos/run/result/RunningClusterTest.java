@@ -6,6 +6,7 @@ import io.triadmq.chaos.checker.Result;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +24,7 @@ final class RunningClusterTest {
         try (Histories histories = new Histories(directory)) {
             histories.open(Judgement.CLUSTER).nemesis(note, "why");
         }
-        Result result = new Result(promise, "", found, 1, Map.of(), List.of(), "");
+        Result result = new Result(promise, "", found, 1, Map.of(), List.of(), "", Set.of(), List.of());
         assertEquals(
                 shown,
                 RunningCluster.limit("log", List.of(result), RunLog.of(directory))

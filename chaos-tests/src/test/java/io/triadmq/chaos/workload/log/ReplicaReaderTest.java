@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,12 +51,21 @@ final class ReplicaReaderTest {
 
     @Test
     void responseOfAnotherNode_leavesTheCopyUnknown_andLosesNothing() throws Exception {
+        assertCopyUnknown(new ReplicaReader(new Garbled("n0"), "readers", true));
+    }
+
+    @Test
+    void silentNodeOfTheHarness_leavesTheCopyUnknown_andLosesNothing() throws Exception {
+        assertCopyUnknown(new ReplicaReader(new Garbled(Garbled.SILENT), "readers", false));
+    }
+
+    private void assertCopyUnknown(ReplicaReader copies) throws Exception {
         Path file = directory.resolve("history.edn");
         try (HistoryWriter history = new HistoryWriter(file, System.nanoTime())) {
             ClientProcess producer = history.newProcess();
             producer.invoke("send", MicroOp.send(0, Values.of(0, 0)));
             producer.ok(MicroOp.sent(0, Values.of(0, 0), 0));
-            ReplicaReader copies = new ReplicaReader(new Garbled("n0"), "readers", true);
+
             assertThrows(
                     UnreadableException.class,
                     () -> copies.read(
@@ -77,8 +87,14 @@ final class ReplicaReaderTest {
 
     /** A fake node that returns a truncated record. */
     private record Garbled(String nodeId) implements RpcClient {
+        /** The id of a node that does not answer. */
+        static final String SILENT = "";
+
         @Override
         public CompletableFuture<Command> invoke(String address, Command request, Duration timeout) {
+            if (nodeId.equals(SILENT)) {
+                return CompletableFuture.failedFuture(new TimeoutException());
+            }
             return CompletableFuture.completedFuture(Command.response(request, ResponseCode.SUCCESS, "")
                     .with(PullField.REPLICA, nodeId)
                     .withBody(new byte[] {0, 0, 1, 0, 7}));
