@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.broker.Broker;
 import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.TestNameServer;
 import io.triadmq.client.Credentials;
 import io.triadmq.nameserver.NameServer;
 import io.triadmq.nameserver.NameServerConfig;
@@ -88,7 +89,7 @@ final class SecretRotationIT {
         if (nameServer != null) {
             nameServer.close();
         }
-        NameServerConfig usual = new NameServerConfig(HOST, ports.get(0), 5_000);
+        NameServerConfig usual = new NameServerConfig(HOST, ports.get(0), TestNameServer.NODE_SILENCE_MILLIS);
         nameServer = NameServer.start(new NameServerConfig(
                 HOST,
                 usual.listenPort(),

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.Broker;
 import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.fixture.TestNameServer;
 import io.triadmq.client.Message;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.SendRefusedException;
@@ -114,7 +115,8 @@ final class ClientTlsIT {
         Path file = Files.writeString(Files.createTempFile(directory, "namesrv", ".pem"), certificate);
         ServerTls tls = new ServerTls(
                 ServerTls.Mode.ENFORCING, new TlsFiles(file, null, null, ca), ServerTls.ClientAuth.REQUIRE, true);
-        return NameServer.start(new NameServerConfig("127.0.0.1", 0, 5_000), new TlsSettings(tls, null));
+        return NameServer.start(
+                new NameServerConfig("127.0.0.1", 0, TestNameServer.NODE_SILENCE_MILLIS), new TlsSettings(tls, null));
     }
 
     private static String address(NameServer server) {

@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.triadmq.broker.Broker;
-import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.syntax.PropertiesFile;
-import io.triadmq.broker.store.model.FeatureLevel;
+import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNameServer;
+import io.triadmq.broker.fixture.TestNode;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.Message;
 import io.triadmq.client.RequestFailedException;
@@ -64,24 +65,19 @@ final class SecureRolloutIT {
     Path directory;
 
     private final NameServer[] nameServers = new NameServer[NAME_SERVERS];
-    private final Broker[] brokers = new Broker[BROKERS];
     /** By node name: its security settings so far. */
     private final Map<String, Map<String, String>> applied = new HashMap<>();
 
     private final AtomicInteger acknowledged = new AtomicInteger();
     private volatile boolean sending;
     private CompletableFuture<Void> sender = CompletableFuture.completedFuture(null);
-    /** Those of the NameServers, then the brokers' client ports, then their Raft ports. */
-    private List<Integer> ports;
+    private final List<Integer> nameServerPorts = MonitoredGroup.freePorts(NAME_SERVERS);
+    private TestGroup group;
 
     @AfterEach
     void stop() throws Exception {
         sending = false;
-        for (Broker broker : brokers) {
-            if (broker != null) {
-                broker.kill();
-            }
-        }
+        group.kill();
         for (NameServer nameServer : nameServers) {
             if (nameServer != null) {
                 nameServer.close();
@@ -91,16 +87,14 @@ final class SecureRolloutIT {
 
     @Test
     void threeRoundsOfRestarts_secureThePlainCluster_andNoSendFails() throws Exception {
-        ports = MonitoredGroup.freePorts(NAME_SERVERS + 2 * BROKERS);
+        group = TestGroup.configure(directory, BROKERS, this::brokerSettings);
         for (int i = 0; i < NAME_SERVERS; i++) {
             startNameServer(i);
         }
-        for (int i = 0; i < BROKERS; i++) {
-            startBroker(i);
-        }
+        group.nodes().forEach(SecureRolloutIT::assertNoMistake);
+        group.found();
         awaitGroup();
         try (Admin admin = new Admin(addresses(), TIMEOUT, null, Tls.off())) {
-            WAIT.until(() -> brokers[0].status().featureLevel() == FeatureLevel.KNOWN);
             WAIT.until(() -> !admin.groups().isEmpty());
             admin.putTopic(TopicSpec.of("Orders", 1));
             admin.awaitRoute("Orders", List.of("broker-a"));
@@ -166,8 +160,8 @@ final class SecureRolloutIT {
         }
         for (int i = 0; i < BROKERS; i++) {
             apply(lines, "n" + i);
-            brokers[i].close();
-            startBroker(i);
+            assertNoMistake(group.node(i));
+            group.node(i).restart();
             awaitGroup();
             awaitSends();
         }
@@ -188,7 +182,7 @@ final class SecureRolloutIT {
     }
 
     private String addresses() {
-        return HOST + ":" + ports.get(0) + ";" + HOST + ":" + ports.get(1);
+        return HOST + ":" + nameServerPorts.get(0) + ";" + HOST + ":" + nameServerPorts.get(1);
     }
 
     private void startNameServer(int index) throws IOException {
@@ -199,7 +193,8 @@ final class SecureRolloutIT {
         }
         AccessSettings access = AccessSettings.OPEN.withEnabled(settings.containsKey(AccessSettings.ENABLED_KEY));
         String credentials = settings.get(AccessSettings.CREDENTIALS_KEY);
-        NameServerConfig usual = new NameServerConfig(HOST, ports.get(index), 5_000);
+        NameServerConfig usual =
+                new NameServerConfig(HOST, nameServerPorts.get(index), TestNameServer.NODE_SILENCE_MILLIS);
         nameServers[index] = NameServer.start(
                 new NameServerConfig(
                         HOST,
@@ -213,44 +208,36 @@ final class SecureRolloutIT {
                 TlsSettings.read(tls, "the test", new Properties(), Assertions::fail));
     }
 
-    private void startBroker(int index) throws IOException {
-        List<Integer> raft = ports.subList(NAME_SERVERS + BROKERS, ports.size());
+    private Map<String, String> brokerSettings(int index) {
         Map<String, String> settings = new HashMap<>(settings("n" + index));
-        settings.putAll(Map.of(
-                "bindAddress",
-                HOST,
-                "listenPort",
-                ports.get(NAME_SERVERS + index).toString(),
-                "vipChannelEnable",
-                "false",
-                "dLegerSelfId",
-                "n" + index,
-                "dLegerPeers",
-                "n0-%1$s:%2$d;n1-%1$s:%3$d;n2-%1$s:%4$d".formatted(HOST, raft.get(0), raft.get(1), raft.get(2)),
-                "namesrvAddr",
-                addresses(),
-                "mappedFileSizeCommitLog",
-                "1048576"));
-        BrokerConfig config = BrokerConfig.of(settings, directory.resolve("n" + index));
-        assertEquals(List.of(), config.mistakes());
-        brokers[index] = Broker.start(config, cause -> {});
+        settings.put("brokerName", "broker-a");
+        settings.put("namesrvAddr", addresses());
+        return settings;
+    }
+
+    private static void assertNoMistake(TestNode node) {
+        assertEquals(List.of(), node.config().mistakes());
     }
 
     /** As {@code triad node safe-to-stop} would: every node follows one leader and has what was committed. */
     private void awaitGroup() throws Exception {
         WAIT.until(() -> {
-            List<NodeStatus> statuses =
-                    List.of(brokers).stream().map(Broker::status).toList();
+            List<NodeStatus> statuses = group.nodes().stream()
+                    .map(TestNode::broker)
+                    .map(Broker::status)
+                    .toList();
             return statuses.stream().anyMatch(NodeStatus::serving)
                     && statuses.stream()
                             .allMatch(status -> status.term() == statuses.get(0).term() && status.leaderId() != null);
         });
-        long committed = List.of(brokers).stream()
+        long committed = group.nodes().stream()
+                .map(TestNode::broker)
                 .mapToLong(each -> each.status().committedIndex())
                 .max()
                 .orElseThrow();
-        WAIT.until(
-                () -> List.of(brokers).stream().allMatch(each -> each.status().appliedIndex() >= committed));
+        WAIT.until(() -> group.nodes().stream()
+                .map(TestNode::broker)
+                .allMatch(each -> each.status().appliedIndex() >= committed));
     }
 
     private void awaitSends() throws Exception {
