@@ -12,7 +12,7 @@
 
     <artifactId>triadmq-test-support</artifactId>
     <name>TriadMQ :: test support</name>
-    <description>Waits, ports and a TCP relay for the tests of all modules.</description>
+    <description>Waits, ports, a TCP relay and a file system with faults, for the tests of all modules.</description>
 
     <properties>
         <maven.deploy.skip>true</maven.deploy.skip>

@@ -2,9 +2,9 @@ package io.triadmq.broker.durability;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.triadmq.broker.testing.disk.ForgetfulDisk;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.consume.internal.offset.LocalOffsets;
+import io.triadmq.testing.disk.ForgetfulDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.testing.TempDirectory;
-import io.triadmq.broker.testing.disk.ForgetfulDisk;
 import io.triadmq.raftlog.CommitLog;
 import io.triadmq.raftlog.CommitLogConfig;
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
 import io.triadmq.raftlog.Roster;
 import io.triadmq.raftlog.TermGap;
+import io.triadmq.testing.disk.ForgetfulDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

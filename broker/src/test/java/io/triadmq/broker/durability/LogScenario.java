@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.testing.disk.ForgetfulDisk;
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
 import io.triadmq.raftlog.SegmentInfo;
 import io.triadmq.raftlog.jraft.base.DirectoryTrees;
@@ -13,6 +12,7 @@ import io.triadmq.raftlog.segment.LogRecord;
 import io.triadmq.raftlog.segment.SegmentedLog;
 import io.triadmq.raftlog.segment.SegmentedLogConfig;
 import io.triadmq.raftlog.segment.file.SegmentNames;
+import io.triadmq.testing.disk.ForgetfulDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.triadmq.broker.durability;
 
 import io.triadmq.broker.testing.TempDirectory;
-import io.triadmq.broker.testing.disk.ForgetfulDisk;
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
 import io.triadmq.raftlog.segment.file.SegmentNames;
+import io.triadmq.testing.disk.ForgetfulDisk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;

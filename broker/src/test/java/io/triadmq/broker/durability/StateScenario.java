@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.Table;
-import io.triadmq.broker.testing.disk.ForgetfulDisk;
+import io.triadmq.testing.disk.ForgetfulDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

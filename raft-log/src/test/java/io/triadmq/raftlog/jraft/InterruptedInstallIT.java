@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.raftlog.SegmentInfo;
-import io.triadmq.raftlog.disk.FaultyDisk;
-import io.triadmq.raftlog.disk.FaultyDisk.Operation;
 import io.triadmq.raftlog.jraft.base.DirectoryTrees;
+import io.triadmq.testing.disk.FaultyDisk;
+import io.triadmq.testing.disk.FaultyDisk.Operation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

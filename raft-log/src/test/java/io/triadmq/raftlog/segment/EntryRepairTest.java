@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
-import io.triadmq.raftlog.disk.FaultyDisk;
 import io.triadmq.raftlog.segment.file.SegmentNames;
+import io.triadmq.testing.disk.FaultyDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
-import io.triadmq.raftlog.disk.FaultyDisk;
 import io.triadmq.raftlog.segment.file.SegmentNames;
+import io.triadmq.testing.disk.FaultyDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;

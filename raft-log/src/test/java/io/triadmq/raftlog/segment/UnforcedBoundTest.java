@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
-import io.triadmq.raftlog.disk.FaultyDisk;
-import io.triadmq.raftlog.disk.FaultyDisk.Operation;
 import io.triadmq.raftlog.segment.file.SegmentNames;
+import io.triadmq.testing.disk.FaultyDisk;
+import io.triadmq.testing.disk.FaultyDisk.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,11 +2,11 @@ package io.triadmq.raftlog.jraft.consensus;
 
 import io.triadmq.raftlog.CommitLogConfig;
 import io.triadmq.raftlog.CommitLogConfig.Peer;
-import io.triadmq.raftlog.disk.FaultyDisk;
 import io.triadmq.raftlog.jraft.JRaftCommitLog;
 import io.triadmq.raftlog.jraft.base.DirectoryTrees;
 import io.triadmq.testing.TcpRelay;
 import io.triadmq.testing.TestPorts;
+import io.triadmq.testing.disk.FaultyDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

@@ -1,6 +1,6 @@
-package io.triadmq.broker.testing.disk;
+package io.triadmq.testing.disk;
 
-import io.triadmq.broker.testing.disk.UnsyncedNames.Name;
+import io.triadmq.testing.disk.UnsyncedNames.Name;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -58,7 +58,8 @@ final class InodeTree implements Closeable {
             throw new IllegalArgumentException(path + " is not on the disk " + root);
         }
         return new Name(
-                (Inode.Directory) get(path.getParent()), path.getFileName().toString());
+                (Inode.Directory) get(Objects.requireNonNull(path.getParent())),
+                path.getFileName().toString());
     }
 
     private @Nullable Inode refresh(Name name, Path path) throws IOException {

@@ -1,5 +1,7 @@
-package io.triadmq.broker.testing.disk;
+package io.triadmq.testing.disk;
 
+import io.triadmq.testing.disk.DiskModel.Call;
+import io.triadmq.testing.disk.DiskModel.OpenFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -7,28 +9,19 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
-import java.nio.file.Path;
+import java.util.Arrays;
 
-/** An open file or directory of a {@link ForgetfulDisk}. It refuses the calls whose writes the disk would not see. */
+/** An open file or directory of a {@link DiskMount}. It refuses the calls whose writes the {@link DiskModel} would not see. */
 final class DiskChannel extends FileChannel {
-    private final ForgetfulDisk disk;
-    private final DiskMount mount;
-    private final Path path;
-    private final Inode inode;
     private final FileChannel real;
+    private final OpenFile file;
     private final boolean syncsWrites;
 
-    DiskChannel(ForgetfulDisk disk, DiskMount mount, Path path, Inode inode, FileChannel real, boolean syncsWrites) {
-        this.disk = disk;
-        this.mount = mount;
-        this.path = path;
-        this.inode = inode;
+    /** @param syncsWrites whether an fsync follows each write */
+    DiskChannel(FileChannel real, OpenFile file, boolean syncsWrites) {
         this.real = real;
+        this.file = file;
         this.syncsWrites = syncsWrites;
-    }
-
-    private interface Call<T> {
-        T run() throws IOException;
     }
 
     /** An interrupt closes the real channel, and the caller must then find this one closed too. */
@@ -42,35 +35,38 @@ final class DiskChannel extends FileChannel {
         }
     }
 
-    private int writeAt(long offset, Call<Integer> write) throws IOException {
-        FileInode file = (FileInode) inode;
-        int written = disk.change(mount, "write", path, tree -> {
-            file.beforeChange();
-            int count = call(write);
-            file.wrote(offset, count);
-            return count;
-        });
+    private long writeAt(long offset, long count, Call<Long> write) throws IOException {
+        long written = file.write(offset, count, () -> call(write));
         if (syncsWrites) {
             force(true);
         }
         return written;
     }
 
+    private <T> T readAt(long offset, long count, Call<T> read) throws IOException {
+        file.beforeRead(offset, count);
+        return call(read);
+    }
+
+    private static long remaining(ByteBuffer[] buffers, int first, int count) {
+        return Arrays.stream(buffers, first, first + count)
+                .mapToLong(ByteBuffer::remaining)
+                .sum();
+    }
+
     @Override
     public FileChannel truncate(long size) throws IOException {
-        FileInode file = (FileInode) inode;
-        return disk.change(mount, "truncate", path, tree -> {
-            file.beforeChange();
-            call(() -> real.truncate(size));
-            file.resized();
-            return this;
-        });
+        file.truncate(size, () -> call(() -> real.truncate(size)));
+        return this;
     }
 
     @Override
     public void force(boolean metadata) throws IOException {
         size(); // Fails on a closed channel or an interrupted thread, as a real fsync does.
-        disk.fsync(mount, path, inode);
+        file.fsync(() -> call(() -> {
+            real.force(metadata);
+            return real;
+        }));
     }
 
     @Override
@@ -91,32 +87,32 @@ final class DiskChannel extends FileChannel {
 
     @Override
     public int write(ByteBuffer source) throws IOException {
-        return writeAt(position(), () -> real.write(source));
+        return (int) writeAt(position(), source.remaining(), () -> (long) real.write(source));
     }
 
     @Override
     public int write(ByteBuffer source, long offset) throws IOException {
-        return writeAt(offset, () -> real.write(source, offset));
+        return (int) writeAt(offset, source.remaining(), () -> (long) real.write(source, offset));
     }
 
     @Override
     public long write(ByteBuffer[] sources, int first, int count) throws IOException {
-        return writeAt(position(), () -> Math.toIntExact(real.write(sources, first, count)));
+        return writeAt(position(), remaining(sources, first, count), () -> real.write(sources, first, count));
     }
 
     @Override
     public int read(ByteBuffer target) throws IOException {
-        return call(() -> real.read(target));
+        return readAt(position(), target.remaining(), () -> real.read(target));
     }
 
     @Override
     public int read(ByteBuffer target, long offset) throws IOException {
-        return call(() -> real.read(target, offset));
+        return readAt(offset, target.remaining(), () -> real.read(target, offset));
     }
 
     @Override
     public long read(ByteBuffer[] targets, int first, int count) throws IOException {
-        return call(() -> real.read(targets, first, count));
+        return readAt(position(), remaining(targets, first, count), () -> real.read(targets, first, count));
     }
 
     @Override
@@ -136,7 +132,7 @@ final class DiskChannel extends FileChannel {
 
     @Override
     public long transferTo(long offset, long count, WritableByteChannel target) throws IOException {
-        return call(() -> real.transferTo(offset, count, target));
+        return readAt(offset, count, () -> real.transferTo(offset, count, target));
     }
 
     @Override

@@ -1,6 +1,6 @@
-package io.triadmq.broker.testing.disk;
+package io.triadmq.testing.disk;
 
-import static io.triadmq.broker.testing.disk.ForgetfulDisk.real;
+import static io.triadmq.testing.disk.DiskMount.real;
 
 import java.io.IOException;
 import java.net.URI;
@@ -23,59 +23,27 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.spi.FileSystemProvider;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.StreamSupport;
 
-/** Runs the calls of {@link Files} on the real files, and reports each change to a {@link ForgetfulDisk}. */
+/** Runs the calls of {@link Files} on the real files, and passes each change through a {@link DiskModel}. */
 final class DiskProvider extends FileSystemProvider {
     private final FileSystemProvider below = FileSystems.getDefault().provider();
-    private final ForgetfulDisk disk;
+    private final DiskModel model;
     private final DiskMount mount;
-    /** Guarded by the disk. */
-    private final List<FileChannel> channels = new ArrayList<>();
 
-    DiskProvider(ForgetfulDisk disk, DiskMount mount) {
-        this.disk = disk;
+    DiskProvider(DiskModel model, DiskMount mount) {
+        this.model = model;
         this.mount = mount;
-    }
-
-    /** Releases the files and locks of a process that has ended. */
-    void closeChannels() throws IOException {
-        for (FileChannel channel : channels) {
-            channel.close();
-        }
     }
 
     @Override
     public FileChannel newFileChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
             throws IOException {
-        Path file = real(path);
-        if (!disk.holds(file)) {
-            return below.newFileChannel(file, options, attributes);
-        }
-        boolean truncates = options.contains(StandardOpenOption.TRUNCATE_EXISTING);
-        Set<OpenOption> buffered = new HashSet<>(options);
-        boolean syncsWrites = buffered.removeAll(Set.of(StandardOpenOption.SYNC, StandardOpenOption.DSYNC));
-        ForgetfulDisk.Operation<FileChannel> open = tree -> {
-            Inode existing = tree.find(file);
-            if (truncates && existing instanceof FileInode content) {
-                content.beforeChange();
-            }
-            FileChannel channel = below.newFileChannel(file, buffered, attributes);
-            channels.removeIf(earlier -> !earlier.isOpen());
-            channels.add(channel);
-            Inode inode = existing == null ? tree.created(file) : existing;
-            if ((truncates || existing == null) && inode instanceof FileInode content) {
-                content.resized();
-            }
-            return new DiskChannel(disk, mount, file, inode, channel, syncsWrites);
-        };
-        return truncates || !Files.exists(file) ? disk.change(mount, "create", file, open) : disk.access(mount, open);
+        return model.open(real(path), options, attributes);
     }
 
     @Override
@@ -83,22 +51,17 @@ final class DiskProvider extends FileSystemProvider {
         if (Files.exists(path)) {
             throw new FileAlreadyExistsException(path.toString());
         }
-        disk.change(mount, "mkdir", path, tree -> tree.created(Files.createDirectory(real(path), attributes)));
+        model.create("mkdir", real(path), () -> below.createDirectory(real(path), attributes));
     }
 
     @Override
     public void createLink(Path link, Path existing) throws IOException {
-        disk.change(mount, "link", link, tree -> tree.created(Files.createLink(real(link), real(existing))));
+        model.create("link", real(link), () -> below.createLink(real(link), real(existing)));
     }
 
     @Override
     public void delete(Path path) throws IOException {
-        disk.change(mount, "delete", path, tree -> {
-            Inode inode = tree.get(real(path));
-            below.delete(real(path));
-            tree.deleted(inode, real(path));
-            return inode;
-        });
+        model.delete(real(path), () -> below.delete(real(path)));
     }
 
     @Override
@@ -106,13 +69,7 @@ final class DiskProvider extends FileSystemProvider {
         if (!List.of(options).contains(StandardCopyOption.ATOMIC_MOVE)) {
             deleteIfReplaced(target, options);
         }
-        disk.change(mount, "rename " + source.getFileName() + " to", target, tree -> {
-            Inode inode = tree.get(real(source));
-            tree.find(real(target)); // The replaced file comes back if the rename is lost.
-            below.move(real(source), real(target), options);
-            tree.moved(inode, real(source), real(target));
-            return inode;
-        });
+        model.rename(real(source), real(target), () -> below.move(real(source), real(target), options));
     }
 
     @Override
@@ -196,7 +153,7 @@ final class DiskProvider extends FileSystemProvider {
 
     @Override
     public String getScheme() {
-        return "forgetful";
+        return "test-disk";
     }
 
     @Override

@@ -1,6 +1,5 @@
-package io.triadmq.broker.testing.disk;
+package io.triadmq.testing.disk;
 
-import io.triadmq.broker.testing.TempDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,11 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ public final class ForgetfulDisk implements Closeable {
     private final Deque<String> trace = new ArrayDeque<>();
     private InodeTree tree;
     private InodeTree.@Nullable Image image;
-    private volatile DiskMount mount = new DiskMount(this);
+    private volatile DiskProcess process = new DiskProcess(this);
     private volatile boolean on = true;
     private volatile Runnable beforeOperation = () -> {};
     private volatile Runnable duringFsync = () -> {};
@@ -57,12 +58,12 @@ public final class ForgetfulDisk implements Closeable {
     }
 
     public Path root() {
-        return mount.wrap(realRoot);
+        return process.wrap(realRoot);
     }
 
     /** The same file past the disk, for a test that corrupts or deletes it. Such a change is durable at once. */
     public static Path real(Path path) {
-        return Path.of(path.toString()).toAbsolutePath().normalize();
+        return DiskMount.real(path);
     }
 
     public boolean isOn() {
@@ -105,10 +106,10 @@ public final class ForgetfulDisk implements Closeable {
 
     /** RocksDB must be closed. */
     public synchronized void restart() throws IOException {
-        mount.close();
+        process.close();
         if (image != null) {
             tree.close();
-            TempDirectory.deleteAll(realRoot);
+            deleteTree(realRoot);
             for (Path directory : image.directories()) {
                 Files.createDirectory(directory);
             }
@@ -118,7 +119,7 @@ public final class ForgetfulDisk implements Closeable {
             image = null;
             tree = boot();
         }
-        mount = new DiskMount(this);
+        process = new DiskProcess(this);
         on = true;
     }
 
@@ -129,9 +130,17 @@ public final class ForgetfulDisk implements Closeable {
         restart();
     }
 
-    /** A path that a process makes from text, such as a setting. */
+    private static void deleteTree(Path root) throws IOException {
+        try (Stream<Path> paths = Files.walk(root)) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    /** A path made from text, such as a setting, belongs to the current process. So a test can restart a broker from its old settings. */
     Path parse(Path path) {
-        return path.endsWith("kernel/random/boot_id") ? bootIdFile : mount.wrap(path);
+        return path.endsWith("kernel/random/boot_id") ? bootIdFile : process.wrap(path);
     }
 
     boolean holds(Path path) {
@@ -139,7 +148,7 @@ public final class ForgetfulDisk implements Closeable {
     }
 
     /** Runs an operation at which the power can fail. */
-    <T> T change(DiskMount caller, String verb, Path path, Operation<T> operation) throws IOException {
+    <T> T change(DiskProcess caller, String verb, Path path, Operation<T> operation) throws IOException {
         beforeOperation.run();
         return access(caller, inodes -> {
             T result = operation.run(inodes);
@@ -148,14 +157,14 @@ public final class ForgetfulDisk implements Closeable {
         });
     }
 
-    synchronized <T> T access(DiskMount caller, Operation<T> operation) throws IOException {
-        if (!on || !caller.equals(mount)) {
+    synchronized <T> T access(DiskProcess caller, Operation<T> operation) throws IOException {
+        if (!on || !caller.equals(process)) {
             throw new IOException("the test has ended this process");
         }
         return operation.run(tree);
     }
 
-    void fsync(DiskMount caller, Path path, Inode inode) throws IOException {
+    void fsync(DiskProcess caller, Path path, Inode inode) throws IOException {
         Runnable end = access(caller, inodes -> inodes.beginFsync(inode));
         duringFsync.run();
         change(caller, "fsync", path, inodes -> {
@@ -181,7 +190,7 @@ public final class ForgetfulDisk implements Closeable {
     @Override
     public synchronized void close() throws IOException {
         on = false;
-        mount.close();
+        process.close();
         tree.close();
     }
 }

@@ -1,33 +1,37 @@
-package io.triadmq.broker.testing.disk;
+package io.triadmq.testing.disk;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.triadmq.broker.testing.TempDirectory;
-import io.triadmq.raftlog.segment.file.Directories;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Lists every state that the disk can leave. One too few would hide bugs, and one too many would report false ones. */
 final class ForgetfulDiskTest {
     private static final int SECTOR = 512;
+
+    @TempDir
+    private Path temporary;
 
     private interface Work {
         void run(ForgetfulDisk disk, Path directory) throws IOException;
     }
 
     /** Starts from one durable file "a" with the sectors "0" and "0". Shows each sector by its first byte. */
-    private static Set<String> outcomesOf(Work work) throws IOException {
+    private Set<String> outcomesOf(Work work) throws IOException {
         Set<String> outcomes = new TreeSet<>();
-        try (TempDirectory temporary = TempDirectory.inMemory();
-                ForgetfulDisk disk = new ForgetfulDisk(temporary.path(), 1)) {
+        try (ForgetfulDisk disk = new ForgetfulDisk(temporary, 1)) {
             for (int cut = 0; cut < 80; cut++) {
                 disk.wipe();
                 Files.writeString(ForgetfulDisk.real(disk.root()).resolve("a"), "0".repeat(2 * SECTOR));
@@ -42,7 +46,7 @@ final class ForgetfulDiskTest {
 
     private static String describe(Path directory) throws IOException {
         StringBuilder text = new StringBuilder();
-        for (String name : Directories.names(directory)) {
+        for (String name : names(directory)) {
             text.append(' ').append(name).append('=');
             byte[] bytes = Files.readAllBytes(directory.resolve(name));
             for (int at = 0; at < bytes.length; at += SECTOR) {
@@ -50,6 +54,18 @@ final class ForgetfulDiskTest {
             }
         }
         return text.toString().strip();
+    }
+
+    private static List<String> names(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    private static void fsync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
     }
 
     private static void write(Path file, String text, int sectors) {
@@ -67,7 +83,7 @@ final class ForgetfulDiskTest {
         assertEquals(Set.of("a=11", "a=21"), outcomesOf((disk, root) -> {
             write(root.resolve("a"), "1", 2);
             disk.duringFsync(() -> write(root.resolve("a"), "2", 1));
-            Directories.force(root.resolve("a"));
+            fsync(root.resolve("a"));
         }));
     }
 
@@ -75,7 +91,7 @@ final class ForgetfulDiskTest {
     void fsyncOfAFile_doesNotCoverItsName() throws IOException {
         assertEquals(Set.of("a=00", "a=00 b=1", "a=1"), outcomesOf((disk, root) -> {
             write(root.resolve("b"), "1", 1);
-            Directories.force(root.resolve("b"));
+            fsync(root.resolve("b"));
             Files.move(root.resolve("b"), root.resolve("a"), StandardCopyOption.ATOMIC_MOVE);
         }));
     }
@@ -85,7 +101,7 @@ final class ForgetfulDiskTest {
         assertEquals(Set.of("b=", "b=_", "b=1"), outcomesOf((disk, root) -> {
             write(root.resolve("b"), "1", 1);
             Files.delete(root.resolve("a"));
-            Directories.force(root);
+            fsync(root);
         }));
     }
 

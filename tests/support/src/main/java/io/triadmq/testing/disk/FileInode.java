@@ -1,4 +1,4 @@
-package io.triadmq.broker.testing.disk;
+package io.triadmq.testing.disk;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,6 +1,5 @@
-package io.triadmq.broker.testing.disk;
+package io.triadmq.testing.disk;
 
-import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -16,15 +15,23 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** One process's view of a {@link ForgetfulDisk}. Its paths print as the real ones, so native code finds the same files. */
+/**
+ * The default file system, with a {@link DiskModel} between the caller and the files. Its paths print as the real ones, so native code
+ * finds the same files.
+ */
 final class DiskMount extends FileSystem {
     private final FileSystem below = FileSystems.getDefault();
-    private final ForgetfulDisk disk;
+    private final DiskModel model;
     private final DiskProvider provider;
 
-    DiskMount(ForgetfulDisk disk) {
-        this.disk = disk;
-        this.provider = new DiskProvider(disk, this);
+    DiskMount(DiskModel model) {
+        this.model = model;
+        this.provider = new DiskProvider(model, this);
+    }
+
+    /** The same file on the default file system. */
+    static Path real(Path path) {
+        return Path.of(path.toString()).toAbsolutePath().normalize();
     }
 
     Path wrap(Path real) {
@@ -48,7 +55,7 @@ final class DiskMount extends FileSystem {
 
     @Override
     public Path getPath(String first, String... more) {
-        return disk.parse(below.getPath(first, more));
+        return model.parse(below.getPath(first, more));
     }
 
     @Override
@@ -57,8 +64,8 @@ final class DiskMount extends FileSystem {
     }
 
     @Override
-    public void close() throws IOException {
-        provider.closeChannels();
+    public void close() {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.triadmq.broker.testing.disk;
+package io.triadmq.testing.disk;
 
 import java.util.Map;
 import java.util.TreeMap;
