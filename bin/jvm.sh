@@ -269,7 +269,7 @@ jvm_options() { # heap MiB
 
 # Options that depend on the Java version or the machine, for servers and tools alike.
 java_options() {
-    # Netty and RocksDB load native libraries and use Unsafe; newer JVMs want this said, or print warnings.
+    # Netty and RocksDB load native libraries, and the store needs Unsafe. Without these options, newer JVMs warn or refuse.
     [ "$JAVA_MAJOR" -ge 22 ] && printf '%s\n' --enable-native-access=ALL-UNNAMED
     [ "$JAVA_MAJOR" -ge 23 ] && printf '%s\n' --sun-misc-unsafe-memory-access=allow
     [ "$JAVA_MAJOR" -ge 25 ] && printf '%s\n' -XX:+UseCompactObjectHeaders

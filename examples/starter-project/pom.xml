@@ -73,4 +73,17 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- The testkit's broker needs sun.misc.Unsafe, which newer JDKs warn of or deny. Older ones do not know the option. -->
+        <profile>
+            <id>allow-unsafe</id>
+            <activation>
+                <jdk>[23,)</jdk>
+            </activation>
+            <properties>
+                <argLine>--sun-misc-unsafe-memory-access=allow</argLine>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -18,8 +18,10 @@
         <maven.deploy.skip>true</maven.deploy.skip>
     </properties>
 
-    <!-- Only Waiter and PropertySeed need them. The parent POM gives them to the tests of every module. -->
     <dependencies>
+        <!-- Only JvmWithoutUnsafe needs it. JRaft brings it to the modules that use that class. -->
+        <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>provided</scope></dependency>
+        <!-- Only Waiter and PropertySeed need them. The parent POM gives them to the tests of every module. -->
         <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>provided</scope></dependency>
     </dependencies>

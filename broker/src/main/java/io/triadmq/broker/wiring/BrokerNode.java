@@ -53,6 +53,7 @@ import io.triadmq.raftlog.LogStatus;
 import io.triadmq.raftlog.PeerSecurity;
 import io.triadmq.raftlog.jraft.JRaftCommitLog;
 import io.triadmq.raftlog.jraft.admission.DiscardedLog;
+import io.triadmq.raftlog.jvm.UnsafeAccess;
 import io.triadmq.raftlog.segment.StoppedLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -134,6 +135,7 @@ public final class BrokerNode implements AutoCloseable {
         if (!DevelopmentMode.isOn(config)) {
             StorePlatform.requireDurable();
         }
+        UnsafeAccess.require();
         StorePlatform.require();
         HeapBudget.require(config);
         ClusterKeyFile.read(config.access().keyFile()); // fails before a port or the store is opened

@@ -44,6 +44,7 @@ import io.triadmq.ops.cluster.ClusterException;
 import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.attribute.TopicAttributes;
+import io.triadmq.raftlog.jvm.UnsafeUnavailableException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
@@ -255,7 +256,9 @@ public final class Triad {
             printError(err, known.getMessage());
             return known.exitCode();
         }
-        if (failure instanceof ClusterException || failure instanceof TriadClientException) {
+        if (failure instanceof ClusterException
+                || failure instanceof TriadClientException
+                || failure instanceof UnsafeUnavailableException) {
             printError(err, failure.getMessage());
             return ExitCode.FAILED;
         }

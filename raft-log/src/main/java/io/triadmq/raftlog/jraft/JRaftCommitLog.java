@@ -35,6 +35,7 @@ import io.triadmq.raftlog.jraft.snapshot.RaftPrefix;
 import io.triadmq.raftlog.jraft.snapshot.Snapshotter;
 import io.triadmq.raftlog.jraft.storage.SegmentTimes;
 import io.triadmq.raftlog.jraft.transport.Frame;
+import io.triadmq.raftlog.jvm.UnsafeAccess;
 import io.triadmq.raftlog.segment.SegmentedLog;
 import io.triadmq.raftlog.segment.StoppedLog;
 import java.io.IOException;
@@ -93,6 +94,7 @@ public final class JRaftCommitLog<R> implements CommitLog<R> {
      * @throws StateBehindLogException the log no longer reaches back to the state; nothing was changed
      * @throws LostEntryException the log is corrupt beyond repair, as an earlier process has found; nothing was changed
      * @throws io.triadmq.raftlog.segment.DamageException committed data is corrupt; nothing was changed
+     * @throws IllegalStateException the JVM denies {@code sun.misc.Unsafe}; nothing was changed
      * @throws IOException the directory or the port cannot be used
      */
     public static <R> JRaftCommitLog<R> start(CommitLogConfig config, StateMachine<R> machine) throws IOException {
@@ -104,6 +106,7 @@ public final class JRaftCommitLog<R> implements CommitLog<R> {
      */
     public static <R> JRaftCommitLog<R> start(CommitLogConfig config, StateMachine<R> machine, Lineage.Rule rule)
             throws IOException {
+        UnsafeAccess.require();
         JRaftDefaults.install();
         return new JRaftCommitLog<>(Replica.start(config, machine, rule), machine);
     }
@@ -139,6 +142,7 @@ public final class JRaftCommitLog<R> implements CommitLog<R> {
      * @throws IOException there is no log, it is corrupt, or its node runs
      */
     public static StoredReplica inspect(CommitLogConfig config) throws IOException {
+        UnsafeAccess.require();
         JRaftDefaults.install();
         return StoppedReplica.inspect(config);
     }
@@ -163,6 +167,7 @@ public final class JRaftCommitLog<R> implements CommitLog<R> {
     public static void forceRoster(
             CommitLogConfig config, Roster roster, long generation, @Nullable UnaryOperator<byte[]> nextPayload)
             throws IOException {
+        UnsafeAccess.require();
         JRaftDefaults.install();
         StoppedReplica.force(config, roster, generation, nextPayload);
     }

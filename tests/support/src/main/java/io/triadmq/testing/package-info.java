@@ -1,4 +1,4 @@
-/** Waits, ports and a TCP relay, which the tests of all modules share. */
+/** Waits, ports, a TCP relay and other tools, which the tests of all modules share. */
 @NullMarked
 package io.triadmq.testing;
 

@@ -16,6 +16,7 @@ import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.console.Console;
 import io.triadmq.ops.console.ConsoleConfig;
 import io.triadmq.ops.text.Texts;
+import io.triadmq.raftlog.jvm.UnsafeAccess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -93,6 +94,7 @@ public final class DevCommand implements Callable<Integer> {
         if (grpcPort != null && (grpcPort < 0 || grpcPort > MAX_PORT)) {
             throw new CommandFailure(ExitCode.USAGE, "--grpc-port is 0 to " + MAX_PORT + ", got " + grpcPort);
         }
+        UnsafeAccess.require();
         Runtime.getRuntime().addShutdownHook(new Thread(this::stopGracefully, "dev-end"));
         long silenceMillis = NameServerConfig.defaults().nodeSilenceMillis();
         try (NameServer nameServer = NameServer.start(new NameServerConfig(HOST, port, silenceMillis))) {

@@ -18,6 +18,7 @@ import io.triadmq.ops.members.Survivors.Survivor;
 import io.triadmq.protocol.identity.GroupIdentity;
 import io.triadmq.protocol.transport.RpcClient;
 import io.triadmq.raftlog.StoredReplica;
+import io.triadmq.raftlog.jvm.UnsafeAccess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -122,6 +123,7 @@ final class NodeRecoverCommand implements Callable<Integer> {
         if (group != null && !group.equals(name)) {
             throw new CommandFailure(ExitCode.USAGE, configFile + " is a file of " + name + ", not of " + group);
         }
+        UnsafeAccess.require();
         StoppedNode node = new StoppedNode(config);
         StoreSalvage salvage;
         StoredReplica stored;

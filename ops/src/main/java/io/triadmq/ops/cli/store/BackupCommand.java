@@ -27,6 +27,7 @@ import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.transport.RpcClient;
+import io.triadmq.raftlog.jvm.UnsafeAccess;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -165,6 +166,7 @@ public final class BackupCommand {
                     String time)
             throws InterruptedException {
         if (scratch != null) {
+            UnsafeAccess.require();
             Source source = source(directory, point, time);
             Listing listing = new Listing("group", "point", "time", "logIndex", "messages");
             for (Rehearsal each : run(directory, progress -> BackupRestorer.rehearse(source, scratch, progress))) {
@@ -257,6 +259,7 @@ public final class BackupCommand {
         if (configFiles == null && !ifNew) {
             throw new CommandFailure(ExitCode.USAGE, "give the new nodes' configuration files with -c");
         }
+        UnsafeAccess.require();
         Source source = source(directory, point, time);
         List<BrokerConfig> given =
                 configFiles == null ? List.of(BrokerLaunch.of(null).load()) : nodes(configFiles);

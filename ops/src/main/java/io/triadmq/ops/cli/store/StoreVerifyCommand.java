@@ -16,6 +16,7 @@ import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cli.output.WaitProgress;
+import io.triadmq.raftlog.jvm.UnsafeAccess;
 import io.triadmq.raftlog.segment.DamageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -113,6 +114,7 @@ final class StoreVerifyCommand implements Callable<Integer> {
         if (from < 0 || count < 1) {
             throw new CommandFailure(ExitCode.USAGE, "--from must be 0 or more, and --count 1 or more");
         }
+        UnsafeAccess.require();
         try (StoreInspection store =
                 StoreInspection.open(place.store().logDirectory(), place.store().stateDirectory())) {
             int damaged = queue == null ? checkAll(store) : show(store, queue);

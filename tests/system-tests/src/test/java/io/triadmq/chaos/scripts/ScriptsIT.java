@@ -262,6 +262,15 @@ final class ScriptsIT {
     }
 
     @Test
+    void programsThatOpenAStore_mayUseUnsafe_fromTheFirstJavaThatKnowsTheOption() throws Exception {
+        String option = "--sun-misc-unsafe-memory-access=allow";
+        for (String script : List.of("mqbroker", "triad")) {
+            assertTrue(arguments(script, "23", Map.of()).contains(option), script);
+            assertFalse(arguments(script, "22", Map.of()).contains(option), script);
+        }
+    }
+
+    @Test
     void servers_keepNoLargeBuffersPerThread() throws Exception {
         for (String script : List.of("mqbroker", "mqnamesrv")) {
             assertTrue(arguments(script, "17.0.1", Map.of()).contains("-Djdk.nio.maxCachedBufferSize=262144"), script);
