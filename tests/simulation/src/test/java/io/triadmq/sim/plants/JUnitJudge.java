@@ -16,7 +16,6 @@ final class JUnitJudge implements BugJudge {
     private static final String SUFFIX = ".judge";
     private static final Pattern FAILURE = Pattern.compile("(?m)^" + JUnitMain.FAILED + "(.*)\n(.{0,200})");
 
-    private final Path root;
     private final String name;
     private final Path module;
     private final List<String> tests;
@@ -35,7 +34,6 @@ final class JUnitJudge implements BugJudge {
             throw new IllegalArgumentException(
                     name + ": expected one line \"module DIRECTORY\", and at least one line \"test CLASS\"");
         }
-        this.root = root;
         this.name = name;
         this.module = root.resolve(modules.get(0));
         this.options = Directives.options(text);
@@ -101,8 +99,6 @@ final class JUnitJudge implements BugJudge {
             throws IOException, InterruptedException {
         List<Path> classes = new ArrayList<>(bugClasses);
         classes.add(module.resolve("target/test-classes"));
-        // The test disks live there.
-        classes.add(root.resolve("raft-log/target/test-classes"));
         List<String> allOptions = new ArrayList<>(options);
         allOptions.addAll(bugOptions);
         return JvmRun.of(module, classes, allOptions, JUnitMain.class, selected);
