@@ -26,7 +26,7 @@ public final class StallNewLeader {
         return thread;
     });
 
-    /** The first leader does not stall, because the checker deducts the longest wait before the first fault. */
+    /** The first leader does not stall, because it follows no failover. */
     private static final AtomicBoolean HAS_FOLLOWED = new AtomicBoolean();
 
     private StallNewLeader() {}

@@ -19,13 +19,17 @@ import java.util.TreeMap;
  * longest time in which clients sent to a queue and got no acknowledgement. Only faults that overlap no other fault and
  * leave a healthy majority are judged.
  *
- * <p>Clients also wait without a fault, so the checker subtracts the longest gap before the first fault.
+ * <p>Clients also wait without a fault, so the checker subtracts the longest gap before the first fault, up to
+ * {@link #MAX_USUAL_GAP}.
  */
 public final class ShortWaits implements Checker {
     /** With fewer gaps, the median is the minimum or the maximum. */
     private static final int FEWEST_FOR_A_MEDIAN = 3;
 
-    /** @param usual the longest gap before the first fault, in nanoseconds */
+    /** A longer gap without a fault is a stall itself, and must not excuse the stalls that follow. */
+    private static final Duration MAX_USUAL_GAP = Duration.ofSeconds(1);
+
+    /** @param usual the part of the gap that clients also wait without a fault, in nanoseconds */
     private record Wait(FaultWindows.Window window, Availability.Gap gap, long usual) {
         boolean exceeds(Duration limit) {
             return over(limit).excess() > 0;
@@ -78,12 +82,12 @@ public final class ShortWaits implements Checker {
     private Map<String, List<Wait>> waits() {
         Map<String, List<Wait>> waits = new TreeMap<>();
         List<FaultWindows.Window> all = faults.all();
+        long usual = Math.min(availability.calmGapNanos(), MAX_USUAL_GAP.toNanos());
         for (int i = 0; i < all.size(); i++) {
             FaultWindows.Window window = all.get(i);
             if (window.minority() && !window.isOpen() && faults.isAlone(i)) {
-
                 waits.computeIfAbsent(window.name(), name -> new ArrayList<>())
-                        .add(new Wait(window, availability.gap(window), availability.calmGapNanos()));
+                        .add(new Wait(window, availability.gap(window), usual));
             }
         }
         return waits;

@@ -112,6 +112,15 @@ final class ShortWaitsTest {
         assertEquals(Status.BROKEN, judge().status());
     }
 
+    @Test
+    void stallBeforeTheFirstFault_excusesOnlyOneSecondOfALaterWait() {
+        send(11);
+        fault("kill-leader", 5.9);
+        assertEquals(Status.HELD, judge().status());
+        fault("kill-leader", 6.1);
+        assertEquals(Status.BROKEN, judge().status());
+    }
+
     private Result judge() {
         FaultWindows faults = new FaultWindows();
         Availability availability = new Availability(faults, Set.of("send"), Duration.ofSeconds(30));
