@@ -481,7 +481,7 @@ public final class PullConsumer implements AutoCloseable {
      */
     public long offsetAt(MessageQueue queue, Instant time) {
         queues.requireOpen();
-        return await(offsets.resolve(queue, StartPosition.at(time)));
+        return await(offsets.atTime(queue, time.toEpochMilli()));
     }
 
     private <T> T await(CompletableFuture<T> answer) {

@@ -556,7 +556,10 @@ public final class TriadCode {
          */
         public static final String QUEUE_EPOCH = "queueEpoch";
 
-        /** Of GET_MAX_OFFSET: {@code true} asks where a consumer without an offset starts, which is earlier after a recent loss. */
+        /**
+         * Of GET_MAX_OFFSET and SEARCH_OFFSET_BY_TIMESTAMP: {@code true} asks where a consumer without an offset starts. That is earlier
+         * if its consumer group has begun to read, or after a recent loss.
+         */
         public static final String FOR_START = "forStart";
 
         /** Of QUERY_CONSUMER_OFFSET: {@code true} lets a node answer from its own state while its group has no leader. */

@@ -50,8 +50,13 @@ final class QueueOffsetHandler {
     void handleSearch(Connection connection, Command request, Responder responder) {
         long time = request.fields().requiredLong("timestamp");
         boolean upper = isUpper(request);
-        responder.respond(
-                tell(connection, request, (topic, queueId) -> offsets.searchOffset(topic, queueId, time, upper)));
+        boolean forStart = request.fields().booleanOr(OffsetField.FOR_START, false);
+        responder.respond(tell(
+                connection,
+                request,
+                (topic, queueId) -> forStart
+                        ? offsets.startAtTime(request.fields().required("consumerGroup"), topic, queueId, time)
+                        : offsets.searchOffset(topic, queueId, time, upper)));
     }
 
     void handleSearchOnSurvivor(Connection connection, Command request, Responder responder) {

@@ -111,11 +111,15 @@ final class RawClient implements AutoCloseable {
     }
 
     static Command heartbeat(String clientId, String group, String topic, String tags) {
+        return heartbeat(clientId, group, topic, tags, ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+    }
+
+    static Command heartbeat(String clientId, String group, String topic, String tags, ConsumeFromWhere start) {
         ConsumerData consumer = new ConsumerData(
                 group,
                 ConsumeType.CONSUME_PASSIVELY,
                 MessageModel.CLUSTERING,
-                ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET,
+                start,
                 Set.of(SubscriptionData.ofTags(topic, TagExpression.parse(tags), 1)),
                 false);
         return Command.request(RequestCode.HEART_BEAT)

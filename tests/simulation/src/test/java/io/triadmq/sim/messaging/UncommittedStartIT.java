@@ -11,39 +11,62 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.protocol.body.ConsumeFromWhere;
+import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.sim.kernel.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A consumer group that starts at the end has begun to read, but has no committed offset. It must not jump to the end a second time. */
+/** A consumer group has begun to read, but has no committed offset. It must not jump to the end, or to a later time. */
 @Tag("system")
 final class UncommittedStartIT extends MessagingFixture {
     private final List<String> received = new ArrayList<>();
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void nextOwner_continuesAtTheFirstRead_onlyIfAPushConsumerMadeIt(boolean byPushConsumer) {
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void nextOwner_continuesAtTheFirstRead_onlyIfAPushConsumerMadeIt(boolean byPushConsumer, boolean atTime) {
         simulate(1, () -> {
             start(3);
             createAndSend("older", "fetched");
-            try (RawClient first = new RawClient()) {
-                if (byPushConsumer) {
-                    RawClient.ok(first.ask(leader(), RawClient.heartbeat("first", "billing", "Orders", "*")));
-                }
-                RawClient.ok(first.ask(leader(), RawClient.pull("billing", "Orders", 0, 1, 0)));
-                sim.sleep(Duration.ofSeconds(1));
-            }
+            fetchSecondMessage(byPushConsumer);
             crashLeader();
 
-            consume(/* orderly= */ true);
+            consume(
+                    /* orderly= */ true,
+                    atTime ? StartPosition.at(Environment.current().clock().instant()) : StartPosition.last());
             send("last");
             until("the last message", () -> received.contains("last"));
             assertEquals(byPushConsumer ? List.of("fetched", "last") : List.of("last"), received);
+        });
+    }
+
+    /** By default, each instance of RocketMQ's consumer takes its own time: 30 minutes before its start. */
+    @Test
+    void rocketMqConsumerThatStartsAtATime_isToldTheFirstRead() {
+        simulate(1, () -> {
+            // In a young queue, the broker would report offset 0.
+            start(1, "accessMessageInMemoryMaxRatio=0.0000000001");
+            createAndSend("older", "fetched");
+            fetchSecondMessage(/* byPushConsumer= */ true);
+
+            try (RawClient next = new RawClient()) {
+                RawClient.ok(next.ask(
+                        leader(),
+                        RawClient.heartbeat(
+                                "next", "billing", "Orders", "*", ConsumeFromWhere.CONSUME_FROM_TIMESTAMP)));
+                Command query = Command.request(RequestCode.QUERY_CONSUMER_OFFSET)
+                        .with("consumerGroup", "billing")
+                        .with("topic", "Orders")
+                        .with("queueId", 0);
+                assertEquals(1, RawClient.ok(next.ask(leader(), query)).fields().requiredLong("offset"));
+            }
         });
     }
 
@@ -54,7 +77,7 @@ final class UncommittedStartIT extends MessagingFixture {
         simulate(1, () -> {
             start(1);
             createAndSend("older");
-            SimProcess member = consume(orderly);
+            SimProcess member = consume(orderly, StartPosition.last());
             if (hadMessage) {
                 send("old");
             }
@@ -73,13 +96,23 @@ final class UncommittedStartIT extends MessagingFixture {
         });
     }
 
-    private SimProcess consume(boolean orderly) {
+    private void fetchSecondMessage(boolean byPushConsumer) throws Exception {
+        try (RawClient first = new RawClient()) {
+            if (byPushConsumer) {
+                RawClient.ok(first.ask(leader(), RawClient.heartbeat("first", "billing", "Orders", "*")));
+            }
+            RawClient.ok(first.ask(leader(), RawClient.pull("billing", "Orders", 0, 1, 0)));
+            sim.sleep(Duration.ofSeconds(1));
+        }
+    }
+
+    private SimProcess consume(boolean orderly, StartPosition position) {
         SimProcess member = sim.newProcess("member", "127.1.7.2");
         member.run(() -> {
             PushConsumerBuilder builder = PushConsumer.builder("billing")
                     .nameServers(cluster.addresses())
                     .subscribe("Orders", "*")
-                    .startPosition(StartPosition.last());
+                    .startPosition(position);
             var unused = orderly
                     ? builder.startOrderly(all -> receive(all, OrderlyListener.Result.SUCCESS))
                     : builder.startConcurrent(all -> receive(all, ConcurrentListener.Result.SUCCESS));

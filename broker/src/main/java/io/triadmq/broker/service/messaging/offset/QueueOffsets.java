@@ -59,6 +59,11 @@ public final class QueueOffsets {
         return Queues.lookUp(topics, topic, queueId, queue -> starts.atEnd(group, topic, queue));
     }
 
+    /** See {@link StartChooser#atTime}. Call it after a Raft read. */
+    public Outcome<Long> startAtTime(String group, String topic, int queueId, long timeMillis) {
+        return Queues.lookUp(topics, topic, queueId, queue -> starts.atTime(group, queue, timeMillis));
+    }
+
     /** Notes that a client is told the result of a lookup, and returns that result. See {@link ConnectionReads#recordLookup}. */
     public Outcome<Long> tell(ClientSession session, String topic, int queueId, Outcome<Long> found) {
         return found.then(offset -> Queues.lookUp(topics, topic, queueId, queue -> {

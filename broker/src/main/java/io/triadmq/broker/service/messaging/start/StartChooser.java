@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *   <caption>The ways in which a consumer comes to its start</caption>
  *   <tr><th>consumer<th>method
  *   <tr><td>TriadMQ's consumer asks for the end, and names its consumer group.<td>{@link #atEnd}
+ *   <tr><td>TriadMQ's consumer asks for a time, and names its consumer group.<td>{@link #atTime}
  *   <tr><td>RocketMQ's consumer asks for its consumer group's offset.<td>{@link #forOffsetQuery}
  *   <tr><td>RocketMQ's pull consumer finds no offset, and then asks for the end.<td>{@link #startsOnRequest}, then {@link #atEnd}
  *   <tr><td>That consumer has got the present end after a reconnect, and pulls there.
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>A POP consumer's position is in the log, so {@code PopStarts} needs only the loss and the subscription. Thread-safe.
- * {@link #atEnd}, {@link #forOffsetQuery} and {@link #startsOnRequest} read from disk.
+ * {@link #atEnd}, {@link #atTime}, {@link #forOffsetQuery} and {@link #startsOnRequest} read from disk.
  */
 public final class StartChooser {
     /** @param mustSave whether the leader must save the start as the consumer group's offset */
@@ -105,6 +106,12 @@ public final class StartChooser {
         return Math.max(range.min(), Math.min(losses.startAtEnd(queue, range), owed));
     }
 
+    /** Returns the start of a consumer group that starts at a time, or its {@link #uncommittedStart} if that is earlier. */
+    public long atTime(String group, QueueId queue, long timeMillis) {
+        long began = uncommittedStart(group, queue).orElse(Long.MAX_VALUE);
+        return Math.max(index.range(queue).min(), Math.min(index.firstOffsetAtOrAfter(queue, timeMillis), began));
+    }
+
     /**
      * Returns the start that the broker reports to RocketMQ's consumer as if it were saved; empty if the consumer decides
      * itself. Such a consumer usually jumps to the end. In a {@linkplain YoungQueues young queue} it starts at 0.
@@ -116,6 +123,11 @@ public final class StartChooser {
             // The member commits it within seconds. Until then the next leader would suspect a wiped store.
             boolean mustSave = leadership.current().leading() && isFromMember(group, topic, clientId);
             return Optional.of(new Start(0, mustSave));
+        }
+        if (configuredStart(group, clientId) == ConsumeFromWhere.CONSUME_FROM_TIMESTAMP
+                && uncommittedStart(group, queue).isPresent()) {
+            // The heartbeat lacks the time, and by default each instance has a later one.
+            return Optional.of(new Start(atTime(group, queue, Long.MAX_VALUE), /* mustSave= */ false));
         }
         // A consumer that starts on request may want the whole queue. It gets its start if it asks for the end.
         if (startsOnRequest(group, topic, queue, clientId) || !mayOweMessages(group, topic, queue, clientId)) {

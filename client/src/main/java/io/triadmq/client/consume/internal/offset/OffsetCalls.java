@@ -283,7 +283,7 @@ public final class OffsetCalls {
     }
 
     /** The offset of the first message stored at or after a time; equal to {@link #end} when there is none. */
-    CompletableFuture<Long> atTime(MessageQueue queue, long millis) {
+    public CompletableFuture<Long> atTime(MessageQueue queue, long millis) {
         return call(queue, () -> of(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, queue)
                         .with("timestamp", millis))
                 .thenApply(answer -> offsetOf(answer, "offset of time " + millis + " in " + queue.describe()));
@@ -337,12 +337,17 @@ public final class OffsetCalls {
         return switch (position.kind()) {
             case FIRST -> begin(queue);
             case LAST ->
-                call(queue, () -> of(RequestCode.GET_MAX_OFFSET, queue)
-                                .with(OffsetField.FOR_START, "true")
-                                .with("consumerGroup", consumerGroup))
+                call(queue, () -> forStart(RequestCode.GET_MAX_OFFSET, queue))
                         .thenApply(answer -> offsetOf(answer, "next offset of " + queue.describe()));
-            case TIME -> atTime(queue, position.timeMillis());
+            case TIME ->
+                call(queue, () -> forStart(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, queue)
+                                .with("timestamp", position.timeMillis()))
+                        .thenApply(answer -> offsetOf(answer, "start offset of " + queue.describe()));
         };
+    }
+
+    private Command forStart(int code, MessageQueue queue) {
+        return of(code, queue).with(OffsetField.FOR_START, "true").with("consumerGroup", consumerGroup);
     }
 
     private CompletableFuture<Command> call(MessageQueue queue, Supplier<Command> request) {
