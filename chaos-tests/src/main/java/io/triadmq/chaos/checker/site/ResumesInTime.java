@@ -88,7 +88,8 @@ public final class ResumesInTime implements Checker {
             findings.missed(
                     Overrun.ofWait(started, now, limit.toNanos()),
                     "late",
-                    fault + " at " + Times.text(started) + ": sends waited " + Times.text(now - started));
+                    fault + " at " + Times.text(started) + ": a broker group's new generation acknowledged no send for "
+                            + Times.text(now - started) + " after the command's start");
         }
         waiting.clear();
         sentSinceProof.clear();
