@@ -5,6 +5,7 @@ import io.triadmq.metrics.Metric;
 import io.triadmq.metrics.Metric.Area;
 import io.triadmq.metrics.Readings;
 import io.triadmq.protocol.command.NodeCondition;
+import io.triadmq.protocol.condition.ProblemScope;
 import java.util.List;
 
 /** Publishes the node's current "conditions", the problems that {@code triad status} shows, as metrics. */
@@ -16,15 +17,36 @@ public final class ConditionReadings {
             "severity");
     private static final Metric CONDITION_ACTIVE = Metric.gauge(
             Area.NODE, "triad_condition_active", "1 for each current condition.", "kind", "subject", "severity");
+    private static final Metric CONDITION_OWNER = Metric.gauge(
+            Area.NODE,
+            "triad_condition_owner",
+            "1 for each current condition, with its scope and team, and the topic or consumer group that names the team.",
+            "kind",
+            "subject",
+            "severity",
+            "scope",
+            "team",
+            "topic",
+            "consumer_group");
 
     private ConditionReadings() {}
 
     public static void read(List<NodeCondition> conditions, Readings readings) {
         Family counts = readings.family(CONDITIONS).add(0, NodeCondition.ERROR).add(0, NodeCondition.WARNING);
         Family each = readings.family(CONDITION_ACTIVE);
+        Family owners = readings.family(CONDITION_OWNER);
         for (NodeCondition condition : conditions) {
             counts.add(1, condition.severity());
             each.add(1, condition.kind(), condition.subject(), condition.severity());
+            owners.add(
+                    1,
+                    condition.kind(),
+                    condition.subject(),
+                    condition.severity(),
+                    ProblemScope.ofKind(condition.kind()).label(),
+                    condition.team(),
+                    condition.extensions().getTopic(),
+                    condition.extensions().getConsumerGroup());
         }
     }
 }

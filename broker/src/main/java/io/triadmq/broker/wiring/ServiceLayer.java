@@ -9,6 +9,7 @@ import io.triadmq.broker.config.ClusterKeyFile;
 import io.triadmq.broker.config.DevelopmentMode;
 import io.triadmq.broker.config.HeapBudget;
 import io.triadmq.broker.config.LiveConfig;
+import io.triadmq.broker.metrics.TeamReadings;
 import io.triadmq.broker.service.access.Accounts;
 import io.triadmq.broker.service.access.AclService;
 import io.triadmq.broker.service.access.SessionUsers;
@@ -34,6 +35,7 @@ import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.ProposalOutcomes;
 import io.triadmq.broker.service.upkeep.condition.Budgets;
 import io.triadmq.broker.service.upkeep.condition.NodeConditions;
+import io.triadmq.broker.service.upkeep.condition.TeamLookup;
 import io.triadmq.broker.service.upkeep.members.LeaderTransfer;
 import io.triadmq.broker.service.upkeep.members.LearnerKeyCheck;
 import io.triadmq.broker.service.upkeep.members.MembershipService;
@@ -62,7 +64,7 @@ final class ServiceLayer {
     private static final Duration RAFT_READ_TIMEOUT = Duration.ofMillis(1500);
 
     final TrafficMeter traffic = new TrafficMeter();
-    final NodeConditions conditions = new NodeConditions(Environment.current()::nanoTime);
+    final NodeConditions conditions;
     final MetricSources metrics = new MetricSources();
     final Budgets budgets;
     final Consumers consumers;
@@ -159,6 +161,9 @@ final class ServiceLayer {
         Replica replica = node.replica();
         ReplicaState state = node.state();
         LiveConfig live = node.live();
+        conditions = new NodeConditions(
+                Environment.current()::nanoTime, new TeamLookup(state.topics(), state.groups())::teamOf);
+        metrics.add(new TeamReadings(state.topics(), state.groups(), state.leadership())::read);
         leaderTransfer = new LeaderTransfer(replica.log());
         stopPreparation = new StopPreparation(
                 node.identity().group(),

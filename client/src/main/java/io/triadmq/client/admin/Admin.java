@@ -307,6 +307,11 @@ public final class Admin implements AutoCloseable {
         return topicSettings.all(brokerName);
     }
 
+    /** Reads the teams of all topics and consumer groups. {@link TopicSpec#withTeam} and {@link GroupSpec#withTeam} set them. */
+    public Teams teams() {
+        return Teams.read(calls);
+    }
+
     /**
      * Waits until the NameServers' routes show a topic's queues in these broker groups. Skips broker groups that are
      * down.

@@ -104,7 +104,7 @@ public final class ConsumerGroups {
         return allAt(brokerName);
     }
 
-    private SortedMap<String, SubscriptionGroupConfig> allAt(String brokerName) {
+    SortedMap<String, SubscriptionGroupConfig> allAt(String brokerName) {
         Command answer = calls.call(
                 brokerName, () -> Command.request(RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG), "the consumer groups");
         return new TreeMap<>(
@@ -113,7 +113,7 @@ public final class ConsumerGroups {
 
     /**
      * Creates a consumer group at these brokers, or replaces all its settings there. The {@link ClusterCatalog} passes them
-     * on.
+     * on. The team stays unless the attributes name one, or an empty one.
      */
     public void put(SubscriptionGroupConfig settings, Collection<String> brokerNames) {
         calls.requireKnown(brokerNames);

@@ -59,6 +59,18 @@ public record GroupSpec(
         return Boolean.TRUE.equals(extensions.getOrderPerKey());
     }
 
+    /** The same spec with the team that owns the consumer group's problems and alerts. An empty name removes the team. */
+    public GroupSpec withTeam(String team) {
+        Map<String, String> attributes = new HashMap<>(extensions.getAttributes());
+        attributes.put(GroupAttributes.TEAM.name(), team);
+        return new GroupSpec(name, consumes, broadcasts, retries, orderly, extensions.withAttributes(attributes));
+    }
+
+    /** The team that the spec names; empty if it names none. */
+    public String team() {
+        return GroupAttributes.TEAM.read(extensions.getAttributes());
+    }
+
     /** The spec of a consumer group's stored settings. */
     public static GroupSpec from(SubscriptionGroupConfig stored) {
         Map<String, String> declared = new HashMap<>();
@@ -84,10 +96,12 @@ public record GroupSpec(
     Map<String, String> attributes(Map<String, String> stored) {
         Map<String, String> attributes = new HashMap<>(stored);
         extensions.withOrderPerKey(null).getAttributes().forEach((attribute, value) -> {
-            if (value.isEmpty()) {
-                attributes.remove(attribute);
-            } else {
+            if (!value.isEmpty()) {
                 attributes.put(attribute, value);
+            } else if (attribute.equals(GroupAttributes.TEAM.name())) {
+                attributes.replace(attribute, ""); // Brokers keep a team that the request leaves out.
+            } else {
+                attributes.remove(attribute);
             }
         });
         // Order per key depends on the setting orderly, and is stored as false only where it was set before.

@@ -1,5 +1,6 @@
 package io.triadmq.client.admin;
 
+import io.triadmq.protocol.attribute.TopicAttributes;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.env.Ordered;
 import io.triadmq.protocol.message.NameRules;
@@ -78,6 +79,16 @@ public record TopicSpec(
         return new TopicSpec(name, readQueues, writeQueues, permission, ordered, all);
     }
 
+    /** Returns a copy with the team that owns the topic's problems and alerts. An empty name removes the team. */
+    public TopicSpec withTeam(String team) {
+        String attribute = TopicAttributes.TEAM.name();
+        Map<String, String> all = new TreeMap<>(attributes);
+        all.remove(attribute);
+        all.remove("-" + attribute);
+        all.put(team.isEmpty() ? "-" + attribute : attribute, team);
+        return new TopicSpec(name, readQueues, writeQueues, permission, ordered, all);
+    }
+
     /** The {@link #attributes} that turn one set of attributes into another. */
     public static Map<String, String> attributeChanges(Map<String, String> now, Map<String, String> wanted) {
         Map<String, String> changes = new TreeMap<>(wanted);
@@ -112,6 +123,7 @@ public record TopicSpec(
                 merged.put(attribute, value);
             }
         });
+        merged.remove(TopicAttributes.TEAM.name(), "");
         return new TopicConfig(
                 name,
                 Objects.requireNonNullElse(readQueues, base.readQueueNums()),

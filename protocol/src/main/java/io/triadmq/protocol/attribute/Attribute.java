@@ -181,7 +181,7 @@ public final class Attribute<T> {
             return this;
         }
 
-        /** Lets a topic keep an invalid value that an older release has stored. */
+        /** Lets a topic or a consumer group keep an invalid value that an older release has stored. */
         Builder<T> checkedOnlyWhenSet() {
             checkedOnlyWhenSet = true;
             return this;

@@ -26,6 +26,12 @@ public record AttributeType<T>(String placeholder, String limits, Function<Strin
     /** Any text. */
     public static final AttributeType<String> TEXT = new AttributeType<>("TEXT", "any text", Optional::of);
 
+    /** A team's name, which is safe in a shell, a URL and a metric's label. The empty text stands for no team. */
+    static final AttributeType<String> TEAM = new AttributeType<>(
+            "TEAM",
+            "up to 63 characters of A-Za-z0-9._-, the first a letter or digit",
+            matching(Pattern.compile("([A-Za-z0-9][A-Za-z0-9._-]{0,62})?")));
+
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
     private static final Pattern SECONDS_OR_MINUTES = Pattern.compile("([0-9]{1,4})([sm])");
 
@@ -50,6 +56,10 @@ public record AttributeType<T>(String placeholder, String limits, Function<Strin
         List<String> allowed = List.of(words);
         return new AttributeType<>("WORD", "one of " + String.join(", ", allowed), text -> Optional.of(text)
                 .filter(allowed::contains));
+    }
+
+    private static Function<String, Optional<String>> matching(Pattern pattern) {
+        return text -> Optional.of(text).filter(pattern.asMatchPredicate());
     }
 
     private static Optional<Duration> parseDuration(String text) {

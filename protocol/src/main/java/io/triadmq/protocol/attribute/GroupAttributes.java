@@ -21,8 +21,20 @@ public final class GroupAttributes {
             .flag("--order-per-key")
             .build();
 
+    /** Empty while the consumer group has no team. */
+    public static final Attribute<String> TEAM = Attribute.of(
+                    "team",
+                    AttributeType.TEAM,
+                    "",
+                    "Names the [team](../operate/teams.md) that owns the consumer group's problems and alerts. An empty value removes the team.")
+            .defaultText("none")
+            .featureLevel(8)
+            .flag("--team")
+            .checkedOnlyWhenSet()
+            .build();
+
     /** Every constant of this class. */
-    public static final List<Attribute<?>> ALL = List.of(ORDER_PER_KEY);
+    public static final List<Attribute<?>> ALL = List.of(ORDER_PER_KEY, TEAM);
 
     private GroupAttributes() {}
 }

@@ -64,8 +64,20 @@ public final class TopicAttributes {
             .limitedBy("fileReservedTime")
             .build();
 
+    /** Empty while the topic has no team. */
+    public static final Attribute<String> TEAM = Attribute.of(
+                    "team",
+                    AttributeType.TEAM,
+                    "",
+                    "Names the [team](../operate/teams.md) that owns the topic's problems and alerts. An empty value removes the team.")
+            .defaultText("none")
+            .featureLevel(8)
+            .flag("--team")
+            .build();
+
     /** Every constant of this class. */
-    public static final List<Attribute<?>> ALL = List.of(MESSAGE_TYPE, UNIQUE_KEY_WINDOW, CLEANUP_POLICY, RESERVE_TIME);
+    public static final List<Attribute<?>> ALL =
+            List.of(MESSAGE_TYPE, UNIQUE_KEY_WINDOW, CLEANUP_POLICY, RESERVE_TIME, TEAM);
 
     private TopicAttributes() {}
 

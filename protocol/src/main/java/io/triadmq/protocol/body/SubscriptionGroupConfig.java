@@ -82,4 +82,23 @@ public record SubscriptionGroupConfig(
                 ConsumerData.or(consumeTimeoutMinute, DEFAULT_TIMEOUT_MINUTES),
                 Absent.map(attributes));
     }
+
+    /** Returns a copy with only these attributes. */
+    public SubscriptionGroupConfig withAttributes(Map<String, String> replacement) {
+        return new SubscriptionGroupConfig(
+                groupName,
+                consumeEnable,
+                consumeFromMinEnable,
+                consumeBroadcastEnable,
+                consumeMessageOrderly,
+                retryQueueNums,
+                retryMaxTimes,
+                groupRetryPolicy,
+                brokerId,
+                whichBrokerWhenConsumeSlowly,
+                notifyConsumerIdsChangedEnable,
+                groupSysFlag,
+                consumeTimeoutMinute,
+                replacement);
+    }
 }

@@ -1,6 +1,7 @@
 package io.triadmq.protocol.command;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
  * A state of a broker node in which messages are not delivered as they were sent. Part of {@link NodeStatus}.
@@ -12,7 +13,13 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
  * @param advice what the operator should do; has no full stop
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record NodeCondition(String kind, String subject, String severity, String problem, String advice) {
+public record NodeCondition(
+        String kind,
+        String subject,
+        String severity,
+        String problem,
+        String advice,
+        @JsonUnwrapped NodeConditionExtensions extensions) {
     /** Fails {@code triad status} and {@code triad doctor}. */
     public static final String ERROR = "error";
 
@@ -28,6 +35,15 @@ public record NodeCondition(String kind, String subject, String severity, String
     /** The kind of a node that does not find its broker group's archive, as in an unmounted directory. */
     public static final String ARCHIVE_MISSING = "archive-missing";
 
+    public NodeCondition {
+        extensions = extensions == null ? NodeConditionExtensions.NONE : extensions;
+    }
+
+    /** Creates a condition without extensions. */
+    public NodeCondition(String kind, String subject, String severity, String problem, String advice) {
+        this(kind, subject, severity, problem, advice, NodeConditionExtensions.NONE);
+    }
+
     public static NodeCondition error(String kind, String subject, String problem, String advice) {
         return new NodeCondition(kind, subject, ERROR, problem, advice);
     }
@@ -38,5 +54,25 @@ public record NodeCondition(String kind, String subject, String severity, String
 
     public boolean fails() {
         return ERROR.equals(severity);
+    }
+
+    /** The team that owns the condition; empty if there is none. */
+    public String team() {
+        return extensions.getTeam();
+    }
+
+    /** Returns a copy that belongs to this topic's team. */
+    public NodeCondition withTopic(String topic) {
+        return new NodeCondition(kind, subject, severity, problem, advice, extensions.withTopic(topic));
+    }
+
+    /** Returns a copy that belongs to this consumer group's team. */
+    public NodeCondition withConsumerGroup(String consumerGroup) {
+        return new NodeCondition(kind, subject, severity, problem, advice, extensions.withConsumerGroup(consumerGroup));
+    }
+
+    /** Returns a copy that belongs to this team. */
+    public NodeCondition withTeam(String team) {
+        return new NodeCondition(kind, subject, severity, problem, advice, extensions.withTeam(team));
     }
 }

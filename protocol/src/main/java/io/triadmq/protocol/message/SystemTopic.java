@@ -1,6 +1,7 @@
 package io.triadmq.protocol.message;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Names of topics and groups that the system itself uses (docs/reference/protocol.md#names-and-system-topics). */
@@ -58,6 +59,13 @@ public final class SystemTopic {
 
     public static boolean isDeadLetter(String topic) {
         return topic.startsWith(DLQ_PREFIX);
+    }
+
+    /** The consumer group of a retry or dead-letter topic; empty for any other topic. */
+    public static Optional<String> consumerGroupOf(String topic) {
+        return isRetry(topic) || isDeadLetter(topic)
+                ? Optional.of(topic.substring(topic.indexOf('%', 1) + 1))
+                : Optional.empty();
     }
 
     public static boolean isSystem(String topic) {

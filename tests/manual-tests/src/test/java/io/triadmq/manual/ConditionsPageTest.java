@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 
 /** Generates the tables of the conditions reference from {@link ConditionKind}. */
 final class ConditionsPageTest {
-    private static final String HEADER = GeneratedTables.header("kind", "cause", "severity", "repair");
+    private static final String HEADER = GeneratedTables.header("kind", "scope", "cause", "severity", "repair");
 
     @Test
     void page_matchesTheDeclaredKinds() throws IOException {
         Map<String, String> tables = new TreeMap<>();
         for (ConditionKind kind : ConditionKind.values()) {
-            String row =
-                    GeneratedTables.row("`" + kind.code() + "`", kind.meaning(), kind.severityRule(), kind.remedy());
+            String row = GeneratedTables.row(
+                    "`" + kind.code() + "`", kind.scope().label(), kind.meaning(), kind.severityRule(), kind.remedy());
             tables.merge(kind.area().name(), row, String::concat);
         }
         tables.replaceAll((area, rows) -> HEADER + rows);

@@ -18,10 +18,13 @@ public final class RefusedReceives {
 
     static void ofClient(NodeConditions conditions, String group, String clientId, String reason) {
         conditions.report(
-                ConditionKind.RECEIVE_LIMIT.of(
-                        group,
-                        "client " + clientId + " of consumer group " + group + " gets no messages, because " + reason,
-                        "make the client acknowledge its messages, or spread the load over more clients and nodes"),
+                ConditionKind.RECEIVE_LIMIT
+                        .of(
+                                group,
+                                "client " + clientId + " of consumer group " + group + " gets no messages, because "
+                                        + reason,
+                                "make the client acknowledge its messages, or spread the load over more clients and nodes")
+                        .withConsumerGroup(group),
                 LIFETIME);
     }
 

@@ -90,9 +90,11 @@ public final class ServerSettings {
 
     private void warn(Settings client, List<String> warnings, String kind) {
         if (!warnings.isEmpty()) {
-            String subject = kind + " consumers of "
-                    + client.getSubscription().getGroup().getName();
-            conditions.report(IgnoredSettings.condition(subject, warnings), WARNING_LIFETIME);
+            String group = client.getSubscription().getGroup().getName();
+            conditions.report(
+                    IgnoredSettings.condition(kind + " consumers of " + group, warnings)
+                            .withConsumerGroup(group),
+                    WARNING_LIFETIME);
         }
     }
 

@@ -87,7 +87,12 @@ public enum SettingWarnings {
     private List<NodeCondition> check(Body settings) {
         JsonNode entry = BodyCodec.decode(settings.toJson(), Tree.class).root();
         List<String> warnings = IgnoredSettings.in(scope, entry, Treatment.CONDITION);
-        return warnings.isEmpty() ? List.of() : List.of(IgnoredSettings.condition(subject(entry), warnings));
+        if (warnings.isEmpty()) {
+            return List.of();
+        }
+        NodeCondition condition = IgnoredSettings.condition(subject(entry), warnings);
+        String name = entry.path(nameKey).asText();
+        return List.of(scope == Scope.TOPIC ? condition.withTopic(name) : condition.withConsumerGroup(name));
     }
 
     private String subject(JsonNode entry) {

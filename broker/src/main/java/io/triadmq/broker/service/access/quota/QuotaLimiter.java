@@ -146,10 +146,12 @@ public final class QuotaLimiter {
             if (seconds > STALL_SECONDS) {
                 // Conditions appear in metrics, which name no user.
                 String owner = limit.kind().equals(Quota.TOPIC) ? "topic " + limit.name() : "a user";
-                found.add(ConditionKind.QUOTA_EXHAUSTED.of(
-                        owner,
-                        "the consume quota of " + owner + " stops delivery for another " + seconds + " s",
-                        "raise or delete the quota; the broker's log names it in event=over-quota"));
+                found.add(ConditionKind.QUOTA_EXHAUSTED
+                        .of(
+                                owner,
+                                "the consume quota of " + owner + " stops delivery for another " + seconds + " s",
+                                "raise or delete the quota; the broker's log names it in event=over-quota")
+                        .withTopic(limit.kind().equals(Quota.TOPIC) ? limit.name() : ""));
             }
         });
         return found;

@@ -307,14 +307,16 @@ public final class LayoutMonitor {
                         "resolve them (triad transaction list --topic " + ShellWords.quote(topic)
                                 + "), and check that the topic's broker groups and the catalog's owner run"));
             }
-            watch.waits.forEach((group, wait) -> conditions.add(ConditionKind.ORDER_BARRIER.of(
-                    topic + "/" + group,
-                    age(wait, wait.value()) >= STUCK_BARRIER_MILLIS ? Severity.ERROR : Severity.WARNING,
-                    "consumer group " + group + " gets the newer messages of topic " + topic
-                            + " only in key order, and waits for " + wait.value(),
-                    "remove the cause (a pull consumer must commit its offsets to the brokers), or give up the order with triad topic barriers "
-                            + ShellWords.quote(topic) + " --release " + ShellWords.quote(group) + " --epoch "
-                            + now.epoch())));
+            watch.waits.forEach((group, wait) -> conditions.add(ConditionKind.ORDER_BARRIER
+                    .of(
+                            topic + "/" + group,
+                            age(wait, wait.value()) >= STUCK_BARRIER_MILLIS ? Severity.ERROR : Severity.WARNING,
+                            "consumer group " + group + " gets the newer messages of topic " + topic
+                                    + " only in key order, and waits for " + wait.value(),
+                            "remove the cause (a pull consumer must commit its offsets to the brokers), or give up the order with triad topic barriers "
+                                    + ShellWords.quote(topic) + " --release " + ShellWords.quote(group) + " --epoch "
+                                    + now.epoch())
+                    .withConsumerGroup(group)));
         });
         return conditions;
     }

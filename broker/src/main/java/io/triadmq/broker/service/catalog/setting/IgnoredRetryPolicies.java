@@ -57,7 +57,8 @@ public final class IgnoredRetryPolicies {
         for (Consumers consumers : lastSeen.keySet()) {
             List<String> warnings = warnings(groups.get(consumers.group()));
             if (!warnings.isEmpty()) {
-                found.add(IgnoredSettings.condition(consumers.kind() + " consumers of " + consumers.group(), warnings));
+                found.add(IgnoredSettings.condition(consumers.kind() + " consumers of " + consumers.group(), warnings)
+                        .withConsumerGroup(consumers.group()));
             }
         }
         return found;

@@ -42,7 +42,8 @@ public final class GroupSettingsService {
                     .map(group -> new MetadataCommand.PutGroup(
                             GroupValidator.checked(stored.get(group.groupName()), group), /* onlyIfAbsent= */ false))
                     .toList();
-            commands.forEach(put -> GroupValidator.requireLevel(put.settings(), level));
+            commands.forEach(put -> GroupValidator.requireLevelForChange(
+                    stored.get(put.settings().name()), put.settings(), level));
         } catch (RefusedException refusal) {
             done.accept(refusal.outcome());
             return;

@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.catalog.topic;
 
 import static io.triadmq.protocol.attribute.GroupAttributes.ORDER_PER_KEY;
+import static io.triadmq.protocol.attribute.GroupAttributes.TEAM;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.broker.service.catalog.setting.RetryBackoff;
@@ -12,12 +13,15 @@ import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.message.NameRules;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the names and settings of consumer groups. Every method throws {@link RefusedException} for an invalid value. */
 public final class GroupValidator {
     private static final int MAX_RETRY_QUEUES = 1024;
+    private static final List<Attribute<?>> DELIVERY_ATTRIBUTES = List.of(ORDER_PER_KEY);
 
     private GroupValidator() {}
 
@@ -61,7 +65,7 @@ public final class GroupValidator {
                 && config.attributes().isEmpty()) {
             attributes.put(ORDER_PER_KEY.name(), "true");
         }
-        for (Attribute<?> attribute : GroupAttributes.ALL) {
+        for (Attribute<?> attribute : attributesToCheck(before, attributes)) {
             attribute.problem(attributes).ifPresent(problem -> {
                 throw RefusedException.invalid(problem);
             });
@@ -82,18 +86,41 @@ public final class GroupValidator {
                 attributes);
     }
 
-    /** Refuses an attribute that an older leader would ignore. */
+    /** Refuses to serve a consumer group whose order an older leader would ignore. The team never stops a delivery. */
     public static void requireLevel(GroupSettings group, FeatureLevel level) {
-        BrokerGroupLimits.checkLevel(GroupAttributes.ALL, group.attributes(), level.current());
+        BrokerGroupLimits.checkLevel(DELIVERY_ATTRIBUTES, group.attributes(), level.current());
     }
 
-    /** RocketMQ's tools send changes, {@code +name} and {@code -name}. Names without a sign replace all attributes. */
+    /** Refuses to store an attribute that an older leader would ignore. */
+    static void requireLevelForChange(@Nullable GroupSettings before, GroupSettings after, FeatureLevel level) {
+        BrokerGroupLimits.checkLevel(
+                attributesToCheck(before, after.attributes()), after.attributes(), level.current());
+    }
+
+    /** An older release stores an unknown attribute with any value, which must not block a change of another setting. */
+    private static List<Attribute<?>> attributesToCheck(@Nullable GroupSettings before, Map<String, String> wanted) {
+        Map<String, String> stored = before == null ? Map.of() : before.attributes();
+        return GroupAttributes.ALL.stream()
+                .filter(attribute -> !attribute.isCheckedOnlyWhenSet()
+                        || !Objects.equals(stored.get(attribute.name()), wanted.get(attribute.name())))
+                .toList();
+    }
+
+    /**
+     * RocketMQ's tools send changes, {@code +name} and {@code -name}. Names without a sign replace all attributes except the team,
+     * which mqadmin and older programs leave out. Only {@code -team} or an empty value removes the team.
+     */
     private static Map<String, String> attributes(@Nullable GroupSettings before, Map<String, String> given) {
         Map<String, String> attributes = new HashMap<>();
         if (before != null && given.keySet().stream().anyMatch(name -> name.startsWith("+") || name.startsWith("-"))) {
             apply(before.attributes(), attributes);
         }
+        String team = before == null ? null : before.attributes().get(TEAM.name());
+        if (team != null) {
+            attributes.put(TEAM.name(), team);
+        }
         apply(given, attributes);
+        attributes.remove(TEAM.name(), "");
         return attributes;
     }
 

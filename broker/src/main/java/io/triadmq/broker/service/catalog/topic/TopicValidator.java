@@ -68,7 +68,17 @@ public final class TopicValidator {
                 checkValue(attribute, settings.attributes());
             }
         }
+        checkMayHaveTeam(settings);
         return settings;
+    }
+
+    private static void checkMayHaveTeam(TopicSettings topic) {
+        if (!TopicAttributes.TEAM.isDefault(topic.attributes())) {
+            SystemTopic.consumerGroupOf(topic.name()).ifPresent(group -> {
+                throw RefusedException.invalid(
+                        "topic " + topic.name() + " has the team of consumer group " + group + "; set the team there");
+            });
+        }
     }
 
     private static void checkQueues(String field, int queues) {
@@ -90,6 +100,7 @@ public final class TopicValidator {
                 attributes.put(attribute, value);
             }
         });
+        attributes.remove(TopicAttributes.TEAM.name(), "");
         return attributes;
     }
 

@@ -128,23 +128,29 @@ public final class DuplicateClientIds {
 
     private static NodeCondition shared(List<ConsumerMember> members) {
         ConsumerMember first = members.get(0);
-        return ConditionKind.DUPLICATE_CLIENT_ID.of(
-                first.clientId(),
-                "the consumers of group " + first.group() + " at "
-                        + String.join(
-                                ", ",
-                                members.stream().map(ConsumerMember::address).toList())
-                        + " share the client id " + first.clientId()
-                        + ", so they take the same queues: messages are consumed twice, or only one of them gets queue locks",
-                ADVICE);
+        return ConditionKind.DUPLICATE_CLIENT_ID
+                .of(
+                        first.clientId(),
+                        "the consumers of group " + first.group() + " at "
+                                + String.join(
+                                        ", ",
+                                        members.stream()
+                                                .map(ConsumerMember::address)
+                                                .toList())
+                                + " share the client id " + first.clientId()
+                                + ", so they take the same queues: messages are consumed twice, or only one of them gets queue locks",
+                        ADVICE)
+                .withConsumerGroup(first.group());
     }
 
     private static NodeCondition refused(Member member, ClientSession holder, ClientSession other) {
-        return ConditionKind.DUPLICATE_CLIENT_ID.of(
-                member.clientId,
-                "the consumer of group " + member.group + " at " + other.address()
-                        + " gets no queue locks, because the one at " + holder.address()
-                        + " has the same client id " + member.clientId,
-                ADVICE);
+        return ConditionKind.DUPLICATE_CLIENT_ID
+                .of(
+                        member.clientId,
+                        "the consumer of group " + member.group + " at " + other.address()
+                                + " gets no queue locks, because the one at " + holder.address()
+                                + " has the same client id " + member.clientId,
+                        ADVICE)
+                .withConsumerGroup(member.group);
     }
 }

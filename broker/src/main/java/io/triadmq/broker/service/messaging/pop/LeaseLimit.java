@@ -182,12 +182,15 @@ public final class LeaseLimit {
     }
 
     private NodeCondition condition(String group, TopicSettings topic, QueueId queue) {
-        return ConditionKind.LEASE_LIMIT.of(
-                group,
-                Severity.ERROR,
-                "consumer group " + group + " gets no new messages of queue " + queue.number() + " of topic "
-                        + topic.name() + ", because " + sharedQueues.leased(group, queue)
-                        + " are unacknowledged there and the broker group has reached its limit of " + budget.limit(),
-                "start the consumers that are stopped, repair those that fail, or lower the consumer group's retries");
+        return ConditionKind.LEASE_LIMIT
+                .of(
+                        group,
+                        Severity.ERROR,
+                        "consumer group " + group + " gets no new messages of queue " + queue.number() + " of topic "
+                                + topic.name() + ", because " + sharedQueues.leased(group, queue)
+                                + " are unacknowledged there and the broker group has reached its limit of "
+                                + budget.limit(),
+                        "start the consumers that are stopped, repair those that fail, or lower the consumer group's retries")
+                .withConsumerGroup(group);
     }
 }

@@ -3,6 +3,7 @@ package io.triadmq.broker.service.messaging.transaction;
 import io.triadmq.broker.service.upkeep.condition.NodeConditions;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.model.HalfMessage;
+import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.CommitOrder;
 import io.triadmq.broker.store.state.HalfMessages;
 import io.triadmq.broker.store.state.MessageLookup;
@@ -12,6 +13,7 @@ import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -88,14 +90,22 @@ public final class TransactionConditions {
         }
         halves.parked(0, MAX_READ).stream()
                 .filter(this::hasTopic)
-                .map(HalfMessage::producerGroup)
-                .distinct()
-                .forEach(group -> found.add(ConditionKind.PARKED_TRANSACTIONS.of(
-                        group,
-                        "producer group " + group
-                                + " has transactions that ran out of checks; retention will roll them back",
-                        "see triad transaction list, then recheck, commit or roll back each")));
+                .collect(Collectors.toMap(
+                        HalfMessage::producerGroup, half -> half, (first, later) -> first, LinkedHashMap::new))
+                .forEach((group, oldest) -> found.add(ConditionKind.PARKED_TRANSACTIONS
+                        .of(
+                                group,
+                                "producer group " + group
+                                        + " has transactions that ran out of checks; retention will roll them back",
+                                "see triad transaction list, then recheck, commit or roll back each")
+                        .withTopic(topicOf(oldest))));
         return found;
+    }
+
+    /** A producer group has no settings, so the topic of its oldest transaction names the team. */
+    private String topicOf(HalfMessage half) {
+        TopicSettings topic = topics.get(half.queue().topicId());
+        return topic == null ? "" : topic.name();
     }
 
     private boolean hasTopic(HalfMessage half) {
@@ -111,16 +121,18 @@ public final class TransactionConditions {
         boolean delays = open.stream().anyMatch(this::delaysOthers);
         HalfMessage oldest = open.get(0);
         long seconds = TimeUnit.MILLISECONDS.toSeconds(now - oldest.storeTime());
-        return ConditionKind.OPEN_TRANSACTIONS.of(
-                group,
-                delays ? Severity.ERROR : Severity.WARNING,
-                "producer group " + group + " has had " + nameOf(oldest) + " open for "
-                        + (seconds < 120 ? seconds + " seconds" : seconds / 60 + " minutes")
-                        + (delays ? ", and committed messages wait behind it" : ""),
-                (oldest.untilResolved() && oldest.checks() > 0
-                                ? "the log of that group's producers gives the reason. If none runs, start one"
-                                : "start a producer of that group and check its database")
-                        + "; see triad transaction list");
+        return ConditionKind.OPEN_TRANSACTIONS
+                .of(
+                        group,
+                        delays ? Severity.ERROR : Severity.WARNING,
+                        "producer group " + group + " has had " + nameOf(oldest) + " open for "
+                                + (seconds < 120 ? seconds + " seconds" : seconds / 60 + " minutes")
+                                + (delays ? ", and committed messages wait behind it" : ""),
+                        (oldest.untilResolved() && oldest.checks() > 0
+                                        ? "the log of that group's producers gives the reason. If none runs, start one"
+                                        : "start a producer of that group and check its database")
+                                + "; see triad transaction list")
+                .withTopic(topicOf(oldest));
     }
 
     private String nameOf(HalfMessage half) {

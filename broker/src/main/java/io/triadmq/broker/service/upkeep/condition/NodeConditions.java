@@ -6,11 +6,14 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,7 +33,10 @@ public final class NodeConditions {
     /** How often to call {@link #refresh}. */
     public static final long REFRESH_MILLIS = 1_000;
 
-    /** Clients choose many of the subjects. Further subjects of a kind appear when earlier ones clear. */
+    /**
+     * Clients choose many of the subjects. Further subjects of a kind appear when earlier ones clear. Each team's first condition of a
+     * kind is exempt, so that one team's problems cannot make another team look healthy.
+     */
     public static final int MAX_PER_KIND = 50;
 
     static final int MAX_TEXT_CHARS = 600;
@@ -50,6 +56,7 @@ public final class NodeConditions {
     private record Key(String kind, String subject, String severity) {}
 
     private final LongSupplier nanoClock;
+    private final Function<NodeCondition, String> teamOf;
     private final List<Supplier<? extends Collection<NodeCondition>>> sources = new CopyOnWriteArrayList<>();
 
     /** By kind, then by subject. */
@@ -57,8 +64,17 @@ public final class NodeConditions {
 
     private volatile Map<Key, NodeCondition> current = Map.of();
 
-    /** @param nanoClock monotonic */
+    /** Gives no condition a team. */
     public NodeConditions(LongSupplier nanoClock) {
+        this(nanoClock, condition -> "");
+    }
+
+    /**
+     * @param nanoClock monotonic
+     * @param teamOf returns a condition's current team, or the empty text; runs on any thread and must not block
+     */
+    public NodeConditions(LongSupplier nanoClock, Function<NodeCondition, String> teamOf) {
+        this.teamOf = teamOf;
         this.nanoClock = nanoClock;
     }
 
@@ -69,9 +85,12 @@ public final class NodeConditions {
 
     /** Raises a condition, or extends it, until {@code lifetime} has passed or {@link #clear} is called. */
     public void report(NodeCondition condition, Duration lifetime) {
-        NodeCondition bounded = bounded(condition);
+        NodeCondition bounded = withTeam(bounded(condition));
         Map<String, Report> ofKind = reports.computeIfAbsent(bounded.kind(), kind -> new ConcurrentHashMap<>());
-        if (ofKind.size() < MAX_PER_KIND || ofKind.containsKey(bounded.subject())) {
+        if (ofKind.size() < MAX_PER_KIND
+                || ofKind.containsKey(bounded.subject())
+                || ofKind.values().stream()
+                        .noneMatch(report -> report.condition().team().equals(bounded.team()))) {
             ofKind.put(bounded.subject(), new Report(bounded, nanoClock.getAsLong() + lifetime.toNanos()));
         }
     }
@@ -95,6 +114,7 @@ public final class NodeConditions {
         reports.values().forEach(ofKind -> ofKind.values().removeIf(report -> now - report.expiresNanos() >= 0));
         Map<Key, NodeCondition> found = new LinkedHashMap<>();
         Map<String, Integer> counts = new HashMap<>();
+        Set<List<String>> kindsAndTeams = new HashSet<>();
         Stream.concat(
                         sources.stream()
                                 .<NodeCondition>flatMap(source -> source.get().stream())
@@ -102,15 +122,24 @@ public final class NodeConditions {
                         reports.values().stream()
                                 .flatMap(ofKind -> ofKind.values().stream())
                                 .map(Report::condition))
+                .map(this::withTeam)
                 .sorted(ERRORS_FIRST)
                 .forEachOrdered(condition -> {
                     Key key = new Key(condition.kind(), condition.subject(), condition.severity());
-                    if (!found.containsKey(key) && counts.merge(key.kind(), 1, Integer::sum) <= MAX_PER_KIND) {
+                    if (found.containsKey(key)) {
+                        return;
+                    }
+                    boolean firstOfTeam = kindsAndTeams.add(List.of(condition.kind(), condition.team()));
+                    if (counts.merge(key.kind(), 1, Integer::sum) <= MAX_PER_KIND || firstOfTeam) {
                         found.put(key, condition);
                     }
                 });
         logChanges(current, found);
         current = found;
+    }
+
+    private NodeCondition withTeam(NodeCondition condition) {
+        return condition.withTeam(teamOf.apply(condition));
     }
 
     private static void logChanges(Map<Key, NodeCondition> before, Map<Key, NodeCondition> after) {
@@ -132,11 +161,13 @@ public final class NodeConditions {
 
     private static NodeCondition bounded(NodeCondition condition) {
         return new NodeCondition(
-                condition.kind(),
-                bounded(condition.subject()),
-                condition.severity(),
-                bounded(condition.problem()),
-                boundedAdvice(condition.advice()));
+                        condition.kind(),
+                        bounded(condition.subject()),
+                        condition.severity(),
+                        bounded(condition.problem()),
+                        boundedAdvice(condition.advice()))
+                .withTopic(bounded(condition.extensions().getTopic()))
+                .withConsumerGroup(bounded(condition.extensions().getConsumerGroup()));
     }
 
     /** Never cuts a command, which would do something else without its last option or digit. */

@@ -57,6 +57,19 @@ final class NodeConditionsTest {
     }
 
     @Test
+    void floodOfOneTeam_hidesNoOtherTeam() {
+        NodeConditions owned =
+                new NodeConditions(nanos::get, condition -> condition.subject().substring(0, 1));
+        for (String team : List.of("a", "b")) {
+            IntStream.range(0, 100).forEach(i -> owned.report(error("reported", team + i), MINUTE));
+        }
+        owned.refresh();
+
+        assertEquals(NodeConditions.MAX_PER_KIND + 1, owned.current().size());
+        assertEquals("b", owned.current().get(NodeConditions.MAX_PER_KIND).team());
+    }
+
+    @Test
     void longSubjectWithALineBreak_isCut_andCanBeCleared() {
         String subject = "a\n" + "b".repeat(5000);
         conditions.report(error("log-held", subject), MINUTE);

@@ -1,0 +1,34 @@
+package io.triadmq.broker.service.upkeep.condition;
+
+import io.triadmq.broker.store.model.GroupSettings;
+import io.triadmq.broker.store.model.TopicSettings;
+import io.triadmq.broker.store.state.GroupTable;
+import io.triadmq.broker.store.state.TopicTable;
+import io.triadmq.protocol.attribute.GroupAttributes;
+import io.triadmq.protocol.attribute.TopicAttributes;
+import io.triadmq.protocol.command.NodeCondition;
+import io.triadmq.protocol.message.SystemTopic;
+
+/** Finds the team that owns a condition, in the settings of the condition's consumer group or topic. Thread-safe; never blocks. */
+public final class TeamLookup {
+    private final TopicTable topics;
+    private final GroupTable groups;
+
+    public TeamLookup(TopicTable topics, GroupTable groups) {
+        this.topics = topics;
+        this.groups = groups;
+    }
+
+    /** Returns the empty text if the condition has no team. */
+    public String teamOf(NodeCondition condition) {
+        String topic = condition.extensions().getTopic();
+        String group =
+                SystemTopic.consumerGroupOf(topic).orElse(condition.extensions().getConsumerGroup());
+        if (!group.isEmpty()) {
+            GroupSettings settings = groups.get(group);
+            return settings == null ? "" : GroupAttributes.TEAM.read(settings.attributes());
+        }
+        TopicSettings settings = topic.isEmpty() ? null : topics.get(topic);
+        return settings == null ? "" : TopicAttributes.TEAM.read(settings.attributes());
+    }
+}
