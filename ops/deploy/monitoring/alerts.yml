@@ -1,4 +1,5 @@
 # Prometheus alert rules for TriadMQ. docs/operate/alerts.md explains them. Adjust the thresholds to your workload.
+# Route by the labels scope and team. Prometheus's external label triadmq_docs is the address before each runbook's path.
 groups:
   - name: triadmq-availability
     rules:
@@ -10,9 +11,11 @@ groups:
         for: 30s
         labels:
           severity: critical
+          scope: cluster
         annotations:
           summary: "Broker group {{ $labels.broker }} has no leader"
           description: "The group accepts no messages. Start a majority of its nodes; triad status shows which are missing."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/troubleshooting.md#a-broker-group-has-no-leader"
 
       - alert: TriadGroupNotCommitting
         expr: |
@@ -22,9 +25,11 @@ groups:
         for: 30s
         labels:
           severity: critical
+          scope: cluster
         annotations:
           summary: "The leader of broker group {{ $labels.broker }} makes no progress"
           description: "Sends time out, and no other node would do better. triad status names the cause."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
 
       - alert: TriadNodeStalled
         expr: |
@@ -33,18 +38,22 @@ groups:
         for: 1m
         labels:
           severity: critical
+          scope: cluster
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.broker }} does not write or apply entries"
           description: "Check its disks and its CPU. triad status names the stage."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
 
       - alert: TriadGroupDegraded
         expr: sum by (cluster, broker) (triad_voting) < max by (cluster, broker) (triad_group_members)
         for: 5m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "Only {{ $value }} nodes of broker group {{ $labels.broker }} are up and vote"
           description: "Bring the missing node back. Run triad node safe-to-stop before you stop another one."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-down"
 
       - alert: TriadNodeDown
         expr: |
@@ -54,18 +63,22 @@ groups:
         for: 1m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "{{ $labels.instance }} does not answer Prometheus"
           description: "The broker or NameServer is down or cut off. The last line of its log says why it stopped."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-down"
 
       - alert: TriadNodeWaitingToJoin
         expr: triad_waiting_to_join * on (job, instance) group_left (cluster, broker, node) triad_node_info == 1
         for: 2m
         labels:
           severity: critical
+          scope: cluster
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.broker }} waits to join its group"
           description: "The node is new or may have lost data, and needs other nodes or an operator. Its /readyz and triad status say which."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/recovery.md#when-a-node-waits"
 
       # The leader and the learner both report the lag, so the rule fires on either side of a cut link.
       - alert: TriadLearnerLagging
@@ -73,9 +86,11 @@ groups:
         for: 2m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "Learner {{ $labels.learner }} of {{ $labels.broker }} is {{ $value | humanizeDuration }} behind"
           description: "A takeover by this learner would lose the messages of that time. Check the learner and the link to its site."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/sites.md#a-standby"
 
       # Compared with the commit index of a minute ago, so that the rule holds at any message rate.
       - alert: TriadNodeBehind
@@ -88,9 +103,11 @@ groups:
         for: 5m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.broker }} is more than a minute behind"
           description: "Check its disk and its network link to the leader."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
 
       - alert: TriadFrequentElections
         expr: |
@@ -99,9 +116,11 @@ groups:
           ) > 4
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "Broker group {{ $labels.broker }} changes its leader often"
           description: "Look for slow disks, long garbage collections and packet loss."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/leaders.md#why-the-leader-changed"
 
   - name: triadmq-storage
     rules:
@@ -110,168 +129,279 @@ groups:
         for: 5m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "The disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
           description: "Add space or lower fileReservedTime."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/disk-full.md"
+
+      # Retention frees space once a day, so only a disk above the previous day's peak counts. The trend of 1 hour ends the alert
+      # when the growth stops. The last line leaves out a new node, which fills its disk quickly while it catches up.
+      - alert: TriadDiskFullSoon
+        expr: |
+          max without (directory) (
+            triad_disk_used_ratio > max_over_time(triad_disk_used_ratio[1d] offset 1h)
+              and predict_linear(triad_disk_used_ratio[6h], 12 * 3600) > 0.9
+              and predict_linear(triad_disk_used_ratio[1h], 12 * 3600) > 0.9
+              and triad_disk_used_ratio offset 6h
+          )
+        for: 1h
+        labels:
+          severity: warning
+          scope: cluster
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full, and will reach 90% within 12 hours"
+          description: "With the default settings the node then refuses sends. Add space or lower fileReservedTime."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/disk-full.md#the-forecast"
 
       - alert: TriadDiskAlmostFull
         expr: max without (directory) (triad_disk_used_ratio) > 0.85
         for: 1m
         labels:
           severity: critical
+          scope: cluster
         annotations:
           summary: "The disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
           description: "With the default settings the node now deletes its oldest messages that are read or expired, and refuses sends at 90%."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/disk-full.md"
 
       - alert: TriadUnreadMessagesExpired
         expr: triad_log_kept_unread_bytes > 0
         for: 10m
         labels:
           severity: warning
+          scope: application
         annotations:
           summary: "{{ $labels.instance }} keeps expired messages that a consumer group has not read"
           description: "They are deleted when the disk is nearly full. triad group list shows the backlogs."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/backlog.md"
 
       - alert: TriadUnreadMessagesDeleted
         expr: increase(triad_log_deleted_unread_bytes_total[15m]) > 0
         labels:
           severity: critical
+          scope: cluster
         annotations:
           summary: "{{ $labels.instance }} deleted messages that a consumer group had not read"
           description: "Add disk space or speed up the consumers. triad group list shows the backlogs."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/disk-full.md"
 
       - alert: TriadCorruptPeerMessages
         expr: increase(triad_peer_corrupt_messages_total[15m]) > 0
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "{{ $labels.instance }} received corrupt messages from another node"
           description: "The node refused them. Check the memory and the network hardware of both machines."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#messages-between-nodes-are-corrupt"
 
   - name: triadmq-traffic
     rules:
+      # The team comes from the same node as the lag. After a restart, Prometheus can see the old and the new team for 5 minutes:
+      # topk takes the newer series, and "^ 0" makes its value 1. The "or" keeps the consumer groups without a team.
       - alert: TriadConsumerLag
         expr: |
-          max by (cluster, topic, consumer_group) (
-            triad_consumer_lag_seconds * on (job, instance) group_left (cluster) triad_node_info
+          max by (cluster, topic, consumer_group, team) (
+            (
+              triad_consumer_lag_seconds * on (job, instance, consumer_group) group_left (team)
+                topk by (job, instance, consumer_group) (1, timestamp(triad_consumer_group_team)) ^ 0
+              or on (job, instance, consumer_group) triad_consumer_lag_seconds
+            ) * on (job, instance) group_left (cluster) group by (job, instance, cluster) (triad_node_info)
           ) > 600
         for: 5m
         labels:
           severity: warning
+          scope: application
         annotations:
           summary: "{{ $labels.consumer_group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
           description: "triad group show {{ $labels.consumer_group }} --clients shows each queue and its consumer."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/backlog.md"
+
+      - alert: TriadQueueBlocked
+        expr: |
+          count by (cluster, consumer_group, team) (
+            triad_condition_owner{kind=~"listener-stalled|consumer-crash-loop"}
+              * on (job, instance) group_left (cluster) group by (job, instance, cluster) (triad_node_info)
+          )
+        for: 2m
+        labels:
+          severity: warning
+          scope: application
+        annotations:
+          summary: "A message blocks a queue of {{ $labels.consumer_group }}"
+          description: "Repair the consumer, or skip the message. triad status --scope application names the queue and the offset."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/bad-messages.md#skip-a-blocking-message"
 
       - alert: TriadDeadLetters
         expr: |
-          sum by (cluster, consumer_group) (
-            triad_dead_letters_open * on (job, instance) group_left (cluster) triad_node_info
+          sum by (cluster, consumer_group, team) (
+            (
+              triad_dead_letters_open * on (job, instance, consumer_group) group_left (team)
+                topk by (job, instance, consumer_group) (1, timestamp(triad_consumer_group_team)) ^ 0
+              or on (job, instance, consumer_group) triad_dead_letters_open
+            ) * on (job, instance) group_left (cluster) group by (job, instance, cluster) (triad_node_info)
           ) > 0
         for: 5m
         labels:
           severity: warning
+          scope: application
         annotations:
-          summary: "{{ $labels.consumer_group }} has {{ $value }} open dead letter(s)"
+          summary: "{{ $labels.consumer_group }} has {{ $value }} open dead letter{{ if ne $value 1.0 }}s{{ end }}"
           description: "Resend or discard them before retention deletes them. triad dlq list {{ $labels.consumer_group }} shows them."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/bad-messages.md#work-through-dead-letters"
 
+      # This alert has one rule for each scope. The second line covers a node of an older release, which reports no scope.
       - alert: TriadStrandedMessages
-        expr: triad_conditions{severity="error"} > 0
+        expr: |
+          sum without (kind, subject) (triad_condition_owner{scope="cluster", severity="error"})
+            or (triad_conditions{severity="error"} > 0 unless on (job, instance) triad_condition_owner)
         for: 2m
         labels:
           severity: critical
+          scope: cluster
         annotations:
-          summary: "A setting keeps messages on {{ $labels.instance }} from their consumers"
-          description: "triad status names the setting and the repair."
+          summary: "{{ $labels.instance }} reports an error that can keep messages from their consumers"
+          description: "triad status names the cause and the repair."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/reference/conditions.md"
+
+      - alert: TriadStrandedMessages
+        expr: |
+          count by (cluster, kind, topic, consumer_group, team) (
+            triad_condition_owner{scope="application", severity="error"}
+              * on (job, instance) group_left (cluster) group by (job, instance, cluster) (triad_node_info)
+          )
+        for: 2m
+        labels:
+          severity: critical
+          scope: application
+        annotations:
+          summary: "The error {{ $labels.kind }} holds up messages of {{ or $labels.consumer_group $labels.topic `an application` }}"
+          description: "triad status --scope application names the cause and the repair."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/reference/conditions.md"
 
       - alert: TriadArchiveBehind
         expr: max by (cluster, broker) (triad_archive_lag_seconds * on (job, instance) group_left (cluster, broker) triad_leader) > 60
         for: 2m
         labels:
           severity: critical
+          scope: cluster
         annotations:
           summary: "The archive of {{ $labels.broker }} is {{ $value | humanizeDuration }} behind"
           description: "A restore would lose the messages since. triad status names the cause."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/archive-health.md"
 
       - alert: TriadArchiveNotRestorable
         expr: max by (cluster, broker) (triad_archive_restorable_age_seconds * on (job, instance) group_left (cluster, broker) triad_node_info) > 300
         for: 2m
         labels:
           severity: critical
+          scope: cluster
         annotations:
           summary: "A restore of {{ $labels.broker }} would fail, or lose more than 5 minutes"
           description: "triad status names the newest restorable moment, the cause and the files."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/archive-health.md"
 
       - alert: TriadWrongClock
         expr: abs(triad_clock_offset_seconds) > 5
         for: 2m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from its broker group's time by {{ $value | humanizeDuration }}"
           description: "The node expires no messages. Correct the clock; triad status says whether it needs a confirmation."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/clocks.md"
 
       - alert: TriadBrokerGroupTimesDiffer
         expr: abs(triad_time_seconds - timestamp(triad_time_seconds)) > 30
         for: 2m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "The broker group of {{ $labels.instance }} keeps a time that is off by {{ $value | humanizeDuration }}"
           description: "Most of its clocks are wrong, or that of Prometheus is. triad status compares the broker groups."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/clocks.md"
 
       - alert: TriadSubscriptionConflict
-        expr: triad_consumer_groups_in_conflict > 0
+        expr: |
+          max without (kind, subject, severity) (triad_condition_owner{kind="subscriptions-differ"})
+            or on (job, instance) triad_consumer_groups_in_conflict > 0
         for: 5m
         labels:
           severity: warning
+          scope: application
         annotations:
           summary: "Members of a consumer group on {{ $labels.instance }} have different subscriptions"
           description: "Some members are idle, or the consumer group misses messages. triad status names it."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/develop/deployments.md"
 
       - alert: TriadCertificateExpiring
         expr: triad_tls_certificate_expiry_timestamp_seconds - time() < 21 * 86400
         for: 10m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "Replace its file, for example with triad cert renew. The server needs no restart."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/certificates.md#renew-a-certificate"
 
       - alert: TriadCertificateNotReloaded
         expr: triad_tls_reload_failed > 0
         for: 5m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "{{ $labels.instance }} cannot use the changed files of its {{ $labels.use }} certificate"
           description: "It keeps the previous ones. Its log has the reason; repair the files before it restarts."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/certificates.md#reloading"
 
+      # This alert and the next fire once for each team that has the condition. Their value is that of the whole broker group.
       - alert: TriadTransactionOpen
-        expr: max by (cluster, broker) (triad_transaction_oldest_age_seconds * on (job, instance) group_left (cluster, broker) triad_leader) > 300
+        expr: |
+          max by (cluster, broker, team) (
+            triad_transaction_oldest_age_seconds * on (job, instance) group_left (cluster, broker) triad_leader
+              * on (job, instance) group_right (cluster, broker)
+            group by (job, instance, team) (triad_condition_owner{kind="open-transactions"} or on (job, instance) triad_leader)
+          ) > 300
         for: 2m
         labels:
           severity: warning
+          scope: application
         annotations:
           summary: "A transaction in {{ $labels.broker }} has been open for {{ $value | humanizeDuration }}"
           description: "triad transaction list names its producer group. Start a producer of it, and check its database."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/stuck-transactions.md"
 
       - alert: TriadTransactionsParked
-        expr: max by (cluster, broker) (triad_transactions_parked * on (job, instance) group_left (cluster, broker) triad_leader) > 0
+        expr: |
+          max by (cluster, broker, team) (
+            triad_transactions_parked * on (job, instance) group_left (cluster, broker) triad_leader
+              * on (job, instance) group_right (cluster, broker)
+            group by (job, instance, team) (triad_condition_owner{kind="parked-transactions"} or on (job, instance) triad_leader)
+          ) > 0
         for: 2m
         labels:
           severity: critical
+          scope: application
         annotations:
           summary: "{{ $value }} transactional messages in {{ $labels.broker }} have run out of checks"
           description: "Repair the producers, then run triad transaction recheck --parked before retention rolls them back."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/stuck-transactions.md"
 
       - alert: TriadSlowSends
         expr: histogram_quantile(0.99, rate(triad_send_duration_seconds_bucket[5m])) > 0.5
         for: 10m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "1% of the sends on {{ $labels.instance }} take more than {{ $value | humanizeDuration }}"
           description: "Check the fsync time of the disks and the links between the nodes."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
 
       # Response code 2 is SYSTEM_BUSY.
       - alert: TriadOverloaded
@@ -279,6 +409,8 @@ groups:
         for: 5m
         labels:
           severity: warning
+          scope: cluster
         annotations:
           summary: "{{ $labels.instance }} refuses requests because it is overloaded"
           description: "Slow the clients down or add a broker group."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"

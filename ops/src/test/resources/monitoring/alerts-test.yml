@@ -138,10 +138,11 @@ tests:
       - alertname: TriadDeadLetters
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, consumer_group: billing}
+          - exp_labels: {severity: warning, scope: application, cluster: c, consumer_group: billing}
             exp_annotations:
-              summary: billing has 30 open dead letter(s)
+              summary: billing has 30 open dead letters
               description: Resend or discard them before retention deletes them. triad dlq list billing shows them.
+              runbook_url: docs/operate/bad-messages.md#work-through-dead-letters
 
   # The link to the learner "bad" is cut, so only the leaders report it. The leader changes a minute before the end.
   - interval: 1m

@@ -16,9 +16,10 @@ tests:
       - eval_time: 6m
         alertname: TriadOutboxStuck
         exp_alerts: &firing
-          - exp_labels: {severity: critical, group: shop}
+          - exp_labels: {severity: critical, scope: application, group: shop}
             exp_annotations:
               summary: Committed messages wait in the outbox, or no instance watches it. See docs/develop/outbox.md#watch-the-table
+              runbook_url: docs/develop/outbox.md#watch-the-table
       - {eval_time: 7m, alertname: TriadOutboxStuck}
       - {eval_time: 10m, alertname: TriadOutboxStuck, exp_alerts: *firing}
       - {eval_time: 11m, alertname: TriadOutboxStuck}

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -18,6 +19,7 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.MonitoredGroup;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.condition.ProblemScope;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,6 +52,21 @@ final class PrometheusIT {
         promtool("check", "rules", SHIPPED.resolve("alerts.yml").toString());
         promtool("test", "rules", "src/test/resources/monitoring/alerts-test.yml");
         promtool("test", "rules", "src/test/resources/monitoring/outbox-alert-test.yml");
+        promtool("test", "rules", "src/test/resources/monitoring/owners-test.yml");
+        promtool("test", "rules", "src/test/resources/monitoring/disk-forecast-test.yml");
+    }
+
+    @Test
+    void everyRule_hasAScopeAndARunbook() throws IOException {
+        List<JsonNode> rules = new YAMLMapper()
+                .readTree(SHIPPED.resolve("alerts.yml").toFile())
+                .findParents("alert");
+
+        assertFalse(rules.isEmpty());
+        for (JsonNode rule : rules) {
+            assertTrue(ProblemScope.find(rule.at("/labels/scope").asText()).isPresent(), rule::toString);
+            assertTrue(rule.at("/annotations/runbook_url").asText().contains(".md"), rule::toString);
+        }
     }
 
     @Test
@@ -65,7 +82,7 @@ final class PrometheusIT {
             prometheus = watching;
             group.awaitReady();
             prometheus.awaitReady();
-            run("topic", "create", "Orders", "--queues", "2");
+            run("topic", "create", "Orders", "--queues", "2", "--team", "shop");
             try (Producer producer =
                     Producer.builder("shop").nameServers(group.nameServers()).build()) {
                 everyPanelHasData(producer);
@@ -107,7 +124,7 @@ final class PrometheusIT {
     }
 
     private void consumerFaultsFire(Producer producer) throws Exception {
-        run("group", "create", "stopped");
+        run("group", "create", "stopped", "--team", "payments");
         try (Admin admin = new Admin(group.nameServers(), MonitoredGroup.TIMEOUT)) {
             admin.setOffsets(
                     "stopped",
@@ -118,10 +135,11 @@ final class PrometheusIT {
                             0L));
         }
         producer.send(new Message("Orders", new byte[10]));
-        awaitAlert("TriadConsumerLag", "consumer_group='stopped', topic='Orders'");
+        awaitAlert("TriadConsumerLag", "consumer_group='stopped', topic='Orders', team='payments'");
 
         run("topic", "create", "Orders", "--existing", "--permission", "2");
-        awaitAlert("TriadStrandedMessages", "");
+        awaitAlert("TriadStrandedMessages", "scope='application', team='shop', topic='Orders'");
+        assertEquals(List.of(), prometheus.query("ALERTS{alertname='TriadStrandedMessages', scope='cluster'}"));
     }
 
     private void nodeFaultsFire() throws Exception {
