@@ -2,7 +2,9 @@ package io.triadmq.ops.cluster;
 
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
+import io.triadmq.protocol.condition.ProblemScope;
 import io.triadmq.protocol.condition.Severity;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param brokerGroup null if the problem is not tied to one broker group
  * @param fact what is wrong; names the subject and the broker group
  * @param remedy what the operator should do
+ * @param team the team of the affected topic or consumer group; empty if there is none, or if the user may not see names
  */
 public record ClusterProblem(
         Severity severity,
@@ -20,7 +23,17 @@ public record ClusterProblem(
         String subject,
         @Nullable String brokerGroup,
         String fact,
-        String remedy) {
+        String remedy,
+        String team) {
+    /** The kinds that stop a consumer group even while they are only warnings. Their subjects begin with the consumer group. */
+    private static final Set<ConditionKind> BLOCKING = Set.of(
+            ConditionKind.LISTENER_STALLED, ConditionKind.CONSUMER_CRASH_LOOP, ConditionKind.CONSUMPTION_DISABLED);
+
+    /** Creates a problem without a team. */
+    public ClusterProblem(
+            Severity severity, String kind, String subject, @Nullable String brokerGroup, String fact, String remedy) {
+        this(severity, kind, subject, brokerGroup, fact, remedy, "");
+    }
 
     /** For a condition that a tool has found. Its text already names the broker group. */
     public static ClusterProblem found(@Nullable String brokerGroup, NodeCondition condition) {
@@ -39,12 +52,26 @@ public record ClusterProblem(
                 condition.subject(),
                 brokerGroup,
                 fact,
-                condition.advice());
+                condition.advice(),
+                condition.team());
     }
 
     /** Whether the problem fails a health check. */
     public boolean fails() {
         return severity == Severity.ERROR;
+    }
+
+    public ProblemScope scope() {
+        return ProblemScope.ofKind(kind);
+    }
+
+    /** Whether a consumer group is stuck at a message, or is paused with a backlog. */
+    public boolean blocks() {
+        return isOneOf(BLOCKING);
+    }
+
+    boolean isOneOf(Set<ConditionKind> kinds) {
+        return ConditionKind.find(kind).filter(kinds::contains).isPresent();
     }
 
     /** The fact and the remedy in one line. */

@@ -1,6 +1,7 @@
 package io.triadmq.ops.migrate;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.RequestModeRequest;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Copies a topic's consumer groups to the target cluster of a migration, with their retry topics, start offsets and POP
@@ -36,7 +38,10 @@ final class ConsumerCopier {
         for (Reader reader : readers) {
             SubscriptionGroupConfig config =
                     known.getOrDefault(reader.group(), SubscriptionGroupConfig.defaults(reader.group()));
-            to.addConsumerGroups(List.of(config));
+            // A rollback copies to RocketMQ, which does not know the attribute.
+            Map<String, String> attributes = new TreeMap<>(config.attributes());
+            attributes.remove(GroupAttributes.TEAM.name());
+            to.addConsumerGroups(List.of(config.withAttributes(attributes)));
             if (!reader.broadcast() && config.retryQueueNums() > 0) {
                 String retry = SystemTopic.retryTopic(reader.group());
                 openRetryTopic(retry, config.retryQueueNums(), to.topic(topic).keySet());

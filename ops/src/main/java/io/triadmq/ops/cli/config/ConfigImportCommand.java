@@ -130,7 +130,7 @@ final class ConfigImportCommand implements Callable<Integer> {
             });
             for (Step<SubscriptionGroupConfig> step : groupSteps) {
                 if (!step.change.isNothing() && !dryRun.isGiven()) {
-                    admin.consumerGroups().put(step.change.wanted(), step.brokers);
+                    admin.consumerGroups().put(SettingsChange.request(step.change), step.brokers);
                 }
                 say("group", step);
             }

@@ -4,11 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.ops.cli.output.Json;
+import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BodyCodec;
+import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SettingsChange<T extends Body>(@Nullable T now, T wanted) {
     private static final String ATTRIBUTES = "attributes";
+    private static final String TEAM = GroupAttributes.TEAM.name();
 
     /**
      * Merges the given fields into the current settings, or into the defaults if {@code now} is null. Attributes are
@@ -47,11 +51,24 @@ record SettingsChange<T extends Body>(@Nullable T now, T wanted) {
                 attributes.set(name.startsWith("+") ? name.substring(1) : name, change.getValue());
             }
         }
+        if (attributes.path(TEAM).asText().isEmpty()) {
+            attributes.remove(TEAM);
+        }
     }
 
     /** Decodes settings, with defaults for missing fields. */
     static <T extends Body> T read(JsonNode named, Class<T> type) {
         return BodyCodec.decode(named.toString().getBytes(StandardCharsets.UTF_8), type);
+    }
+
+    /** The settings to send for a consumer group. Brokers keep a team that a request leaves out, so a removed team is sent as empty. */
+    static SubscriptionGroupConfig request(SettingsChange<SubscriptionGroupConfig> change) {
+        if (change.now == null || !change.now.attributes().containsKey(TEAM)) {
+            return change.wanted;
+        }
+        Map<String, String> attributes = new TreeMap<>(change.wanted.attributes());
+        attributes.putIfAbsent(TEAM, "");
+        return change.wanted.withAttributes(attributes);
     }
 
     boolean isNothing() {

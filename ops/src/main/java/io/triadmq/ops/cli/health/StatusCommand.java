@@ -12,6 +12,7 @@ import io.triadmq.ops.cluster.GoneGroup;
 import io.triadmq.ops.cluster.Member;
 import io.triadmq.ops.cluster.NodeProbe;
 import io.triadmq.ops.cluster.Overview;
+import io.triadmq.ops.cluster.ProblemFilter;
 import io.triadmq.ops.cluster.RemoteCluster;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.ops.cluster.StopSafety;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,15 +45,16 @@ import picocli.CommandLine.Spec;
         name = "status",
         description = {
             "Show the health of every broker group and node.",
-            "The verdict comes first, then each problem with its remedy. Errors go to the standard error.",
+            "The verdicts of the cluster and of the applications come first, then each problem with its remedy. Errors go to the standard error.",
             "BEHIND counts the committed log entries that a node has not applied. Disk use, consumer lag and a migration need Get on the cluster.",
             "If nodes have zones, a table says what the loss of each zone would mean now.",
             "JSON and YAML also have each node's Raft term, log indexes, feature levels and generation.",
             "Exit code 1 when no broker group exists, a broker group has no leader or is missing, a"
                     + " disk is nearly full, a node cannot vote yet, messages are stranded, the archive cannot be restored, or a node or every"
-                    + " NameServer does not answer."
+                    + " NameServer does not answer.",
+            "With a scope or a team, only its errors give exit code 1, and so does a broker group without a leader. An unknown team gives 2."
         },
-        footer = "triad status -n 127.0.0.1:9876",
+        footer = {"triad status -n 127.0.0.1:9876", "triad status --scope cluster", "triad status --team payments"},
         mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
     @Spec
@@ -63,8 +66,12 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private OutputOption output;
 
+    @Mixin
+    private OwnerOptions owner;
+
     @Override
     public Integer call() throws InterruptedException {
+        ProblemFilter filter = owner.filter();
         try (RpcClient rpc = RpcClients.create()) {
             Overview overview = withCurrentTopics(Overview.of(rpc, nameServers.addresses()));
             StatusFigures figures = new StatusFigures(new NodeProbe(rpc), overview);
@@ -74,7 +81,8 @@ public final class StatusCommand implements Callable<Integer> {
             List<ClusterProblem> problems = new ArrayList<>(overview.all());
             problems.addAll(unreachableNameServers(nameServerStates));
             problems.addAll(openNameServers(rpc, figures.answering()));
-            int exitCode = HealthReport.print(command, output, problems, figures.summary());
+            Predicate<String> consumerGroups = owner.resolveConsumerGroups(overview, problems, nameServers::admin);
+            int exitCode = HealthReport.print(command, output, problems, filter, figures.summary());
 
             List<ZoneLoss> losses = overview.zoneLosses();
             showNodes(listing(overview.groups(), figures.diskPercents(), losses));
@@ -85,7 +93,7 @@ public final class StatusCommand implements Callable<Integer> {
                 output.note("\n" + servers.render(OutputFormat.TABLE));
             }
             if (output.isTable() && !overview.groups().isEmpty()) {
-                output.note("\n" + figures.consumerLag());
+                output.note("\n" + figures.consumerLag(consumerGroups));
                 figures.migration().ifPresent(output::note);
             }
             return exitCode;

@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Collects the disk use, the consumer lag and the migration for {@code triad status}. Unlike a node's status, these need Get on the
@@ -99,8 +100,8 @@ final class StatusFigures {
         return percents;
     }
 
-    /** Names the consumer groups with the oldest backlog, and the broker groups whose lag is unknown. */
-    String consumerLag() throws InterruptedException {
+    /** Names the selected consumer groups with the oldest backlog, and the broker groups whose lag is unknown. */
+    String consumerLag(Predicate<String> selected) throws InterruptedException {
         Map<String, Answer<ConsumerLags>> answers = probe.consumerLags(permitted(leaders.values()));
         Map<String, ConsumerLags.Lag> lags = new TreeMap<>();
         Set<String> unknown = allGroups();
@@ -113,6 +114,7 @@ final class StatusFigures {
             }
         });
 
+        lags.keySet().removeIf(selected.negate());
         List<String> parts = new ArrayList<>();
         lags.entrySet().stream()
                 .sorted(Comparator.comparingLong(lag -> -lag.getValue().millis()))

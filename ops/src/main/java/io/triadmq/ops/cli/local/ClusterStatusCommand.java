@@ -8,6 +8,7 @@ import io.triadmq.ops.cluster.ClusterProblem;
 import io.triadmq.ops.cluster.GroupProblems;
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodeView;
+import io.triadmq.ops.cluster.ProblemFilter;
 import io.triadmq.ops.cluster.RemoteCluster;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.condition.ConditionKind;
@@ -53,7 +54,8 @@ final class ClusterStatusCommand implements Callable<Integer> {
             String summary = "Nodes that answer: "
                     + nodes.stream().filter(NodeView::answers).count() + " of " + nodes.size() + ". The logs are below "
                     + cluster.directory();
-            int exitCode = HealthReport.print(command, output, problems(nodes, cluster.groups()), summary);
+            int exitCode =
+                    HealthReport.print(command, output, problems(nodes, cluster.groups()), ProblemFilter.ALL, summary);
             output.show(ClusterListing.of(nodes));
             return exitCode;
         }

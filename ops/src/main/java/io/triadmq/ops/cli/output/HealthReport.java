@@ -1,46 +1,97 @@
 package io.triadmq.ops.cli.output;
 
 import io.triadmq.ops.cluster.ClusterProblem;
+import io.triadmq.ops.cluster.ProblemFilter;
+import io.triadmq.ops.cluster.Verdict;
+import io.triadmq.protocol.condition.ProblemScope;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Prints the verdict and the problems with which the status commands begin. */
+/** Prints the verdicts and the problems with which the status commands begin. */
 public final class HealthReport {
     private HealthReport() {}
 
     /**
      * Prints errors to the standard error, and warnings as {@link OutputOption#warn} does. JSON and YAML get no verdict.
      *
-     * @param summary the figures that follow the verdict
-     * @return the command's exit code
+     * @param all the problems of all scopes and teams
+     * @param summary the figures that follow the first verdict
+     * @return the command's exit code, which follows from the selected problems
      */
-    public static int print(CommandSpec command, OutputOption output, List<ClusterProblem> problems, String summary) {
-        List<ClusterProblem> errors =
-                problems.stream().filter(ClusterProblem::fails).toList();
-        List<ClusterProblem> warnings =
-                problems.stream().filter(problem -> !problem.fails()).toList();
+    public static int print(
+            CommandSpec command, OutputOption output, List<ClusterProblem> all, ProblemFilter filter, String summary) {
+        List<ClusterProblem> selected = filter.select(all);
+        List<ClusterProblem> blindSpots = filter.blindSpots(all);
+        Verdict overall = Verdict.of(selected, blindSpots.isEmpty());
 
-        output.note(verdict(errors.size(), warnings.size()) + ". " + summary + "\n");
-        errors.forEach(error -> Terminal.inform(command, lines(error)));
-        warnings.forEach(warning -> output.warn(lines(warning)));
-        return errors.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
-    }
-
-    private static String verdict(int errors, int warnings) {
-        if (errors > 0) {
-            return "NOT HEALTHY: " + count(errors, "error") + (warnings == 0 ? "" : ", " + count(warnings, "warning"));
+        // Only the first line says "Healthy" with a capital, because scripts search for that word.
+        String headline = describe(overall);
+        output.note(
+                Character.toUpperCase(headline.charAt(0)) + headline.substring(1) + selection(filter) + ". " + summary);
+        output.note("  Cluster:      " + describe(filter.verdict(ProblemScope.CLUSTER, all)));
+        if (filter.includes(ProblemScope.APPLICATION)) {
+            output.note("  Applications: " + describe(filter.verdict(ProblemScope.APPLICATION, all)));
         }
-        return warnings == 0 ? "Healthy" : "Healthy, with " + count(warnings, "warning");
+        output.note("");
+
+        List<ClusterProblem> shown = Stream.concat(selected.stream(), blindSpots.stream())
+                .distinct()
+                .sorted(Comparator.comparing(ClusterProblem::severity).thenComparing(ClusterProblem::scope))
+                .toList();
+        for (ClusterProblem problem : shown) {
+            if (problem.fails()) {
+                Terminal.inform(command, lines(problem));
+            } else {
+                output.warn(lines(problem));
+            }
+        }
+        return overall.fails() ? ExitCode.FAILED : ExitCode.OK;
     }
 
-    private static String count(int number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
+    private static String selection(ProblemFilter filter) {
+        String team = filter.team();
+        if (team != null) {
+            return team.isEmpty()
+                    ? " (only applications without a team)"
+                    : " (only team " + Terminal.escaped(team) + ")";
+        }
+        ProblemScope scope = filter.scope();
+        return scope == null ? "" : " (only scope " + scope.label() + ")";
+    }
+
+    private static String describe(Verdict verdict) {
+        return switch (verdict.state()) {
+            case HEALTHY -> "healthy";
+            case WARNING -> "healthy, with " + counts(verdict);
+            case BLOCKED -> "BLOCKED: " + counts(verdict);
+            case UNKNOWN -> "UNKNOWN: not all problems are visible";
+            case UNHEALTHY -> "NOT HEALTHY: " + counts(verdict);
+        };
+    }
+
+    private static String counts(Verdict verdict) {
+        List<String> counts = new ArrayList<>();
+        addCount(counts, verdict.errors(), "error");
+        addCount(counts, verdict.warnings(), "warning");
+        addCount(counts, verdict.blockedGroups(), "blocked consumer group");
+        return String.join(", ", counts);
+    }
+
+    private static void addCount(List<String> counts, int number, String noun) {
+        if (number > 0) {
+            counts.add(number + " " + noun + (number == 1 ? "" : "s"));
+        }
     }
 
     /** Escapes line breaks too, because a fact may quote a client's text, which must not look like another problem. */
     private static String lines(ClusterProblem problem) {
+        String owner = problem.team().isEmpty() ? "an application" : "team " + Terminal.escaped(problem.team());
         return (problem.fails() ? "ERROR " : "Warning ") + Terminal.escaped(problem.kind())
                 + "\n  Problem: " + Terminal.escaped(problem.fact())
-                + "\n  Remedy:  " + Terminal.escaped(problem.remedy()) + "\n";
+                + "\n  Remedy:  " + Terminal.escaped(problem.remedy()) + "\n"
+                + (problem.scope() == ProblemScope.CLUSTER ? "" : "  Owner:   " + owner + "\n");
     }
 }

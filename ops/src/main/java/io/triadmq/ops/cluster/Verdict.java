@@ -1,0 +1,49 @@
+package io.triadmq.ops.cluster;
+
+import java.util.List;
+
+/**
+ * Sums up a list of problems.
+ *
+ * @param blockedGroups the consumer groups that a problem {@linkplain ClusterProblem#blocks blocks}; at most 1 for a user who may not see names
+ */
+public record Verdict(State state, int errors, int warnings, int blockedGroups) {
+    /** From the best to the worst. A verdict has the worst state that applies. */
+    public enum State {
+        HEALTHY,
+        WARNING,
+        /** A consumer group makes no progress, although no problem is an error. */
+        BLOCKED,
+        /** The list of problems may be incomplete. */
+        UNKNOWN,
+        /** At least one problem is an error. */
+        UNHEALTHY
+    }
+
+    /** @param complete false if there may be further problems that the tool cannot see */
+    public static Verdict of(List<ClusterProblem> problems, boolean complete) {
+        int errors = (int) problems.stream().filter(ClusterProblem::fails).count();
+        int blockedGroups = (int) problems.stream()
+                .filter(ClusterProblem::blocks)
+                .map(problem -> problem.subject().split("/", 2)[0])
+                .distinct()
+                .count();
+
+        State state;
+        if (errors > 0) {
+            state = State.UNHEALTHY;
+        } else if (!complete) {
+            state = State.UNKNOWN;
+        } else if (blockedGroups > 0) {
+            state = State.BLOCKED;
+        } else {
+            state = problems.isEmpty() ? State.HEALTHY : State.WARNING;
+        }
+        return new Verdict(state, errors, problems.size() - errors, blockedGroups);
+    }
+
+    /** Whether the verdict fails a health check. */
+    public boolean fails() {
+        return state == State.UNHEALTHY || state == State.UNKNOWN;
+    }
+}
