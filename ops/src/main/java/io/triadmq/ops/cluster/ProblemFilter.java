@@ -33,9 +33,9 @@ public record ProblemFilter(
     }
 
     /** The verdict of one scope. Only the team narrows the applications' verdict, and nothing narrows the cluster's. */
-    public Verdict verdict(ProblemScope of, List<ClusterProblem> all) {
+    public HealthVerdict verdict(ProblemScope of, List<ClusterProblem> all) {
         ProblemFilter filter = new ProblemFilter(of, of == ProblemScope.APPLICATION ? team : null);
-        return Verdict.of(filter.select(all), filter.blindSpots(all).isEmpty());
+        return HealthVerdict.of(filter.select(all), filter.blindSpots(all).isEmpty());
     }
 
     /** The problems because of which the selection may be incomplete: a missing leader, or a problem whose team the user may not see. */

@@ -4,7 +4,7 @@ import static io.triadmq.protocol.condition.ProblemScope.APPLICATION;
 import static io.triadmq.protocol.condition.ProblemScope.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.triadmq.ops.cluster.Verdict.State;
+import io.triadmq.ops.cluster.HealthVerdict.State;
 import io.triadmq.protocol.condition.Severity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ final class ProblemFilterTest {
                 error("filter-refused", "index", "search"),
                 orphan);
 
-        assertEquals(new Verdict(State.UNHEALTHY, 2, 0, 0), PAY.verdict(CLUSTER, all));
+        assertEquals(new HealthVerdict(State.UNHEALTHY, 2, 0, 0), PAY.verdict(CLUSTER, all));
         assertEquals(State.HEALTHY, PAY.verdict(APPLICATION, all).state());
         assertEquals(List.of(orphan), new ProblemFilter(null, "").select(all));
     }
@@ -38,7 +38,7 @@ final class ProblemFilterTest {
     void stalledListeners_blockEachConsumerGroupOnce() {
         List<ClusterProblem> all = List.of(stall("billing/Orders/0"), stall("billing/Orders/1"), stall("mail/c1"));
 
-        assertEquals(new Verdict(State.BLOCKED, 0, 3, 2), PAY.verdict(APPLICATION, all));
+        assertEquals(new HealthVerdict(State.BLOCKED, 0, 3, 2), PAY.verdict(APPLICATION, all));
         assertEquals(State.HEALTHY, PAY.verdict(CLUSTER, all).state());
     }
 

@@ -1,8 +1,8 @@
 package io.triadmq.ops.cli.output;
 
 import io.triadmq.ops.cluster.ClusterProblem;
+import io.triadmq.ops.cluster.HealthVerdict;
 import io.triadmq.ops.cluster.ProblemFilter;
-import io.triadmq.ops.cluster.Verdict;
 import io.triadmq.protocol.condition.ProblemScope;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +25,7 @@ public final class HealthReport {
             CommandSpec command, OutputOption output, List<ClusterProblem> all, ProblemFilter filter, String summary) {
         List<ClusterProblem> selected = filter.select(all);
         List<ClusterProblem> blindSpots = filter.blindSpots(all);
-        Verdict overall = Verdict.of(selected, blindSpots.isEmpty());
+        HealthVerdict overall = HealthVerdict.of(selected, blindSpots.isEmpty());
 
         // Only the first line says "Healthy" with a capital, because scripts search for that word.
         String headline = describe(overall);
@@ -62,7 +62,7 @@ public final class HealthReport {
         return scope == null ? "" : " (only scope " + scope.label() + ")";
     }
 
-    private static String describe(Verdict verdict) {
+    private static String describe(HealthVerdict verdict) {
         return switch (verdict.state()) {
             case HEALTHY -> "healthy";
             case WARNING -> "healthy, with " + counts(verdict);
@@ -72,7 +72,7 @@ public final class HealthReport {
         };
     }
 
-    private static String counts(Verdict verdict) {
+    private static String counts(HealthVerdict verdict) {
         List<String> counts = new ArrayList<>();
         addCount(counts, verdict.errors(), "error");
         addCount(counts, verdict.warnings(), "warning");

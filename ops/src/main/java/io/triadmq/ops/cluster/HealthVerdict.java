@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param blockedGroups the consumer groups that a problem {@linkplain ClusterProblem#blocks blocks}; at most 1 for a user who may not see names
  */
-public record Verdict(State state, int errors, int warnings, int blockedGroups) {
+public record HealthVerdict(State state, int errors, int warnings, int blockedGroups) {
     /** From the best to the worst. A verdict has the worst state that applies. */
     public enum State {
         HEALTHY,
@@ -21,7 +21,7 @@ public record Verdict(State state, int errors, int warnings, int blockedGroups) 
     }
 
     /** @param complete false if there may be further problems that the tool cannot see */
-    public static Verdict of(List<ClusterProblem> problems, boolean complete) {
+    public static HealthVerdict of(List<ClusterProblem> problems, boolean complete) {
         int errors = (int) problems.stream().filter(ClusterProblem::fails).count();
         int blockedGroups = (int) problems.stream()
                 .filter(ClusterProblem::blocks)
@@ -39,7 +39,7 @@ public record Verdict(State state, int errors, int warnings, int blockedGroups) 
         } else {
             state = problems.isEmpty() ? State.HEALTHY : State.WARNING;
         }
-        return new Verdict(state, errors, problems.size() - errors, blockedGroups);
+        return new HealthVerdict(state, errors, problems.size() - errors, blockedGroups);
     }
 
     /** Whether the verdict fails a health check. */
