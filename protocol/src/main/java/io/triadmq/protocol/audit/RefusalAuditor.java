@@ -27,6 +27,9 @@ public final class RefusalAuditor {
     /** A console reports the sign-ins and sends of all its visitors from one address, and often as one user. */
     private static final List<Integer> REPORT_LIMITS = List.of(120, 200, 400);
 
+    /** The action of a denied request that is not an operator's change. */
+    private static final String ACCESS = "access";
+
     private static final long WINDOW_MILLIS = 60_000;
 
     /** The end of the access check's message names the resource. */
@@ -94,7 +97,7 @@ public final class RefusalAuditor {
     public void refused(AuditRecord.Actor actor, String why) {
         refused(
                 actor,
-                actor.authenticated() ? "access" : "login",
+                actor.authenticated() ? ACCESS : "login",
                 () -> RESOURCE.matcher(why)
                         .results()
                         .map(found -> found.group(1))
@@ -108,10 +111,14 @@ public final class RefusalAuditor {
         }
     }
 
-    /** The keys of the {@link #limits}. */
+    /**
+     * The keys of the {@link #limits}. {@link #ACCESS} counts separately: a console polls for many users from one address, and
+     * their denied reads must not hide a denied change.
+     */
     private static List<List<String>> keysOf(AuditRecord.Actor actor, String action) {
         String host = actor.address().substring(0, Math.max(0, actor.address().lastIndexOf(':')));
-        return List.of(List.of(host, actor.user(), action), List.of(host), List.of());
+        String counter = action.equals(ACCESS) ? ACCESS : "";
+        return List.of(List.of(host, actor.user(), action), List.of(host, counter), List.of(counter));
     }
 
     /** Whether such refusals have exceeded a limit in this minute or in the last one. */

@@ -1,6 +1,7 @@
 package io.triadmq.protocol.audit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.protocol.body.BodyCodec;
@@ -68,6 +69,17 @@ final class AuditorTest {
         timer.submit(() -> storeWorks.set(true)).get();
 
         assertEquals("topic.delete", stored.take().action());
+    }
+
+    @Test
+    void deniedReadsOfManyUsersAtOneAddress_leaveRoomForADeniedChange() {
+        RefusalAuditor refusals = new RefusalAuditor(trail);
+        for (int i = 0; i < RefusalAuditor.PER_ADDRESS; i++) {
+            refusals.refused(new AuditRecord.Actor("team" + i, true, "127.0.0.1:1", "", ""), "no right");
+        }
+        AuditRecord.Actor ann = new AuditRecord.Actor("team0", true, "127.0.0.1:1", "", "ann@console");
+        assertFalse(refusals.permits(ann, "access", false));
+        assertTrue(refusals.permits(ann, "topic.delete", false));
     }
 
     @Test
