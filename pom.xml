@@ -92,6 +92,7 @@
         <lz4.version>1.16.0</lz4.version>
         <!-- The line that Spring Boot 3.5 manages. -->
         <micrometer.version>1.15.12</micrometer.version>
+        <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
         <!-- The newest release whose native epoll jars are in Maven Central. -->
         <netty.version>4.2.22.Final</netty.version>
         <nullaway.version>0.14.4</nullaway.version>
@@ -222,6 +223,7 @@
             </dependency>
             <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
             <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+            <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId><version>${oauth2-oidc-sdk.version}</version></dependency>
             <dependency><groupId>com.samskivert</groupId><artifactId>jmustache</artifactId><version>${jmustache.version}</version></dependency>
             <dependency><groupId>org.webjars.npm</groupId><artifactId>picocss__pico</artifactId><version>${pico.version}</version></dependency>
             <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>

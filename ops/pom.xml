@@ -30,6 +30,8 @@
         <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>com.samskivert</groupId><artifactId>jmustache</artifactId></dependency>
+        <!-- For the console's single sign-on. -->
+        <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId></dependency>
         <!-- Issues certificates; the JDK has no API for that. Servers and clients never load it. -->
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
         <!-- For triad outbox. The drivers of MariaDB (LGPL) and MySQL (GPL) must not enter the release archive. -->

@@ -10,6 +10,7 @@
         <encoder><charset>UTF-8</charset><pattern>%d{yyyy-MM-dd HH:mm:ss} %replace(%msg){'[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069&amp;&amp;[^\t\n]]', '?'}%n</pattern></encoder>
     </appender>
     <logger name="io.triadmq.ops.console.ChangePages" level="INFO" additivity="false"><appender-ref ref="CHANGES"/></logger>
+    <logger name="io.triadmq.ops.console.signin.SingleSignOn" level="INFO" additivity="false"><appender-ref ref="CHANGES"/></logger>
     <!-- Its debug lines hold session tokens. -->
     <logger name="software.amazon" level="OFF"/>
     <root level="${triad.log.level:-OFF}"><appender-ref ref="STDERR"/></root>

@@ -28,6 +28,9 @@ import io.triadmq.ops.console.signin.Sessions;
 import io.triadmq.ops.console.signin.SignIn;
 import io.triadmq.ops.console.signin.SignInPage;
 import io.triadmq.ops.console.signin.SignInThrottle;
+import io.triadmq.ops.console.signin.SingleSignOn;
+import io.triadmq.ops.console.sso.OidcProvider;
+import io.triadmq.ops.console.sso.SsoConfig;
 import io.triadmq.ops.console.topics.TopicEditor;
 import io.triadmq.ops.console.topics.TopicPages;
 import io.triadmq.ops.console.topics.TrashPages;
@@ -86,11 +89,17 @@ public final class Console implements AutoCloseable {
                 cluster,
                 sessions,
                 new SignInThrottle(Clock.systemUTC()));
-        Map<String, Page> pages =
-                pages(templates, new SignInPage(signIn, sessions, cookie, config.adminPassword() == null, templates));
+        SsoConfig sso = config.sso();
+        // A frozen identity provider leaves half of the threads to the other requests.
+        SingleSignOn singleSignOn =
+                sso == null ? null : new SingleSignOn(sso, new OidcProvider(sso, THREADS / 2), cluster, sessions);
+        Map<String, Page> pages = pages(
+                templates,
+                new SignInPage(signIn, singleSignOn, sessions, cookie, config.adminPassword() == null, templates));
         HttpContext all =
                 server.createContext("/", new Reception(pages, templates, cluster, sessions, cookie, allowsGuests));
-        all.getFilters().add(new SameSiteFilter(config.password() == null && config.adminPassword() == null));
+        boolean onlyLocalNames = config.password() == null && config.adminPassword() == null && sso == null;
+        all.getFilters().add(new SameSiteFilter(onlyLocalNames, sso == null ? null : sso.publicUrl()));
         if (config.password() != null) {
             all.setAuthenticator(new PasswordCheck(config.password(), signIn));
         }

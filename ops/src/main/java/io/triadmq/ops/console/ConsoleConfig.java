@@ -1,5 +1,6 @@
 package io.triadmq.ops.console;
 
+import io.triadmq.ops.console.sso.SsoConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param nameServers {@code host:port;host:port} of the cluster
  * @param adminPassword the password of the console's user {@code admin}; null generates a random one. If it is the only
  *     password, read access needs a sign-in too.
+ * @param sso the settings of single sign-on; null if it is off
  */
 public record ConsoleConfig(
         String host,
         int port,
         @Nullable String password,
         String nameServers,
-        @Nullable String adminPassword) {
+        @Nullable String adminPassword,
+        @Nullable SsoConfig sso) {
     /** @throws IllegalArgumentException if the address is invalid, or is not loopback and no password is set */
     public ConsoleConfig {
         if (port < 0 || port > 65_535) {
@@ -29,11 +32,26 @@ public record ConsoleConfig(
         if (address == null) {
             throw new IllegalArgumentException("cannot resolve the host name " + host);
         }
+        if (sso != null && password != null) {
+            throw new IllegalArgumentException(
+                    "with TRIAD_CONSOLE_PASSWORD, visitors could read without single sign-on;"
+                            + " unset that variable, or leave out --sso");
+        }
+        if (sso != null && adminPassword == null && !address.isLoopbackAddress()) {
+            throw new IllegalArgumentException("to listen at " + host + ", set TRIAD_CONSOLE_ADMIN_PASSWORD too;"
+                    + " it lets you sign in while the identity provider is down");
+        }
         if (password == null && adminPassword == null && !address.isLoopbackAddress()) {
             throw new IllegalArgumentException(
                     "others could reach the console at " + host
                             + " and read every message; set TRIAD_CONSOLE_PASSWORD or TRIAD_CONSOLE_ADMIN_PASSWORD, or listen at 127.0.0.1");
         }
+    }
+
+    /** Without single sign-on. */
+    public ConsoleConfig(
+            String host, int port, @Nullable String password, String nameServers, @Nullable String adminPassword) {
+        this(host, port, password, nameServers, adminPassword, null);
     }
 
     /** With a random password for {@code admin}. */
@@ -46,7 +64,7 @@ public record ConsoleConfig(
      * password.
      */
     boolean allowsGuests(boolean hasCredentials) {
-        return password != null || (adminPassword == null && !hasCredentials);
+        return password != null || (adminPassword == null && sso == null && !hasCredentials);
     }
 
     /** Leaves out the passwords. */

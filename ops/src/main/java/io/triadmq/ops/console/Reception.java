@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reception implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Reception.class);
-    private static final Set<String> OPEN_TO_ALL = Set.of("sign-in", "assets");
+    private static final Set<String> OPEN_TO_ALL = Set.of("sign-in", "sign-out", "assets");
 
     /** @param hint what the visitor can do; may be empty */
     record Failure(String said, String hint) {}
@@ -71,7 +71,14 @@ final class Reception implements HttpHandler {
                     sessions.find(cookie.idIn(exchange.getRequestHeaders().getFirst("Cookie")));
             ClusterClient own = session == null ? null : session.ownClient();
             ConsoleRequest.Visitor visitor = ConsoleRequest.Visitor.of(exchange, session, own == null ? console : own);
-            visitor.cluster().actFor(session == null ? "guest" : session.user(), visitor.address());
+            if (session == null) {
+                visitor.cluster().actFor("guest", visitor.address());
+            } else {
+                visitor.cluster().actFor(session.user(), session.place(visitor.address()));
+                if (!visitor.polls()) {
+                    sessions.touch(session);
+                }
+            }
             ConsoleRequest request;
             try {
                 request = ConsoleRequest.of(exchange, visitor);
@@ -83,7 +90,7 @@ final class Reception implements HttpHandler {
             }
             if (!request.field("lang").isEmpty()) {
                 String language = request.words().language();
-                exchange.getResponseHeaders().add("Set-Cookie", "lang=" + language + "; Path=/; SameSite=Strict");
+                exchange.getResponseHeaders().add("Set-Cookie", "lang=" + language + "; Path=/; SameSite=Lax");
             }
             send(exchange, answer(request));
         }

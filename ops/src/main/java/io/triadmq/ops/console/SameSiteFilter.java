@@ -15,10 +15,15 @@ final class SameSiteFilter extends Filter {
     private static final int FORBIDDEN = 403;
 
     private final boolean onlyLocalNames;
+    private final @Nullable URI publicUrl;
 
-    /** @param onlyLocalNames whether the {@code Host} header must be {@code localhost} or an IP address */
-    SameSiteFilter(boolean onlyLocalNames) {
+    /**
+     * @param onlyLocalNames whether the {@code Host} header must be {@code localhost} or an IP address
+     * @param publicUrl an origin that passes even if a proxy has replaced the {@code Host} header
+     */
+    SameSiteFilter(boolean onlyLocalNames, @Nullable URI publicUrl) {
         this.onlyLocalNames = onlyLocalNames;
+        this.publicUrl = publicUrl;
     }
 
     @Override
@@ -30,7 +35,9 @@ final class SameSiteFilter extends Filter {
     public void doFilter(HttpExchange exchange, Chain chain) throws IOException {
         String host = exchange.getRequestHeaders().getFirst("Host");
         String origin = exchange.getRequestHeaders().getFirst("Origin");
-        if ((onlyLocalNames && !isLocal(host)) || !isSame(origin, host)) {
+        boolean ownOrigin = isSame(origin, host)
+                || (publicUrl != null && publicUrl.toString().equals(origin));
+        if ((onlyLocalNames && !isLocal(host)) || !ownOrigin) {
             byte[] words = "Refused: this request comes from another site.\n".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(FORBIDDEN, words.length);
             exchange.getResponseBody().write(words);

@@ -26,18 +26,18 @@ import org.yaml.snakeyaml.nodes.Tag;
  * Reads YAML as nodes, which keep their line numbers and their text as written: {@code 007} stays {@code 007}. The file holds
  * passwords, so no message quotes its source text.
  */
-final class YamlNodes {
+public final class YamlNodes {
     /** The indentation, dash and key of a line, with the spaces after them. */
     private static final Pattern LINE_START = Pattern.compile("(?m)^[- \\u00A0]*+(?:\\w++:[ \\u00A0]*+)?");
 
     private final Findings findings;
 
-    YamlNodes(Findings findings) {
+    public YamlNodes(Findings findings) {
         this.findings = findings;
     }
 
     /** @throws IOException if the text is not YAML */
-    static List<Node> documents(String text) throws IOException {
+    public static List<Node> documents(String text) throws IOException {
         LoaderOptions options = new LoaderOptions();
         options.setMergeOnCompose(true);
         options.setMaxAliasesForCollections(100_000);
@@ -74,16 +74,16 @@ final class YamlNodes {
         return structural ? problem : "put a value with special characters such as * & ! @ % \\ in single quotes";
     }
 
-    static String where(Node node) {
+    public static String where(Node node) {
         return "line " + (node.getStartMark().getLine() + 1);
     }
 
-    static boolean isEmpty(Node node) {
+    public static boolean isEmpty(Node node) {
         return node.getTag().equals(Tag.NULL);
     }
 
     /** The values of a mapping by key. Reports unknown and repeated keys. */
-    Map<String, Node> mapping(Node node, String what, Set<String> known) {
+    public Map<String, Node> mapping(Node node, String what, Set<String> known) {
         Map<String, Node> values = new HashMap<>();
         if (!(node instanceof MappingNode mapping)) {
             findings.error(where(node), "expected " + what + " as lines of the form 'key: value'");
@@ -104,7 +104,7 @@ final class YamlNodes {
     }
 
     /** The non-empty items of a list; none when the key is absent or has no value. */
-    List<Node> list(Map<String, Node> mapping, String key) {
+    public List<Node> list(Map<String, Node> mapping, String key) {
         Node node = mapping.get(key);
         if (node instanceof SequenceNode list) {
             return list.getValue().stream().filter(item -> !isEmpty(item)).toList();
@@ -117,7 +117,7 @@ final class YamlNodes {
 
     /** The text of a scalar; null when it is absent or empty. */
     @Nullable
-    String text(@Nullable Node node, String what) {
+    public String text(@Nullable Node node, String what) {
         if (node instanceof ScalarNode scalar) {
             return isEmpty(scalar) || scalar.getValue().isBlank() ? null : scalar.getValue();
         }

@@ -324,6 +324,16 @@ final class HouseRulesTest {
                 .resideInAPackage("org.bouncycastle.."));
     }
 
+    @Test
+    void nimbus_staysInItsPackage() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackage("io.triadmq.ops.console.sso..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("com.nimbusds..", "net.minidev.."));
+    }
+
     /** So a broker without a bucket loads none of it. */
     @Test
     void awsSdk_staysInTheClassesOfS3Store() {

@@ -6,6 +6,8 @@ import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.console.Console;
 import io.triadmq.ops.console.ConsoleConfig;
+import io.triadmq.ops.console.sso.SsoConfig;
+import io.triadmq.ops.console.sso.SsoFile;
 import io.triadmq.protocol.tls.ReloadingSslContext;
 import io.triadmq.protocol.tls.TlsFiles;
 import java.io.IOException;
@@ -76,14 +78,26 @@ public final class ConsoleCommand implements Callable<Integer> {
                     + " holds the password of an encrypted key.")
     private @Nullable Path key;
 
+    @Option(
+            names = "--sso",
+            paramLabel = "FILE",
+            description =
+                    "Offer single sign-on with OpenID Connect. This YAML file names the identity provider, and maps"
+                            + " its groups to broker users.")
+    private @Nullable Path ssoFile;
+
     @Override
     public Integer call() throws InterruptedException {
-        try (Console console = start()) {
+        SsoConfig sso = sso();
+        try (Console console = start(sso)) {
             PrintWriter out = command.commandLine().getOut();
             out.println("console:  " + console.address() + " (Ctrl-C ends it)");
             console.signInLink()
                     .ifPresent(link -> out.println(
                             "sign in:  " + link + (Credentials.fromEnvironment() == null ? " (to make changes)" : "")));
+            if (sso != null) {
+                out.println("sso:      " + sso.issuer() + ", with the redirect URI " + sso.redirectUri());
+            }
             out.flush();
             new CountDownLatch(1).await(); // blocks until Ctrl-C or SIGTERM
         }
@@ -108,13 +122,21 @@ public final class ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    private Console start() {
+    private @Nullable SsoConfig sso() {
+        try {
+            return ssoFile == null ? null : SsoFile.read(ssoFile);
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Console start(@Nullable SsoConfig sso) {
         ReloadingSslContext https = https();
         System.getProperties().putIfAbsent(REQUEST_TIME, "20");
         String addresses = nameServers.addresses();
         try {
             return Console.start(
-                    new ConsoleConfig(host, port, variable(PASSWORD), addresses, variable(ADMIN_PASSWORD)), https);
+                    new ConsoleConfig(host, port, variable(PASSWORD), addresses, variable(ADMIN_PASSWORD), sso), https);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()));
         } catch (IOException e) {

@@ -139,7 +139,7 @@ public final class ChangePages implements Page {
     }
 
     private static void log(ConsoleRequest request, Session session, Change change, String outcome) {
-        String line = session.user() + " at " + request.address() + ": " + change.summary() + ": " + outcome;
+        String line = session.label() + " at " + request.address() + ": " + change.summary() + ": " + outcome;
         LOG.info("{}", line.replaceAll("\\p{Cntrl}", " "));
     }
 }

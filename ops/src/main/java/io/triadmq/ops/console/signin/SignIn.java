@@ -1,9 +1,6 @@
 package io.triadmq.ops.console.signin;
 
 import io.triadmq.client.Credentials;
-import io.triadmq.client.admin.GroupMembers;
-import io.triadmq.ops.cluster.RemoteCluster;
-import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.ops.console.history.Sampler;
 import io.triadmq.ops.console.web.ClusterClient;
 import io.triadmq.ops.console.web.Problem;
@@ -11,27 +8,17 @@ import io.triadmq.ops.console.web.Reply;
 import io.triadmq.ops.console.web.Secrets;
 import io.triadmq.ops.console.web.Session;
 import io.triadmq.protocol.audit.AuditRecord;
-import io.triadmq.protocol.command.Command;
-import io.triadmq.protocol.command.RequestCode;
-import io.triadmq.protocol.command.ResponseCode;
-import io.triadmq.protocol.transport.RpcClient;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks a name and a password, and opens a session: for the console's own {@code admin}, or for a user of the brokers. Thread-safe. */
 public final class SignIn {
     static final String ADMIN = "admin";
 
-    private static final Logger LOG = LoggerFactory.getLogger(SignIn.class);
-
     private final String nameServers;
     private final boolean allowsGuests;
     private final String adminPassword;
     private final ClusterClient console;
+    private final BrokerUserCheck brokers;
     private final Sessions sessions;
     private final SignInThrottle throttle;
 
@@ -47,6 +34,7 @@ public final class SignIn {
         this.allowsGuests = allowsGuests;
         this.adminPassword = adminPassword;
         this.console = console;
+        this.brokers = new BrokerUserCheck(console);
         this.sessions = sessions;
         this.throttle = throttle;
     }
@@ -59,7 +47,7 @@ public final class SignIn {
         Session session;
         if (user.equals(ADMIN) && Secrets.match(password, adminPassword)) {
             session = sessions.open(ADMIN, null);
-        } else if (!user.isEmpty() && !password.isEmpty() && brokersAccept(new Credentials(user, password))) {
+        } else if (!user.isEmpty() && !password.isEmpty() && brokers.accepts(new Credentials(user, password))) {
             // If visitors need no sign-in, the console's sampled metrics are public anyway, so share them. Otherwise a
             // user sees only what the user's own rights can read.
             Sampler shared = allowsGuests && console.signsRequests() ? console.sampler() : null;
@@ -78,41 +66,5 @@ public final class SignIn {
     void reportRefusal(String user, String address) {
         console.actFor(user, address);
         console.report("sign-in", "Console", AuditRecord.DENIED, "wrong user name or password");
-    }
-
-    /**
-     * Every broker group must accept the user's signature and refuse a request without one. A broker group without
-     * authentication accepts any signature, which proves nothing.
-     */
-    private boolean brokersAccept(Credentials user) throws InterruptedException {
-        List<GroupMembers> groups = console.admin().groups();
-        try (RpcClient unsigned = RpcClients.create(null);
-                RpcClient signed = RpcClients.create(user)) {
-            for (GroupMembers group : groups) {
-                if (!accepts(group, unsigned, signed)) {
-                    return false;
-                }
-            }
-        }
-        return !groups.isEmpty();
-    }
-
-    private static boolean accepts(GroupMembers group, RpcClient unsigned, RpcClient signed)
-            throws InterruptedException {
-        for (String node : group.addresses().values()) {
-            try {
-                return code(unsigned, node) == ResponseCode.NO_PERMISSION && code(signed, node) == ResponseCode.SUCCESS;
-            } catch (ExecutionException e) {
-                LOG.debug("{} cannot check a password: {}", node, e.getMessage());
-            }
-        }
-        throw new Problem(Reply.BROKERS_FAILED, "noNodeAnswers", group.brokerName());
-    }
-
-    /** This request needs a valid signature and no right, and changes nothing. */
-    private static int code(RpcClient rpc, String node) throws InterruptedException, ExecutionException {
-        Command check =
-                Command.request(RequestCode.CHECK_CLIENT_CONFIG).withBody("{}".getBytes(StandardCharsets.UTF_8));
-        return rpc.invoke(node, check, RemoteCluster.PATIENCE).get().code();
     }
 }

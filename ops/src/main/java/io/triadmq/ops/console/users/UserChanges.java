@@ -87,6 +87,6 @@ public final class UserChanges {
 
     private static boolean isSelf(ConsoleRequest request, Account account) {
         Session session = request.session();
-        return session != null && session.ownClient() != null && session.user().equals(account.name());
+        return session != null && session.brokerUser().equals(account.name());
     }
 }

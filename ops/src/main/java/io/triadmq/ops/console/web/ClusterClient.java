@@ -71,6 +71,15 @@ public final class ClusterClient implements AutoCloseable {
         return credentials != null;
     }
 
+    public boolean signsWith(Credentials user) {
+        return user.equals(credentials);
+    }
+
+    /** Empty if requests are unsigned. */
+    String user() {
+        return credentials == null ? "" : credentials.accessKey();
+    }
+
     public Admin admin() {
         return admin;
     }

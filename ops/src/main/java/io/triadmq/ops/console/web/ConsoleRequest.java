@@ -39,6 +39,7 @@ public record ConsoleRequest(
      * @param session null for a guest, who has not signed in
      * @param cluster the client with this user's permissions
      * @param origin the {@code Origin} header, which browsers send with every form and scripts do not
+     * @param cookies the {@code Cookie} header
      * @param polls whether this is the background refresh of an open page
      */
     public record Visitor(
@@ -46,6 +47,7 @@ public record ConsoleRequest(
             ClusterClient cluster,
             String address,
             @Nullable String origin,
+            @Nullable String cookies,
             boolean polls) {
         public static Visitor of(HttpExchange exchange, @Nullable Session session, ClusterClient cluster) {
             return new Visitor(
@@ -53,6 +55,7 @@ public record ConsoleRequest(
                     cluster,
                     exchange.getRemoteAddress().getAddress().getHostAddress(),
                     exchange.getRequestHeaders().getFirst("Origin"),
+                    exchange.getRequestHeaders().getFirst("Cookie"),
                     exchange.getRequestHeaders().containsKey("X-Poll"));
         }
     }
@@ -103,6 +106,12 @@ public record ConsoleRequest(
     @Nullable
     public Session session() {
         return visitor.session();
+    }
+
+    /** This request after its sender has signed out, for rendering the last page. */
+    public ConsoleRequest withoutSession() {
+        Visitor guest = new Visitor(null, cluster(), address(), visitor.origin(), null, visitor.polls());
+        return new ConsoleRequest(isPost, path, query, form, words, guest);
     }
 
     public String address() {

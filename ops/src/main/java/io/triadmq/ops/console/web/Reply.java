@@ -19,6 +19,7 @@ public record Reply(int status, String type, byte[] body, Map<String, String> he
     public static final int TOO_MANY_REQUESTS = 429;
     public static final int FAILED = 500;
     public static final int BROKERS_FAILED = 502;
+    public static final int UNAVAILABLE = 503;
 
     private static final int SEE_OTHER = 303;
 

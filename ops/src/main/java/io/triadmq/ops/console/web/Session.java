@@ -16,19 +16,38 @@ public final class Session {
     /** The limit of unconfirmed changes, of which each open tab can have one. At the limit the oldest expires. */
     private static final int MAX_PENDING = 8;
 
+    /**
+     * The part of a session that comes from single sign-on.
+     *
+     * @param subject the person's permanent id at the identity provider
+     * @param signOutLink ends the session at the provider; may be empty
+     */
+    public record Sso(String subject, String signOutLink) {
+        /** The text after the name in an audit record. It has the subject, because a name can change or be shared. */
+        public String place(String address) {
+            return address + "|sub:" + subject;
+        }
+    }
+
     private record Pending(Change change, Instant expires) {}
 
     private final String id = Secrets.random();
     private final String csrfToken = Secrets.random();
     private final String user;
+    private final @Nullable Sso sso;
     private final @Nullable ClusterClient ownClient;
     private final InstantSource clock;
     private final Map<String, Pending> pending = new LinkedHashMap<>();
     private Change.@Nullable Done notice;
 
-    /** @param ownClient signs as the user, and is closed with the session; null for the console's own {@code admin} */
-    public Session(String user, @Nullable ClusterClient ownClient, InstantSource clock) {
+    /**
+     * @param user the name from the sign-in form, or the person's name at the identity provider
+     * @param sso null after a sign-in with a password
+     * @param ownClient signs as the broker user; null for the console's own {@code admin}
+     */
+    public Session(String user, @Nullable Sso sso, @Nullable ClusterClient ownClient, InstantSource clock) {
         this.user = user;
+        this.sso = sso;
         this.ownClient = ownClient;
         this.clock = clock;
     }
@@ -39,6 +58,25 @@ public final class Session {
 
     public String user() {
         return user;
+    }
+
+    public @Nullable Sso sso() {
+        return sso;
+    }
+
+    /** The broker user whose rights the session has; empty for the console's own {@code admin}. */
+    public String brokerUser() {
+        return ownClient == null ? "" : ownClient.user();
+    }
+
+    /** The name for the menu and the log. After single sign-on, it includes the broker user. */
+    public String label() {
+        return sso == null ? user : user + " (" + brokerUser() + ")";
+    }
+
+    /** The text after the name in an audit record. */
+    public String place(String address) {
+        return sso == null ? address : sso.place(address);
     }
 
     String csrfToken() {
@@ -81,11 +119,5 @@ public final class Session {
         Change.Done taken = notice;
         notice = null;
         return taken;
-    }
-
-    public void close() {
-        if (ownClient != null) {
-            ownClient.close();
-        }
     }
 }

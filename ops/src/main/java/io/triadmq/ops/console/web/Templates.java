@@ -106,7 +106,7 @@ public final class Templates {
                 request.raw("q"),
                 places,
                 request.in(words.other()),
-                session == null ? "" : session.user(),
+                session == null ? "" : session.label(),
                 canReturn ? "/sign-in?next=" + Links.encoded(request.link()) : "/sign-in",
                 session == null ? "" : session.csrfToken(),
                 session == null || request.visitor().polls() ? null : session.takeNotice(),

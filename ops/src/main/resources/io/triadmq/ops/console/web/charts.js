@@ -42,7 +42,7 @@ class Chart {
     }
 
     async refresh() {
-        const answer = await fetch(`${this.element.dataset.chart}?minutes=${range.value}`);
+        const answer = await fetch(`${this.element.dataset.chart}?minutes=${range.value}`, {headers: {'X-Poll': '1'}});
         this.chart = await answer.json();
         const series = this.chart.series.filter(each => each.values.some(value => value !== null));
         const data = [this.chart.times, ...series.map(each => each.values)];

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.client.Credentials;
 import io.triadmq.ops.console.web.Change;
 import io.triadmq.ops.console.web.Session;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,6 +35,37 @@ final class SessionsTest {
                 .toList();
         assertNull(sessions.find(opened.get(0).id()));
         assertNotNull(sessions.find(opened.get(1).id()));
+    }
+
+    private Session openSso(String subject) {
+        Sessions.Expiry expiry = new Sessions.Expiry(Duration.ofSeconds(100), Duration.ofSeconds(60));
+        return sessions.openSso("ann", new Session.Sso(subject, ""), new Credentials("u", "p"), () -> null, expiry);
+    }
+
+    @Test
+    void ssoSession_endsWhenIdle_andAfterItsLifetimeEvenIfUsed() {
+        Session idle = openSso("1");
+        Session used = openSso("2");
+        now = now.plusSeconds(59);
+        assertNotNull(sessions.find(idle.id()));
+        sessions.touch(used);
+        now = now.plusSeconds(40);
+        assertNull(sessions.find(idle.id()));
+        assertNotNull(sessions.find(used.id()));
+        sessions.touch(used);
+        now = now.plusSeconds(1);
+        assertNull(sessions.find(used.id()));
+    }
+
+    @Test
+    void person_evictsOnlyTheirOwnSessions() {
+        Session admin = sessions.open("admin", null);
+        Session other = openSso("1");
+        Session own = openSso("2");
+        IntStream.range(0, Sessions.SSO_CAPACITY).forEach(i -> openSso("2"));
+        assertNull(sessions.find(own.id()));
+        assertNotNull(sessions.find(other.id()));
+        assertNotNull(sessions.find(admin.id()));
     }
 
     @Test

@@ -1,0 +1,162 @@
+package io.triadmq.ops.console.signin;
+
+import io.triadmq.client.Credentials;
+import io.triadmq.ops.console.sso.OidcProvider;
+import io.triadmq.ops.console.sso.Person;
+import io.triadmq.ops.console.sso.SsoAttempts;
+import io.triadmq.ops.console.sso.SsoConfig;
+import io.triadmq.ops.console.web.ClusterClient;
+import io.triadmq.ops.console.web.ConsoleRequest;
+import io.triadmq.ops.console.web.Links;
+import io.triadmq.ops.console.web.Problem;
+import io.triadmq.ops.console.web.Reply;
+import io.triadmq.ops.console.web.Secrets;
+import io.triadmq.ops.console.web.Session;
+import io.triadmq.protocol.audit.AuditRecord;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Signs a person in through the identity provider, and opens a session as the mapped broker user. The console signs the
+ * session's requests with that user's password, so the brokers need not trust the console or know the provider. Thread-safe.
+ */
+public final class SingleSignOn {
+    /** {@code logback-cli.xml} prints this logger. */
+    private static final Logger LOG = LoggerFactory.getLogger(SingleSignOn.class);
+
+    /** @param next the page that the person asked for */
+    record SignedIn(Session session, String next) {}
+
+    private final SsoAttempts attempts = new SsoAttempts(Clock.systemUTC());
+    private final SsoConfig config;
+    private final OidcProvider provider;
+    private final ClusterClient console;
+    private final BrokerUserCheck brokers;
+    private final Sessions sessions;
+
+    /** @param console the console's own identity */
+    public SingleSignOn(SsoConfig config, OidcProvider provider, ClusterClient console, Sessions sessions) {
+        this.config = config;
+        this.provider = provider;
+        this.console = console;
+        this.brokers = new BrokerUserCheck(console);
+        this.sessions = sessions;
+    }
+
+    boolean isHttps() {
+        return config.isHttps();
+    }
+
+    /** The link is absolute, because the host to which the browser returns must also set the cookie. */
+    String link(String next) {
+        return config.publicUrl() + "/sign-in/sso?next=" + Links.encoded(next);
+    }
+
+    /** Sends the browser to the provider. The tabs of a browser share one cookie, so each tab can finish its attempt. */
+    Reply begin(ConsoleRequest request, String next) throws InterruptedException {
+        String known = browserOf(request);
+        String browser = known.matches("[0-9a-f]{32}") ? known : Secrets.random();
+        // With SameSite=Strict, the browser would leave the cookie out when it returns from the provider.
+        String cookie =
+                cookieName() + "=" + browser + "; Path=/; HttpOnly; SameSite=Lax" + (isHttps() ? "; Secure" : "");
+        try {
+            return Reply.redirect(
+                            provider.signInLink(attempts.begin(browser, next)).toString())
+                    .with("Set-Cookie", cookie);
+        } catch (IOException e) {
+            throw unavailable(request, e);
+        }
+    }
+
+    /**
+     * Handles the browser's return from the provider.
+     *
+     * @throws Problem if the person gets no session
+     */
+    SignedIn finish(ConsoleRequest request) throws InterruptedException {
+        SsoAttempts.Attempt attempt =
+                attempts.find(browserOf(request), request.field("state")).orElseThrow(SingleSignOn::unknownAttempt);
+        try {
+            OidcProvider.Identity identity = identify(request, attempt);
+            if (!attempts.complete(attempt)) {
+                throw unknownAttempt();
+            }
+            return new SignedIn(open(request, identity), attempt.next());
+        } catch (IOException e) {
+            throw unavailable(request, e);
+        }
+    }
+
+    /** Any visitor can cause a failure here, so the failure goes to the log and not to the audit trail. */
+    private OidcProvider.Identity identify(ConsoleRequest request, SsoAttempts.Attempt attempt)
+            throws IOException, InterruptedException {
+        try {
+            if (!request.has("code")) {
+                String error = request.field("error");
+                throw new Problem(Reply.FORBIDDEN, "ssoRefused", error.matches("\\w{1,64}") ? error : "?");
+            }
+            return provider.identify(attempt, request.field("code"));
+        } catch (Problem e) {
+            log(request, "refused: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    private Session open(ConsoleRequest request, OidcProvider.Identity identity)
+            throws IOException, InterruptedException {
+        Person person = identity.person();
+        Session.Sso sso = new Session.Sso(person.subject(), identity.signOutLink());
+        String who = person.name() + " (sub " + person.subject() + ")";
+        try {
+            SsoConfig.Mapping mapping = config.mappingOf(person)
+                    .orElseThrow(() -> new Problem(Reply.FORBIDDEN, "ssoNoMapping", person.name()));
+            Credentials user = mapping.credentials();
+            brokers.requireRulesFor(user);
+            Session session = sessions.openSso(
+                    person.name(),
+                    sso,
+                    user,
+                    () -> new ClusterClient(console.nameServers(), user, null),
+                    new Sessions.Expiry(config.sessionLifetime(), config.idleTimeout()));
+            ClusterClient client = Objects.requireNonNull(session.ownClient());
+            client.actFor(person.name(), sso.place(request.address()));
+            client.report("sign-in", "Console", AuditRecord.DONE, "single sign-on, group " + mapping.group());
+            log(request, who + " acts as " + mapping.user());
+            return session;
+        } catch (Problem e) {
+            log(
+                    request,
+                    "refused " + who + " with " + config.groupsClaim() + "=" + person.groups() + ": " + e.getMessage());
+            console.actFor(person.name(), sso.place(request.address()));
+            console.report("sign-in", "Console", AuditRecord.DENIED, String.valueOf(e.getMessage()));
+            throw e;
+        }
+    }
+
+    /** The prefix keeps other hosts of the same domain from setting the cookie. Browsers allow it only with HTTPS. */
+    private String cookieName() {
+        return (isHttps() ? "__Host-" : "") + "triad_sso";
+    }
+
+    private String browserOf(ConsoleRequest request) {
+        return Objects.requireNonNullElse(
+                SessionCookie.valueIn(request.visitor().cookies(), cookieName()), "");
+    }
+
+    private static Problem unknownAttempt() {
+        return new Problem(Reply.FORBIDDEN, "ssoUnknownAttempt");
+    }
+
+    /** The cause may name internal addresses and files, so only the log gets it. */
+    private static Problem unavailable(ConsoleRequest request, IOException cause) {
+        log(request, "unavailable: " + cause.getMessage());
+        return new Problem(Reply.UNAVAILABLE, "ssoUnavailable");
+    }
+
+    private static void log(ConsoleRequest request, String outcome) {
+        LOG.info("single sign-on from {}: {}", request.address(), outcome.replaceAll("\\p{Cntrl}", " "));
+    }
+}

@@ -1,0 +1,184 @@
+package io.triadmq.ops.console.sso;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jwt.JWT;
+import com.nimbusds.oauth2.sdk.AuthorizationCode;
+import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
+import com.nimbusds.oauth2.sdk.ErrorObject;
+import com.nimbusds.oauth2.sdk.ParseException;
+import com.nimbusds.oauth2.sdk.ResponseType;
+import com.nimbusds.oauth2.sdk.Scope;
+import com.nimbusds.oauth2.sdk.TokenRequest;
+import com.nimbusds.oauth2.sdk.TokenResponse;
+import com.nimbusds.oauth2.sdk.auth.ClientAuthentication;
+import com.nimbusds.oauth2.sdk.auth.ClientAuthenticationMethod;
+import com.nimbusds.oauth2.sdk.auth.ClientSecretBasic;
+import com.nimbusds.oauth2.sdk.auth.ClientSecretPost;
+import com.nimbusds.oauth2.sdk.auth.Secret;
+import com.nimbusds.oauth2.sdk.id.ClientID;
+import com.nimbusds.oauth2.sdk.id.Issuer;
+import com.nimbusds.oauth2.sdk.id.State;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
+import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
+import com.nimbusds.openid.connect.sdk.LogoutRequest;
+import com.nimbusds.openid.connect.sdk.Nonce;
+import com.nimbusds.openid.connect.sdk.OIDCTokenResponse;
+import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
+import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
+import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
+import io.triadmq.ops.console.sso.SsoAttempts.Attempt;
+import io.triadmq.ops.console.web.Problem;
+import io.triadmq.ops.console.web.Reply;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs the authorization code flow with one provider. Each sign-in fetches the provider's metadata and keys, so a new key
+ * works at once, a withdrawn key stops working at once, and the console starts without the provider. Thread-safe.
+ *
+ * <p>An {@link IOException} means that the provider is unavailable or misconfigured. Its message holds no secret.
+ */
+public final class OidcProvider {
+    static final String DISCOVERY_PATH = "/.well-known/openid-configuration";
+
+    private static final int MAX_CLOCK_SKEW_SECONDS = 60;
+
+    /**
+     * The result of a sign-in at the provider.
+     *
+     * @param signOutLink ends the person's session at the provider; empty if the provider has no such endpoint
+     */
+    public record Identity(Person person, String signOutLink) {}
+
+    private final SsoConfig config;
+    private final ClientID clientId;
+    private final ProviderHttp http;
+
+    /** @param maxCalls how many threads may wait for the provider; further calls fail at once */
+    public OidcProvider(SsoConfig config, int maxCalls) {
+        this.config = config;
+        this.clientId = new ClientID(config.clientId());
+        this.http = new ProviderHttp(config.tls(), maxCalls);
+    }
+
+    /** The provider's sign-in page for an attempt. */
+    public URI signInLink(Attempt attempt) throws IOException, InterruptedException {
+        Scope scope = new Scope("openid");
+        config.scopes().forEach(scope::add);
+        return new AuthenticationRequest.Builder(ResponseType.CODE, scope, clientId, config.redirectUri())
+                .endpointURI(discover().getAuthorizationEndpointURI())
+                .state(new State(attempt.state()))
+                .nonce(new Nonce(attempt.nonce()))
+                .codeChallenge(new CodeVerifier(attempt.verifier()), CodeChallengeMethod.S256)
+                .build()
+                .toURI();
+    }
+
+    /**
+     * Exchanges a code for an ID token, and validates the token.
+     *
+     * @throws Problem if the provider refuses the code, or if the token is invalid
+     */
+    public Identity identify(Attempt attempt, String code) throws IOException, InterruptedException {
+        OIDCProviderMetadata metadata = discover();
+        JWT token = redeem(metadata, attempt, code);
+        Map<String, Object> claims = validate(token, keys(metadata.getJWKSetURI()), attempt);
+        URI endSession = metadata.getEndSessionEndpointURI();
+        String signOutLink = SsoConfig.isSecure(endSession)
+                ? new LogoutRequest(endSession, token, config.publicUrl().resolve("/sign-in"), null)
+                        .toURI()
+                        .toString()
+                : "";
+        return new Identity(Person.of(claims, config.nameClaim(), config.groupsClaim()), signOutLink);
+    }
+
+    private OIDCProviderMetadata discover() throws IOException, InterruptedException {
+        String issuer = config.issuer().toString();
+        URI url = URI.create(issuer.replaceFirst("/$", "") + DISCOVERY_PATH);
+        OIDCProviderMetadata metadata;
+        try {
+            metadata = OIDCProviderMetadata.parse(http.get(url));
+        } catch (ParseException e) {
+            throw new IOException(url + " is not the metadata of an OpenID provider: " + e.getMessage(), e);
+        }
+        if (!metadata.getIssuer().getValue().equals(issuer)) {
+            throw new IOException(
+                    "the setting issuer is " + issuer + ", but the provider's is " + metadata.getIssuer());
+        }
+        for (URI endpoint : Arrays.asList(
+                metadata.getAuthorizationEndpointURI(), metadata.getTokenEndpointURI(), metadata.getJWKSetURI())) {
+            if (!SsoConfig.isSecure(endpoint)) {
+                throw new IOException(url + " must name endpoints with https://, but names " + endpoint);
+            }
+        }
+        return metadata;
+    }
+
+    private JWT redeem(OIDCProviderMetadata metadata, Attempt attempt, String code)
+            throws IOException, InterruptedException {
+        URI endpoint = metadata.getTokenEndpointURI();
+        AuthorizationCodeGrant grant = new AuthorizationCodeGrant(
+                new AuthorizationCode(code), config.redirectUri(), new CodeVerifier(attempt.verifier()));
+        SsoSecret secret = config.clientSecret();
+        TokenRequest.Builder request = secret == null
+                ? new TokenRequest.Builder(endpoint, clientId, grant)
+                : new TokenRequest.Builder(endpoint, authentication(metadata, new Secret(secret.read())), grant);
+        TokenResponse response;
+        try {
+            response = OIDCTokenResponseParser.parse(http.post(request.build().toHTTPRequest()));
+        } catch (ParseException mayQuoteTokens) {
+            throw new IOException(endpoint + " answered with a malformed token response");
+        }
+        if (response instanceof OIDCTokenResponse success) {
+            JWT token = success.getOIDCTokens().getIDToken();
+            if (token == null) {
+                throw new IOException(endpoint + " answered without an ID token");
+            }
+            return token;
+        }
+        ErrorObject error = response.toErrorResponse().getErrorObject();
+        if (error.getCode() == null) {
+            throw new IOException(endpoint + " answered with HTTP status " + error.getHTTPStatusCode());
+        }
+        throw new Problem(Reply.FORBIDDEN, "ssoRefused", error.getCode());
+    }
+
+    private ClientAuthentication authentication(OIDCProviderMetadata metadata, Secret secret) {
+        List<ClientAuthenticationMethod> methods = metadata.getTokenEndpointAuthMethods();
+        return methods == null || methods.contains(ClientAuthenticationMethod.CLIENT_SECRET_BASIC)
+                ? new ClientSecretBasic(clientId, secret)
+                : new ClientSecretPost(clientId, secret);
+    }
+
+    private JWKSet keys(URI url) throws IOException, InterruptedException {
+        try {
+            return JWKSet.parse(http.get(url));
+        } catch (java.text.ParseException e) {
+            throw new IOException(url + " is not a JWK set: " + e.getMessage(), e);
+        }
+    }
+
+    /** Accepts only public-key signatures, so neither an unsigned token nor one that is signed with the client secret. */
+    private Map<String, Object> validate(JWT token, JWKSet keys, Attempt attempt) {
+        IDTokenValidator validator = new IDTokenValidator(
+                new Issuer(config.issuer()),
+                clientId,
+                new JWSVerificationKeySelector<>(JWSAlgorithm.Family.SIGNATURE, new ImmutableJWKSet<>(keys)),
+                null);
+        validator.setMaxClockSkew(MAX_CLOCK_SKEW_SECONDS);
+        try {
+            return validator.validate(token, new Nonce(attempt.nonce())).toJSONObject();
+        } catch (BadJOSEException | JOSEException e) {
+            throw new Problem(Reply.FORBIDDEN, "ssoBadToken", String.valueOf(e.getMessage()));
+        }
+    }
+}
