@@ -44,7 +44,7 @@ final class Chromium implements AutoCloseable {
                         "--disable-sync",
                         "--disable-dev-shm-usage",
                         "--force-prefers-reduced-motion",
-                        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+                        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
                         "--user-data-dir=" + profile);
         if ("root".equals(System.getProperty("user.name"))) {
             options.addArguments("--no-sandbox"); // Chromium does not start as root without it
