@@ -71,6 +71,9 @@ broker:
   securitySecret: ""
   # More environment variables, such as MAX_POSSIBLE_HEAP or JAVA_OPT_EXT.
   env: {}
+  # More volumes and their mounts, as in a pod's spec.
+  volumes: []
+  volumeMounts: []
   podLabels: {}
   podAnnotations: {}
   priorityClassName: ""
@@ -99,6 +102,8 @@ namesrv:
   settings: {}
   env:
     MAX_POSSIBLE_HEAP: 192m
+  volumes: []
+  volumeMounts: []
   podLabels: {}
   podAnnotations: {}
   priorityClassName: ""
@@ -121,6 +126,8 @@ rollout:
   imageTag: ""
   # More environment variables, such as TRIAD_TLS_CERT.
   env: {}
+  volumes: []
+  volumeMounts: []
   podLabels: {}
   podAnnotations: {}
   priorityClassName: ""
@@ -145,6 +152,21 @@ console:
   existingSecret: ""
   # A Secret with the files of "triad cert issue console --for client", for the console's calls to the cluster.
   securitySecret: ""
+  # More options of "triad console", such as those for single sign-on; see docs/operate/helm-options.md.
+  args: []
+  env: {}
+  ingress:
+    enabled: false
+    # A host name for the console alone. The controller must pass the Host header on unchanged.
+    host: ""
+    className: ""
+    annotations: {}
+    # false: a load balancer in front of the controller ends TLS.
+    tls: true
+    # A Secret with the host's certificate. Empty: the controller's default certificate.
+    tlsSecret: ""
+  volumes: []
+  volumeMounts: []
   podLabels: {}
   podAnnotations: {}
   priorityClassName: ""
@@ -167,3 +189,26 @@ outboxRelays: {}
 podMonitor:
   enabled: false
   labels: {}
+
+# The alert rules, for the Prometheus Operator. They cover all clusters that a Prometheus scrapes, so enable them in one release.
+prometheusRule:
+  enabled: false
+  labels: {}
+  # The text of your own rules file, from --set-file. Empty: the shipped rules.
+  rules: ""
+
+# Limits the connections to the release's pods, which can always reach each other; see docs/operate/helm-options.md.
+# Each list has entries of a NetworkPolicy's "from". An empty list admits nobody.
+networkPolicy:
+  enabled: false
+  # The client ports of NameServers and brokers. Default: the pods of this namespace.
+  clients:
+    - podSelector: {}
+  # The metrics ports. Default: the pods of all namespaces.
+  metrics:
+    - namespaceSelector: {}
+  # The console's port, for the Ingress controller.
+  console:
+    - namespaceSelector: {}
+  # All ports, for nodes of the cluster that run outside this release, as at a second site.
+  peers: []

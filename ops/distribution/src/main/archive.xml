@@ -33,7 +33,15 @@
         <fileSet>
             <directory>${project.basedir}/../deploy</directory>
             <outputDirectory>deploy</outputDirectory>
-            <excludes><exclude>**/*.sh</exclude><exclude>**/.env</exclude></excludes>
+            <excludes><exclude>**/*.sh</exclude><exclude>**/.env</exclude><exclude>helm/triadmq/files/**</exclude></excludes>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
+        <!-- In a checkout the chart links to this file. A released chart must work wherever it is copied. -->
+        <fileSet>
+            <directory>${project.basedir}/../deploy/monitoring</directory>
+            <outputDirectory>deploy/helm/triadmq/files</outputDirectory>
+            <includes><include>alerts.yml</include></includes>
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </fileSet>

@@ -191,6 +191,16 @@ spec:
 {{- end }}
 {{- end -}}
 
+{{/* Continues the volumes of triadmq.pod with the user's. Takes the values of one component. */}}
+{{- define "triadmq.userVolumes" -}}
+{{- range .volumes }}
+{{- if has .name (list "logs" "tmp" "store" "security") }}
+{{- fail (printf "volumes: the chart uses the name %s itself; choose another" .name) }}
+{{- end }}
+{{- end }}
+{{- toYaml .volumes }}
+{{- end -}}
+
 {{/*
 Ends a StatefulSet's metadata and starts its spec. Takes a dict: root, name.
 

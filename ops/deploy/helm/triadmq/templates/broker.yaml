@@ -81,6 +81,9 @@ metadata:
     spec:
       {{- include "triadmq.pod" (dict "Values" $.Values "own" $.Values.broker "spread" $this) | nindent 6 }}
         {{- include "triadmq.securityVolume" $.Values.broker | indent 8 }}
+        {{- if $.Values.broker.volumes }}
+        {{- include "triadmq.userVolumes" $.Values.broker | nindent 8 }}
+        {{- end }}
       {{- with $.Values.broker.serviceAccountName }}
       serviceAccountName: {{ . | quote }}
       {{- end }}
@@ -111,6 +114,9 @@ metadata:
             {{- end }}
           {{- include "triadmq.container" $ | nindent 10 }}
             {{- include "triadmq.securityMount" $.Values.broker | indent 12 }}
+            {{- with $.Values.broker.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
             - name: store
               mountPath: /home/rocketmq/store
           {{- include "triadmq.brokerEnv" $this | trim | nindent 10 }}
@@ -124,6 +130,9 @@ metadata:
           args: [broker{{ if $.Values.broker.securitySecret }}, -c, /etc/triadmq/broker.security.properties{{ end }}]
           {{- include "triadmq.container" $ | nindent 10 }}
             {{- include "triadmq.securityMount" $.Values.broker | indent 12 }}
+            {{- with $.Values.broker.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
             - name: store
               mountPath: /home/rocketmq/store
           ports:

@@ -26,11 +26,17 @@ spec:
     spec:
       {{- include "triadmq.pod" (dict "Values" .Values "own" .Values.console) | nindent 6 }}
         {{- include "triadmq.securityVolume" .Values.console | indent 8 }}
+        {{- if .Values.console.volumes }}
+        {{- include "triadmq.userVolumes" .Values.console | nindent 8 }}
+        {{- end }}
       containers:
         - name: console
-          args: [console]
+          args: [console{{ range .Values.console.args }}, {{ include "triadmq.value" . }}{{ end }}]
           {{- include "triadmq.container" . | nindent 10 }}
             {{- include "triadmq.securityMount" .Values.console | indent 12 }}
+            {{- with .Values.console.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - {name: http, containerPort: 8080}
           {{- with .Values.console.existingSecret }}
@@ -46,6 +52,9 @@ spec:
               value: /etc/triadmq/ca.crt
             - name: TRIAD_TLS_CERT
               value: /etc/triadmq/console.pem
+            {{- end }}
+            {{- with .Values.console.env }}
+            {{- include "triadmq.userEnv" (dict "env" .) | indent 12 }}
             {{- end }}
           readinessProbe:
             httpGet: {path: /healthz, port: http}

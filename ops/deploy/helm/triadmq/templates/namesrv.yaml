@@ -47,12 +47,18 @@ metadata:
     spec:
       {{- include "triadmq.pod" (dict "Values" .Values "own" .Values.namesrv "spread" $this) | nindent 6 }}
         {{- include "triadmq.securityVolume" .Values.namesrv | indent 8 }}
+        {{- if .Values.namesrv.volumes }}
+        {{- include "triadmq.userVolumes" .Values.namesrv | nindent 8 }}
+        {{- end }}
       affinity: {{- include "triadmq.affinity" $this | nindent 8 }}
       containers:
         - name: namesrv
           args: [namesrv{{ if .Values.namesrv.securitySecret }}, -c, /etc/triadmq/namesrv.security.properties{{ end }}]
           {{- include "triadmq.container" . | nindent 10 }}
             {{- include "triadmq.securityMount" .Values.namesrv | indent 12 }}
+            {{- with .Values.namesrv.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - {name: client, containerPort: 9876}
             - {name: metrics, containerPort: 5558}

@@ -76,11 +76,17 @@ spec:
       serviceAccountName: {{ $name }}
       {{- include "triadmq.pod" (dict "Values" $.Values "own" $values "token" true) | nindent 6 }}
         {{- include "triadmq.securityVolume" $security | indent 8 }}
+        {{- if $values.volumes }}
+        {{- include "triadmq.userVolumes" $values | nindent 8 }}
+        {{- end }}
       containers:
         - name: rollout
           args: [triad, upgrade, pods{{ if $prepare }}, --prepare{{ end }}{{ range $set, $size := $sizes }}, {{ $set }}={{ $size }}{{ end }}]
           {{- include "triadmq.container" (dict "Values" (dict "image" $image) "Chart" $.Chart) | nindent 10 }}
             {{- include "triadmq.securityMount" $security | indent 12 }}
+            {{- with $values.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           env:
             {{- include "triadmq.userEnv" (dict "env" (mergeOverwrite $tls ($values.env | default dict))) | indent 12 }}
           resources: {{- toYaml ($values.resources | default $.Values.console.resources) | nindent 12 }}

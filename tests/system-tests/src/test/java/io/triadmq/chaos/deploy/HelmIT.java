@@ -523,8 +523,13 @@ final class HelmIT {
         }
     }
 
-    /** The rendered objects by {@code KIND/NAME}. */
     private static Map<String, JsonNode> render(String... options) throws IOException, InterruptedException {
+        return renderChart(directory, chart, options);
+    }
+
+    /** The rendered objects by {@code KIND/NAME}. */
+    static Map<String, JsonNode> renderChart(Path directory, String chart, String... options)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("helm", "template", "mq", chart, "--namespace", "queues"));
         command.addAll(List.of(options));
         Map<String, JsonNode> objects = new HashMap<>();

@@ -1,0 +1,18 @@
+{{- $values := .Values.prometheusRule | default dict }}
+{{- if $values.enabled }}
+{{- $rules := $values.rules | default (.Files.Get "files/alerts.yml") | fromYaml }}
+{{- if not $rules.groups }}
+{{- fail "prometheusRule found no rule groups; give a rules file with --set-file prometheusRule.rules=FILE" }}
+{{- end }}
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ include "triadmq.name" . }}
+  {{- $labels := include "triadmq.labels" (dict "root" . "component" "monitoring") | fromYaml }}
+  {{- range $key, $value := $values.labels }}
+  {{- $_ := set $labels $key (include "triadmq.text" $value) }}
+  {{- end }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec:
+  groups: {{- toYaml $rules.groups | nindent 4 }}
+{{- end }}
