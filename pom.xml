@@ -304,6 +304,8 @@
                             <JAVA_OPT_EXT>-XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</JAVA_OPT_EXT>
                             <!-- Tests start the scripts from fresh copies, too few times to repay a class archive for each. -->
                             <TRIAD_CLASS_ARCHIVE>existing</TRIAD_CLASS_ARCHIVE>
+                            <!-- A triad that a test starts must never use the developer's current context. -->
+                            <TRIAD_CONTEXT_FILE>${project.build.directory}/no-contexts.json</TRIAD_CONTEXT_FILE>
                             <!-- Without a locale, the JVM cannot name files with characters outside ASCII. -->
                             <LANG>C.UTF-8</LANG>
                         </environmentVariables>

@@ -7,6 +7,8 @@ import io.triadmq.protocol.tls.TlsFiles;
 import io.triadmq.protocol.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -60,6 +62,9 @@ public final class Tls {
      * TRIAD_TLS_KEY} and {@code TRIAD_TLS_KEY_PASSWORD}. Without them, RocketMQ's {@code tls.*} system properties if {@code
      * tls.enable} is true. Otherwise off.
      *
+     * <p>If the system property {@code triad.tls} is set, it replaces all of these, together with {@code triad.tls.ca},
+     * {@code triad.tls.cert}, {@code triad.tls.key} and {@code triad.tls.key.password}.
+     *
      * @throws IllegalArgumentException naming the setting whose value is wrong
      */
     public static Tls fromEnvironment() {
@@ -67,6 +72,9 @@ public final class Tls {
     }
 
     static Tls from(Properties system, Map<String, String> environment) {
+        if (!system.getProperty("triad.tls", "").isBlank()) {
+            return fromVariables(asVariables(system));
+        }
         if (Stream.of(MODE, CA, CERTIFICATE, KEY)
                 .anyMatch(name -> !environment.getOrDefault(name, "").isBlank())) {
             return fromVariables(environment);
@@ -74,6 +82,17 @@ public final class Tls {
         ClientTls stock = TlsSettings.ofApplication(
                 system, line -> LoggerFactory.getLogger(Tls.class).warn(line));
         return stock != null ? new Tls(stock) : off();
+    }
+
+    private static Map<String, String> asVariables(Properties system) {
+        Map<String, String> variables = new HashMap<>();
+        for (String name : List.of(MODE, CA, CERTIFICATE, KEY, KEY_PASSWORD)) {
+            String value = system.getProperty(name.toLowerCase(Locale.ROOT).replace('_', '.'), "");
+            if (!value.isEmpty()) {
+                variables.put(name, value);
+            }
+        }
+        return variables;
     }
 
     private static Tls fromVariables(Map<String, String> environment) {

@@ -31,6 +31,17 @@ final class TlsTest {
     }
 
     @Test
+    void ownProperties_replaceAllVariables() {
+        Map<String, String> variables = Map.of("TRIAD_TLS", "insecure", "TRIAD_TLS_CERT", "other.pem");
+        system.setProperty("triad.tls", "false");
+        assertEquals(Tls.off(), Tls.from(system, variables));
+
+        system.setProperty("triad.tls", "true");
+        system.setProperty("triad.tls.ca", "ca.crt");
+        assertEquals(Tls.trusting(CA), Tls.from(system, variables));
+    }
+
+    @Test
     void rocketMqsProperties_countOnlyWithoutTheVariables() {
         system.setProperty("tls.enable", "true");
         system.setProperty("tls.client.trustCertPath", "ca.crt");

@@ -129,7 +129,12 @@ final class VerifyCommand implements Callable<Integer> {
             return verify(
                     cluster,
                     spec(cluster, chosenSeed),
-                    new VerifyOptions(file, Duration.ofSeconds(hold), Duration.ofSeconds(timeout), keep),
+                    new VerifyOptions(
+                            file,
+                            Duration.ofSeconds(hold),
+                            Duration.ofSeconds(timeout),
+                            keep,
+                            nameServers::directChild),
                     target);
         }
     }
@@ -142,6 +147,7 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private void confirm(List<String> plan) throws IOException {
+        Terminal.say(command, "Cluster: " + nameServers.describe());
         plan.forEach(line -> Terminal.say(command, line));
         if (yes) {
             return;
@@ -154,7 +160,10 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private RunSpec spec(LiveCluster cluster, long chosenSeed) {
-        String choices = ShellWords.option("-n", cluster.nameServers())
+        String context = nameServers.context();
+        String choices = (context == null
+                        ? ShellWords.option("-n", cluster.nameServers())
+                        : ShellWords.option("--context", context))
                 + ShellWords.option("--timeout", timeout)
                 + (faults == null ? "" : ShellWords.option("--faults", faults) + ShellWords.option("--hold", hold));
         LoadSpec load = new LoadSpec(rate, LoadSpec.LARGEST_BODY_BYTES, chosenSeed, LoadSpec.ClientKind.OWN);

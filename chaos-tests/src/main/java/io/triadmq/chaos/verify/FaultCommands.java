@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Runs the commands of a {@link FaultsFile} with a timeout, and logs their output. Not thread-safe. */
@@ -20,11 +22,13 @@ final class FaultCommands {
     private final FaultsFile file;
     private final Path log;
     private final Duration timeout;
+    private final Consumer<Map<String, String>> environment;
 
-    FaultCommands(FaultsFile file, Path log, Duration timeout) {
+    FaultCommands(FaultsFile file, Path log, Duration timeout, Consumer<Map<String, String>> environment) {
         this.file = file;
         this.log = log;
         this.timeout = timeout;
+        this.environment = environment;
     }
 
     /** @throws IOException if the command fails or times out; it may have had an effect */
@@ -38,11 +42,12 @@ final class FaultCommands {
         line.addAll(
                 List.of("sh", "-c", "--", Objects.requireNonNull(file.commands().get(action)), action));
         line.addAll(target.arguments());
-        Process process = new ProcessBuilder(line)
+        ProcessBuilder builder = new ProcessBuilder(line)
                 .directory(file.directory().toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(output(action, target))
-                .start();
+                .redirectOutput(output(action, target));
+        environment.accept(builder.environment());
+        Process process = builder.start();
         String subject = "the " + action + " command for " + target.name();
         try {
             process.getOutputStream().close();

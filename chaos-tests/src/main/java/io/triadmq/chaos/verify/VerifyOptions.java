@@ -1,6 +1,8 @@
 package io.triadmq.chaos.verify;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,5 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param hold the shortest duration of an injected fault
  * @param timeout of each command, and of each wait for the cluster's recovery
  * @param keep whether the run's topics and consumer groups stay
+ * @param environment edits the variables of each fault command
  */
-public record VerifyOptions(@Nullable FaultsFile faults, Duration hold, Duration timeout, boolean keep) {}
+public record VerifyOptions(
+        @Nullable FaultsFile faults,
+        Duration hold,
+        Duration timeout,
+        boolean keep,
+        Consumer<Map<String, String>> environment) {}

@@ -196,7 +196,8 @@ public final class VerifyRun {
                 stop.await(spec.length().toMillis(), TimeUnit.MILLISECONDS);
                 requireService(monitor, acks);
             } else {
-                FaultCommands commands = new FaultCommands(file, directory.resolve("faults.log"), options.timeout());
+                FaultCommands commands = new FaultCommands(
+                        file, directory.resolve("faults.log"), options.timeout(), options.environment());
                 new FaultInjector(cluster, commands, monitor, screen, stop, options.timeout())
                         .run(
                                 new FaultSchedule(file.faults(), cluster.groups(), options.hold(), spec.seed()),

@@ -112,7 +112,7 @@ final class FaultsFileTest {
     }
 
     private FaultCommands commands(FaultsFile file) {
-        return new FaultCommands(file, directory.resolve("log"), Duration.ofMinutes(1));
+        return new FaultCommands(file, directory.resolve("log"), Duration.ofMinutes(1), variables -> {});
     }
 
     private FaultsFile read(String text) throws IOException {

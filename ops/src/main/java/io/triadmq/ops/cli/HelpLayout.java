@@ -24,6 +24,7 @@ final class HelpLayout {
                     "Manage",
                     List.of(
                             "status",
+                            "context",
                             "topic",
                             "explain",
                             "message",
@@ -44,7 +45,7 @@ final class HelpLayout {
     private static final String ROOT_NOTES = """
 
             For a command's options and examples, run: triad COMMAND --help
-            To choose a cluster, add -n HOST:PORT or set NAMESRV_ADDR.
+            To choose a cluster, add -n HOST:PORT or --context NAME, or set NAMESRV_ADDR.
             With authentication on, set TRIAD_ACCESS_KEY and TRIAD_SECRET_KEY.
             For TLS, set TRIAD_TLS_CA; for mTLS, also TRIAD_TLS_CERT and TRIAD_TLS_KEY.
             The commands of mqadmin work too: triad topicRoute -t TOPIC

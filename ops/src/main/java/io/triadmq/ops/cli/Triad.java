@@ -7,6 +7,8 @@ import io.triadmq.ops.cli.access.QuotaCommand;
 import io.triadmq.ops.cli.access.UserCommand;
 import io.triadmq.ops.cli.broker.BrokerCommand;
 import io.triadmq.ops.cli.config.ConfigCommand;
+import io.triadmq.ops.cli.context.ClusterChoice;
+import io.triadmq.ops.cli.context.ContextCommand;
 import io.triadmq.ops.cli.deploy.CertCommand;
 import io.triadmq.ops.cli.deploy.InitCommand;
 import io.triadmq.ops.cli.explain.ExplainCommand;
@@ -51,10 +53,13 @@ import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -112,6 +117,7 @@ public final class Triad {
             BackupCommand.class,
             StoreCommand.class,
             StatusCommand.class,
+            ContextCommand.class,
             UpgradeCommand.class,
             ConsoleCommand.class,
             DoctorCommand.class,
@@ -123,7 +129,7 @@ public final class Triad {
     private Triad() {}
 
     public static void main(String[] args) {
-        CommandLine line = commandLineFor(args);
+        CommandLine line = commandLineIn(System.getenv(), args);
         System.exit(run(line.setOut(inUtf8(FileDescriptor.out)).setErr(inUtf8(FileDescriptor.err)), args));
     }
 
@@ -136,7 +142,8 @@ public final class Triad {
     }
 
     /** Runs a command, given in triad's or mqadmin's syntax, and returns its exit code. */
-    public static int run(CommandLine line, String... args) {
+    public static int run(CommandLine line, String... typed) {
+        String[] args = withCommandFirst(typed);
         String needless = MqadminNames.needless(args);
         if (needless != null) {
             line.getOut().println(needless);
@@ -145,13 +152,26 @@ public final class Triad {
         }
         String[] translated;
         try {
-            requireReadable(args);
+            requireReadable(typed);
             translated = MqadminNames.translate(args);
         } catch (CommandFailure failure) {
             printError(line.getErr(), failure.getMessage());
             return failure.exitCode();
         }
         return line.execute(translated);
+    }
+
+    /** Moves a leading {@code --context NAME}, as users of kubectl type it, behind the command's other options. */
+    private static String[] withCommandFirst(String[] args) {
+        if (args.length < 2 || !args[0].matches("--context(=.*)?")) {
+            return args;
+        }
+        int length = args[0].contains("=") ? 1 : 2;
+        List<String> words = new ArrayList<>(List.of(args).subList(length, args.length));
+        words.addAll(
+                words.contains("--") ? words.indexOf("--") : words.size(),
+                List.of(args).subList(0, length));
+        return words.toArray(String[]::new);
     }
 
     /**
@@ -168,29 +188,38 @@ public final class Triad {
         }
     }
 
-    /** Builds the parser with all subcommands. */
+    /** Builds the parser with all subcommands, and without contexts. */
     public static CommandLine commandLine() {
-        return commandLine(COMMANDS);
+        return commandLine(COMMANDS, Map.of());
+    }
+
+    /** As {@link #commandLineIn}, without contexts: a test or another embedding program must not use its user's. */
+    public static CommandLine commandLineFor(String... args) {
+        return commandLineIn(Map.of(), args);
     }
 
     /**
      * Builds the parser with only the subcommand that the first argument names, because reading the annotations of all
      * subcommands takes longer than most commands run. For help or an unknown name, the parser has all subcommands.
+     *
+     * @param environment locates the contexts, and decides whether the current one applies
      */
-    public static CommandLine commandLineFor(String... args) {
+    public static CommandLine commandLineIn(Map<String, String> environment, String... typed) {
+        String[] args = withCommandFirst(typed);
         if (args.length == 1 && List.of("--version", "-V").contains(args[0])) {
-            return commandLine(List.of());
+            return commandLine(List.of(), environment);
         }
         List<Class<?>> named = COMMANDS.stream()
                 .filter(type -> type != HelpCommand.class && args.length > 0)
                 .filter(type -> type.getAnnotation(Command.class).name().equals(args[0]))
                 .toList();
-        return commandLine(named.isEmpty() ? COMMANDS : named);
+        return commandLine(named.isEmpty() ? COMMANDS : named, environment);
     }
 
-    private static CommandLine commandLine(List<Class<?>> commands) {
+    private static CommandLine commandLine(List<Class<?>> commands, Map<String, String> environment) {
         CommandLine line = new CommandLine(new Triad());
-        commands.forEach(line::addSubcommand);
+        commands.forEach(
+                type -> line.addSubcommand(type == ContextCommand.class ? new ContextCommand(environment) : type));
         // Must come first: picocli applies the settings below only to subcommands that are already registered.
         ServiceLoader.load(SubcommandProvider.class).forEach(provider -> line.addSubcommand(provider.command()));
         addAttributeFlags(line, "topic", TopicAttributes.ALL);
@@ -200,7 +229,7 @@ public final class Triad {
         line.setExpandAtFiles(false);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.registerConverter(Path.class, LocalPaths::parse);
-        line.setExecutionStrategy(Triad::execute);
+        line.setExecutionStrategy(parsed -> execute(parsed, new ClusterChoice(environment)));
         line.setParameterExceptionHandler(Triad::wrongUsage);
         line.setExecutionExceptionHandler((failure, command, parsed) -> failed(failure, command.getErr()));
         return line;
@@ -216,7 +245,7 @@ public final class Triad {
         }
     }
 
-    private static int execute(ParseResult parsed) {
+    private static int execute(ParseResult parsed, ClusterChoice choice) {
         for (CommandLine command : parsed.asCommandLineList()) {
             for (Object mixin : command.getMixins().values()) {
                 if (mixin instanceof OutputOption output && !command.isUsageHelpRequested()) {
@@ -228,7 +257,21 @@ public final class Triad {
                 }
             }
         }
-        return MigrationNotice.after(parsed.asCommandLineList(), () -> new RunLast().execute(parsed));
+        List<CommandLine> path = parsed.asCommandLineList();
+        CommandLine last = path.get(path.size() - 1);
+        IntSupplier action = () -> MigrationNotice.after(path, () -> new RunLast().execute(parsed));
+        try {
+            return path.stream().anyMatch(Triad::printsHelp) ? action.getAsInt() : choice.run(last, action);
+        } catch (CommandFailure failure) {
+            throw new ExecutionException(last, "--context", failure);
+        }
+    }
+
+    private static boolean printsHelp(CommandLine command) {
+        return command.isUsageHelpRequested()
+                || command.isVersionHelpRequested()
+                || command.getCommandSpec().helpCommand()
+                || command.getCommandSpec().userObject() instanceof CompletionCommand;
     }
 
     private static int wrongUsage(ParameterException failure, String[] args) {

@@ -111,6 +111,7 @@ final class ConsoleChangesIT {
                 topic("A%|b").orElseThrow());
 
         operator.follow("Delete").fill("typed", "other").press("confirm").shows("Type A%|b to confirm.");
+        operator.shows("Cluster: 127.0.0.1:");
         assertTrue(topic("A%|b").isPresent());
         operator.fill("typed", "A%|b").press("confirm").shows("Deleted A%|b.");
         assertTrue(topic("A%|b").isEmpty());

@@ -203,6 +203,8 @@ public final class AclCommand {
         List<String> wanted = users == null
                 ? List.of()
                 : Stream.of(users.split(",")).map(AclCommand::subject).toList();
+        nameServers.requireOwnNode(groups.from());
+        nameServers.requireOwnNode(groups.to());
         try (Admin admin = nameServers.admin()) {
             for (AclInfo rules : admin.users().rulesAt(groups.from())) {
                 if (wanted.isEmpty() || wanted.contains(rules.subject())) {

@@ -251,6 +251,8 @@ public final class UserCommand {
                     @Nullable
                     String names) {
         List<String> wanted = names == null ? List.of() : List.of(names.split(","));
+        nameServers.requireOwnNode(groups.from());
+        nameServers.requireOwnNode(groups.to());
         try (Admin admin = nameServers.admin()) {
             for (UserInfo user : admin.users().at(groups.from())) {
                 if (wanted.isEmpty() || wanted.contains(user.username())) {

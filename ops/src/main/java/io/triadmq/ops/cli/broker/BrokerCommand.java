@@ -55,6 +55,7 @@ public final class BrokerCommand {
             @Mixin OutputOption output,
             @Parameters(arity = "0..1", paramLabel = "NODE", description = NODE + " Default: all.") @Nullable
                     String node) {
+        nameServers.requireOwnNode(node);
         try (Admin admin = nameServers.admin()) {
             output.show(queryNodes(admin, node, "name", admin.nodes()::numbers));
         }
@@ -204,6 +205,7 @@ public final class BrokerCommand {
                             description = "Mark the entries that match this consumer group's tag filter.")
                     @Nullable
                     String group) {
+        nameServers.requireOwnNode(node);
         try (Admin admin = nameServers.admin()) {
             Listing listing = new Listing("offset", "position", "bytes", "tagHash", "taken");
             QueryConsumeQueueResult found = admin.nodes().queueIndex(node, topic, queue, offset, count, group);
@@ -298,6 +300,7 @@ public final class BrokerCommand {
             @Mixin NameServerOption nameServers,
             @Mixin DryRunOption dryRun,
             @Parameters(paramLabel = "NODE", description = NODE) String node) {
+        nameServers.requireOwnNode(node);
         try (Admin admin = nameServers.admin()) {
             long hours = Long.parseLong(admin.nodes().settings(node).getOrDefault("fileReservedTime", "0"));
             long oldest = Long.parseLong(admin.nodes().numbers(node).getOrDefault("earliestMessageTimeStamp", "0"));

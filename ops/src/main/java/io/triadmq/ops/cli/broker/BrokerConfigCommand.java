@@ -62,6 +62,9 @@ final class BrokerConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (cluster == null) {
+            nameServers.requireOwnNode(node);
+        }
         try (Admin admin = nameServers.admin()) {
             if (cluster != null) {
                 if (node == null || change != null) {

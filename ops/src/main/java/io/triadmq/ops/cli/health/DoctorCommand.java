@@ -6,7 +6,6 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.route.NameServers;
 import io.triadmq.ops.cli.input.BrokerLaunch;
 import io.triadmq.ops.cli.input.Home;
-import io.triadmq.ops.cli.input.NameServerList;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
@@ -46,9 +45,9 @@ import picocli.CommandLine.Option;
             "Diagnose this machine or a cluster.",
             "With -c, it checks this machine's limits, memory, store, disk, clock, ports and"
                     + " advertised address. Run it as the broker's user. It changes nothing.",
-            "With -n, it checks a cluster for unreachable nodes, stranded messages, catalog entries that differ"
+            "With -n or a context, it checks a cluster for unreachable nodes, stranded messages, catalog entries that differ"
                     + " and inconsistent subscriptions. Run it on a client's machine.",
-            "Without either, it checks the brokers that run from this installation, and the cluster that other"
+            "Otherwise it checks the brokers that run from this installation, and the cluster that other"
                     + " commands would use. If it finds neither, it checks this machine.",
             "Exit code 1 when a check fails; 3 when clients cannot reach an advertised address."
         },
@@ -63,26 +62,23 @@ public final class DoctorCommand implements Callable<Integer> {
             description = "The broker's configuration file. TRIAD_CONF_ variables override it.")
     private @Nullable Path configFile;
 
-    @Option(
-            names = {"-n", "--namesrv"},
-            paramLabel = "HOST:PORT;...",
-            description = "NameServers of the cluster to check.")
-    private @Nullable String nameServers;
+    @Mixin
+    private NameServerOption nameServers;
 
     @Mixin
     private OutputOption output;
 
     @Override
     public Integer call() throws InterruptedException {
-        if (nameServers != null && configFile != null) {
+        if (nameServers.isNamed() && configFile != null) {
             throw new CommandFailure(
                     ExitCode.USAGE, "--config checks a machine and -n checks a cluster; give one of them");
         }
         List<Finding> findings = new ArrayList<>();
         try (RpcClient rpc = RpcClients.create()) {
             NodeProbe probe = new NodeProbe(rpc);
-            if (nameServers != null) {
-                findings.addAll(cluster(rpc, probe, NameServerList.complete(nameServers)));
+            if (nameServers.isNamed()) {
+                findings.addAll(cluster(rpc, probe, nameServers.addresses()));
             } else if (configFile != null) {
                 findings.addAll(machine(probe, BrokerLaunch.of(configFile)));
             } else {
@@ -124,7 +120,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    private static List<Finding> whatRunsHere(RpcClient rpc, NodeProbe probe) throws InterruptedException {
+    private List<Finding> whatRunsHere(RpcClient rpc, NodeProbe probe) throws InterruptedException {
         List<BrokerLaunch> brokers = new ArrayList<>(BrokerLaunch.running());
         BrokerLaunch notStarted = BrokerLaunch.of(null);
         boolean hasCluster = NameServerOption.hasDefault(System.getenv());
@@ -136,7 +132,7 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.addAll(machine(probe, broker));
         }
         if (hasCluster) {
-            String addresses = NameServerList.complete(NameServerOption.fromEnvironment(System.getenv()));
+            String addresses = nameServers.addresses();
             try {
                 findings.addAll(cluster(rpc, probe, addresses));
             } catch (ClusterException | TriadClientException e) {

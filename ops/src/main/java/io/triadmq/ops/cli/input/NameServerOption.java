@@ -20,10 +20,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The {@code -n} option, which selects a cluster by its NameServers, and opens {@link Admin} clients for that cluster.
- * The default is {@code NAMESRV_ADDR}, or else the local cluster.
+ * The options {@code -n} and {@code --context}, which select a cluster. Opens {@link Admin} clients for that cluster.
+ * Unless {@code ClusterChoice} has chosen a context, the default is {@code NAMESRV_ADDR}, or else the local cluster.
  */
 public final class NameServerOption {
+    /** The variables that give a client its user and its TLS settings. */
+    public static final List<String> ACCESS_VARIABLES = List.of(
+            "TRIAD_ACCESS_KEY", "TRIAD_SECRET_KEY", "TRIAD_TLS", "TRIAD_TLS_CA", "TRIAD_TLS_CERT", "TRIAD_TLS_KEY");
+
     private static final String VARIABLE = "NAMESRV_ADDR";
     /** A common misspelling of the variable, which the error message points out. */
     private static final String MISSPELT = "NAME_ADDR";
@@ -38,8 +42,17 @@ public final class NameServerOption {
             names = {"-n", "--namesrv"},
             paramLabel = "HOST:PORT;...",
             description =
-                    "NameServer addresses. Default: $NAMESRV_ADDR, or the local cluster from triad cluster start.")
+                    "NameServer addresses. Default: $NAMESRV_ADDR, the current context, or the local cluster from triad cluster start.")
     private @Nullable String given;
+
+    @Option(
+            names = "--context",
+            paramLabel = "NAME",
+            description = "Use this context's cluster, user and TLS files, and not those of the environment.")
+    private @Nullable String requestedContext;
+
+    /** The context in use, whose addresses are then in {@link #given}. */
+    private @Nullable String context;
 
     private @Nullable String used;
 
@@ -56,6 +69,64 @@ public final class NameServerOption {
         return used;
     }
 
+    /** The value of {@code --context}. */
+    public @Nullable String requestedContext() {
+        return requestedContext;
+    }
+
+    /** Directs the command to a context's NameServers. Called before the command runs. */
+    public void useContext(String name, String addresses) {
+        context = name;
+        given = addresses;
+    }
+
+    /** The name of the context in use, whether requested or current. */
+    public @Nullable String context() {
+        return context;
+    }
+
+    /** Whether {@code -n} or a context names the cluster. */
+    public boolean isNamed() {
+        return given != null;
+    }
+
+    /**
+     * Keeps a context's credentials within its cluster. Call it before dialling an address that the user has typed.
+     *
+     * @throws CommandFailure if a context is in use, and its NameServers do not list the address
+     */
+    public void requireOwnNode(@Nullable String address) {
+        if (context == null || address == null) {
+            return;
+        }
+        try (Admin admin = new Admin(addresses(), TIMEOUT)) {
+            if (admin.groups().stream().noneMatch(group -> group.addresses().containsValue(address))) {
+                throw new CommandFailure(
+                        ExitCode.USAGE,
+                        address + " is not a registered node of context " + describe()
+                                + ", so it was not contacted; use an address from triad broker list, or give -n instead of a context");
+            }
+        }
+    }
+
+    /** Names the cluster in a confirmation, by its NameServers and any context. */
+    public String describe() {
+        String addresses = used != null ? used : addresses();
+        return context == null ? addresses : context + " (" + addresses + ")";
+    }
+
+    /**
+     * Directs a child process to this command's cluster, so that a {@code triad} in it never uses the current context. With
+     * a context, the child gets no credentials: the environment's are for another cluster, and the child could send the
+     * context's anywhere.
+     */
+    public void directChild(Map<String, String> childEnvironment) {
+        childEnvironment.put(VARIABLE, used != null ? used : addresses());
+        if (context != null) {
+            ACCESS_VARIABLES.forEach(childEnvironment::remove);
+        }
+    }
+
     /** The last result of {@link #addresses}; null if the command has not needed the cluster. */
     public @Nullable String usedAddresses() {
         return used;
@@ -63,7 +134,8 @@ public final class NameServerOption {
 
     /** As {@link #addresses}, but the addresses from a node's configuration file have priority over the environment. */
     public String addressesOr(List<String> ofFile) {
-        return given != null || ofFile.isEmpty() ? addresses() : String.join(";", ofFile);
+        used = given != null || ofFile.isEmpty() ? addresses() : String.join(";", ofFile);
+        return used;
     }
 
     /**

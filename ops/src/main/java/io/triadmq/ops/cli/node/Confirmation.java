@@ -1,5 +1,6 @@
 package io.triadmq.ops.cli.node;
 
+import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -13,8 +14,9 @@ final class Confirmation {
     private Confirmation() {}
 
     /** @throws CommandFailure the operator has not typed the name */
-    static void require(CommandSpec command, String kind, String name) {
+    static void require(CommandSpec command, NameServerOption cluster, String kind, String name) {
         PrintWriter err = command.commandLine().getErr();
+        err.println("Cluster: " + cluster.describe());
         err.print("Type the name of the " + kind + " to confirm: ");
         err.flush();
         String answer;

@@ -166,7 +166,7 @@ final class NodeRecoverCommand implements Callable<Integer> {
             output.warn("- Keeping the rest finalizes any upgrade.");
         }
         if (!yes) {
-            Confirmation.require(spec, "broker group", name);
+            Confirmation.require(spec, nameServers, "broker group", name);
         }
         try {
             int dropped = salvage == null ? 0 : salvage.run(identity.founded());

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "prepare-stop",
         customSynopsis =
-                "triad node prepare-stop [-n HOST:PORT;...] [--wait SECONDS] [--route-wait SECONDS] [--cancel] [HOST:PORT | GROUP NODE | -c FILE]",
+                "triad node prepare-stop [-n HOST:PORT;... | --context NAME] [--wait SECONDS] [--route-wait SECONDS] [--cancel] [HOST:PORT | GROUP NODE | -c FILE]",
         description = {
             "Move leadership and clients off a node.",
             "The command makes the check of triad node safe-to-stop, transfers leadership if the node leads, and waits"

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "safe-to-stop",
         customSynopsis =
-                "triad node safe-to-stop [-n HOST:PORT;...] [--wait SECONDS] [HOST:PORT | GROUP NODE | -c FILE]",
+                "triad node safe-to-stop [-n HOST:PORT;... | --context NAME] [--wait SECONDS] [HOST:PORT | GROUP NODE | -c FILE]",
         description = {
             "Check that stopping a node leaves a majority.",
             "Enough other voters must be connected to the leader, caught up and have disk space. No"

@@ -76,7 +76,7 @@ public final class SiteCommands {
             }
             if (moves && !yes) {
                 say("Go on only if the other site has not taken over, and will not.");
-                Confirmation.require(spec, "zone", zone);
+                Confirmation.require(spec, nameServers, "zone", zone);
             }
             takeover.run();
         }

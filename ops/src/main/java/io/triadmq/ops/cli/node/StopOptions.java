@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,11 +35,8 @@ final class StopOptions {
             description = "The configuration file of a node on this machine. It also gives the NameServers.")
     private @Nullable Path configFile;
 
-    @Option(
-            names = {"-n", "--namesrv"},
-            paramLabel = "HOST:PORT;...",
-            description = "NameServer addresses. Default: from -c, $NAMESRV_ADDR, or the local cluster.")
-    private @Nullable String nameServers;
+    @Mixin
+    private NameServerOption nameServers;
 
     @Option(
             names = "--wait",
@@ -83,9 +81,11 @@ final class StopOptions {
         if (config != null) {
             return check.of(config.identity().group(), config.identity().nodeId(), localAddress(config));
         }
-        return node.size() == 2
-                ? check.of(node.get(0), node.get(1), null)
-                : check.ofNodeAt(node.isEmpty() ? LOCAL_NODE : node.get(0));
+        return node.size() == 2 ? check.of(node.get(0), node.get(1), null) : check.ofNodeAt(address());
+    }
+
+    private String address() {
+        return node.isEmpty() ? LOCAL_NODE : node.get(0);
     }
 
     /** The address at which this machine reaches the node that has these settings. */
@@ -95,13 +95,11 @@ final class StopOptions {
                 + config.network().listenPort();
     }
 
+    /** @throws CommandFailure if the node's address is outside the context in use */
     String nameServers(@Nullable BrokerConfig config) {
-        if (nameServers != null) {
-            return NameServerList.complete(nameServers);
+        if (node.size() != 2) {
+            nameServers.requireOwnNode(config == null ? address() : localAddress(config));
         }
-        return NameServerList.complete(
-                config == null || config.nameServers().isEmpty()
-                        ? NameServerOption.fromEnvironment(System.getenv())
-                        : String.join(";", config.nameServers()));
+        return NameServerList.complete(nameServers.addressesOr(config == null ? List.of() : config.nameServers()));
     }
 }

@@ -2,6 +2,7 @@ package io.triadmq.ops.cli.outbox;
 
 import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.jdbc.internal.database.Schema;
+import io.triadmq.ops.cli.input.PasswordFile;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Terminal;
@@ -96,7 +97,7 @@ final class DatabaseOptions {
     JdbcUrl dataSource() {
         String text = checkedUrl();
         DriverConnector driver = driverFor(text);
-        PasswordFile password = passwordFile == null ? null : new PasswordFile(passwordFile);
+        PasswordFile password = passwordFile == null ? null : new PasswordFile("--password-file", passwordFile);
         return new JdbcUrl(text, (address, properties) -> {
             if (user != null) {
                 properties.setProperty("user", user);

@@ -45,7 +45,7 @@ public final class ChangePages implements Page {
 
     record Asking(Form form, String action, String error) {}
 
-    record Confirming(Change change, String ticket, String error) {}
+    record Confirming(String nameServers, Change change, String ticket, String error) {}
 
     record Failed(Change change, String verdict, String said) {}
 
@@ -79,7 +79,8 @@ public final class ChangePages implements Page {
 
     /** Asks the user to confirm a change. */
     public Reply propose(ConsoleRequest request, Session session, Change change) {
-        return templates.page(request, "confirm", new Confirming(change, session.hold(change), ""));
+        return templates.page(
+                request, "confirm", new Confirming(request.cluster().nameServers(), change, session.hold(change), ""));
     }
 
     public Reply confirm(ConsoleRequest request) {
@@ -94,7 +95,11 @@ public final class ChangePages implements Page {
                     Reply.BAD_REQUEST,
                     request,
                     "confirm",
-                    new Confirming(change, ticket, request.say("typedOther", change.typedName())));
+                    new Confirming(
+                            request.cluster().nameServers(),
+                            change,
+                            ticket,
+                            request.say("typedOther", change.typedName())));
         }
         if (!session.redeem(ticket)) {
             throw expired();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.ops.cli.Triad;
+import io.triadmq.ops.cli.input.PasswordFile;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.testing.TestPorts;
 import java.io.IOException;
@@ -57,7 +58,7 @@ final class OutboxOptionsTest {
     @Test
     void passwordFile_isReadAgain_keepsSpaces_andHasOneLine(@TempDir Path directory) throws IOException {
         Path path = Files.writeString(directory.resolve("password"), "\nfirst\r\n\r\n");
-        PasswordFile file = new PasswordFile(path);
+        PasswordFile file = new PasswordFile("--password-file", path);
         assertEquals("first", file.current());
 
         Files.writeString(path, "second ");

@@ -215,6 +215,7 @@ final class MembershipIT {
         cluster.stopNode(survivor.name());
         Ended declined = triad("no\n", "node", "recover", "-c", file);
         assertRefused(declined, "the answer was not " + GROUP);
+        assertRefused(declined, "Cluster: ");
         assertTrue(declined.out().contains("acknowledged messages"), declined.out());
         Ended recovered = triad(GROUP + "\n", "node", "recover", "-c", file);
         assertEquals(0, recovered.code(), recovered.err());

@@ -100,6 +100,10 @@ final class Installation {
                 "ROCKSDB_SHAREDLIB_DIR");
         ours.forEach(inherited::remove);
         inherited.put("JAVA_HOME", System.getProperty("java.home"));
+        // Maven sets this too, but an IDE does not.
+        inherited.put(
+                "TRIAD_CONTEXT_FILE",
+                Path.of("target/no-contexts.json").toAbsolutePath().toString());
         inherited.putAll(environment);
         builder.environment().clear();
         builder.environment().putAll(inherited);
