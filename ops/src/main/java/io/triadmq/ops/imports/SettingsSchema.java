@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.triadmq.protocol.attribute.GroupAttributes;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
@@ -67,7 +68,7 @@ record SettingsSchema(String kind, String nameKey, Map<String, Type> types) {
         LONG("a whole number"),
         FLAG("true or false"),
         TEXT("a text"),
-        ATTRIBUTES("an object such as {\"message.type\":\"FIFO\"}"),
+        ATTRIBUTES("an object such as {\"message.type\":\"FIFO\"}, with a team in quotes"),
         RETRY_POLICY("an object such as {\"type\":\"CUSTOMIZED\"}"),
         /** RocketMQ may export it, and computes it from the attributes or from running clients. It is not imported. */
         DERIVED("anything");
@@ -139,7 +140,10 @@ record SettingsSchema(String kind, String nameKey, Map<String, Type> types) {
     private static @Nullable JsonNode attributes(JsonNode value) {
         ObjectNode texts = JsonNodeFactory.instance.objectNode();
         for (Map.Entry<String, JsonNode> field : value.properties()) {
-            if (field.getValue().isContainerNode()) {
+            // YAML reads the names 007 and no as 7 and false, which would send the alerts to another team.
+            boolean teamIsNoText = field.getKey().replace("+", "").equals(GroupAttributes.TEAM.name())
+                    && (field.getValue().isNumber() || field.getValue().isBoolean());
+            if (field.getValue().isContainerNode() || teamIsNoText) {
                 return null;
             }
             if (!field.getValue().isNull() || field.getKey().startsWith("-")) {

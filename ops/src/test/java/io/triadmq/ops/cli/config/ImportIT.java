@@ -55,6 +55,8 @@ final class ImportIT {
             {"topicName":"A","perm":9}                             # perm is 9
             {"topicName":"A","attributes":{"mesage.type":"FIFO"}}  # no topic attribute
             {"topicName":"A","attributes":{"reserve.time":"9999"}} # expected 1 to 72
+            {"groupName":"g","attributes":{"team":7}}              # a team in quotes
+            {"groupName":"g","attributes":{"team":"Team A"}}       # up to 63 characters
             {"groupName":"g","retryQueueNums":-1}                  # retryQueueNums is -1
             {"topicName":"A","perm":6,"perm":4}                    # Duplicate field 'perm'
             {"topicName":"First","perm":4}                         # appears twice
