@@ -144,6 +144,7 @@ final class CommandApplier {
                 metadataTables.groups(),
                 metadataTables.settings(),
                 consumerTables,
+                notes,
                 index,
                 messageTables.timers(),
                 catalog,

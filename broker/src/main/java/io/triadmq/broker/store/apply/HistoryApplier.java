@@ -113,6 +113,13 @@ final class HistoryApplier {
         }
     }
 
+    /** See {@link ReadHistoryTable#erased}. */
+    void noteErasure(String group, int topicId, long position, StoreBatch batch) {
+        if (allows(Feature.DELIVERY_ENDINGS)) {
+            reads.erased(group, topicId, position, batch);
+        }
+    }
+
     private boolean allows(Feature feature) {
         return featureLevel.getAsInt() >= feature.level();
     }

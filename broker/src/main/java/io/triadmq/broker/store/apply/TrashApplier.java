@@ -6,6 +6,7 @@ import io.triadmq.broker.store.deadletter.DeadLetterTable;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
+import io.triadmq.broker.store.history.ReadHistoryTable;
 import io.triadmq.broker.store.index.IndexWriter;
 import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.model.Feature;
@@ -36,6 +37,7 @@ final class TrashApplier {
     private final LockTable locks;
     private final SharedQueueTable shared;
     private final DeadLetterTable deadLetters;
+    private final HistoryApplier notes;
     private final IndexWriter index;
     private final TimerTable timers;
     private final LegacyApplier catalog;
@@ -53,6 +55,7 @@ final class TrashApplier {
             GroupRegistry groups,
             SettingRegistry settings,
             CommandApplier.ConsumerTables consumers,
+            HistoryApplier notes,
             IndexWriter index,
             TimerTable timers,
             LegacyApplier catalog,
@@ -64,6 +67,7 @@ final class TrashApplier {
         this.locks = consumers.locks();
         this.shared = consumers.shared();
         this.deadLetters = consumers.deadLetters();
+        this.notes = notes;
         this.index = index;
         this.timers = timers;
         this.catalog = catalog;
@@ -121,6 +125,7 @@ final class TrashApplier {
                     at);
             if (command.withOffsets()) {
                 move(name, Trash.holder(at.position), at);
+                notes.noteErasure(name, ReadHistoryTable.ALL_TOPICS, at.position, at.batch);
             }
         }
         groups.delete(name, at.logIndex, at.batch);
@@ -144,6 +149,7 @@ final class TrashApplier {
         TopicSettings topic = topics.get(command.topicId());
         if (topic != null) {
             offsets.deleteSubscription(group, topic.id(), at.batch);
+            notes.noteErasure(group, topic.id(), at.position, at.batch);
             locks.deleteSubscription(group, topic.id(), at.batch);
             shared.deleteSubscription(group, topic.id(), at.batch);
             String release = LayoutRows.release(topic.name(), group);

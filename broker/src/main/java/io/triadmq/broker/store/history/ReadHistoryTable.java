@@ -1,5 +1,6 @@
 package io.triadmq.broker.store.history;
 
+import io.triadmq.broker.store.bytes.ByteCursor;
 import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.kv.StateStore;
@@ -14,18 +15,25 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Stores the {@link ReadHistory} of each consumer group and queue. The rows take no heap, and go with the consumer offsets. The apply
- * thread changes the table; any thread may call {@link #get} and {@link #groupsOf}.
+ * thread changes the table; any thread may call {@link #get}, {@link #erasedAt} and {@link #groupsOf}.
  *
  * <pre>
  * META  "READS/", topic 4, queue 4, group name -> for each range: first offset as a varint, kind 1, filter, log time 8;
  *       then for each restart: offset as a varint, 4, former offset and position as varints, log time 8
+ * META  "ERASED/", 16 bits of the hash of a group name and a topic -> position 8 of the last deletion of such histories
  * </pre>
  */
 public final class ReadHistoryTable {
     private static final byte[] PREFIX = "READS/".getBytes(StandardCharsets.US_ASCII);
+
+    private static final byte[] ERASED_PREFIX = "ERASED/".getBytes(StandardCharsets.US_ASCII);
+
+    /** Stands for all topics of a consumer group. */
+    public static final int ALL_TOPICS = -1;
 
     private record Reader(String group, QueueId queue) {}
 
@@ -123,6 +131,32 @@ public final class ReadHistoryTable {
 
     public void delete(String group, QueueId queue, StoreBatch batch) {
         change(group, queue, history -> ReadHistory.EMPTY, batch);
+    }
+
+    /** Records that a consumer group loses its histories in a topic. The row stays, so a short hash bounds the number of rows. */
+    public void erased(String group, int topicId, long position, StoreBatch batch) {
+        batch.put(
+                Table.META,
+                erasedKey(group, topicId),
+                new ByteSink(Long.BYTES).putLong(position).toArray());
+    }
+
+    /** The position at which the consumer group last lost its histories in a topic, or 0. Equal hashes can make it too high. */
+    public long erasedAt(String group, int topicId) {
+        return Stream.of(ALL_TOPICS, topicId)
+                .flatMap(id -> Stream.ofNullable(store.get(Table.META, erasedKey(group, id))))
+                .mapToLong(row -> new ByteCursor().over(row).getLong())
+                .max()
+                .orElse(0);
+    }
+
+    private static byte[] erasedKey(String group, int topicId) {
+        int hash = (topicId + "/" + group).hashCode();
+        return new ByteSink(16)
+                .putBytes(ERASED_PREFIX)
+                .putByte((hash >> 8) & 0xff)
+                .putByte(hash & 0xff)
+                .toArray();
     }
 
     /** Topic ids are never reused, so apply reads none of these rows again. */

@@ -34,7 +34,8 @@ public final class StoryText {
             case TRANSACTION_OPEN ->
                 "not delivered: " + transaction + " is still open, after " + story.checks() + " check(s)"
                         + (story.producerAbsent()
-                                ? "; no producer of that group is connected to answer a check, so start one, or resolve the transaction yourself"
+                                ? "; no producer of that group is connected to answer a check; one that runs finds a new leader within 30 s;"
+                                        + " otherwise start one, or resolve the transaction yourself"
                                 : "");
             case TRANSACTION_PARKED ->
                 "not delivered: " + transaction + " is parked after " + story.checks()
@@ -84,14 +85,20 @@ public final class StoryText {
             return "";
         }
         return switch (story.state()) {
-            case RESET_PAST -> "; a listener may have had it by then";
+            case RESET_PAST ->
+                "; a listener may have processed it by then; a clone and a move of a backlog are resets too, so check the other consumer groups first";
             case WAITING ->
                 "; a member may have fetched it from the former leader, and may be working or failing on it";
             case STARTED_AFTER ->
-                "; a listener may still have processed it, in another delivery or in a deleted consumer group of this name";
+                "; a listener may still have processed it, in another delivery or before a deletion of this consumer group or its subscription";
             case NO_MEMBER -> "; a member has fetched it before, and may have processed it without a commit";
+            case DEAD_LETTER, SKIPPED ->
+                "; a listener may still have processed it: in another delivery, in a call that outlasted its timeout,"
+                        + " or in a consumer group that reads the dead letters";
             case RETRYING, FAILING ->
-                "; its last lease has ended without an acknowledgement, so a listener may have processed it";
+                story.attempts().clientId() != null
+                        ? "; its whole batch fails, so another message may be the cause, and this one may be processed already"
+                        : "; its last lease has ended without an acknowledgement, so a listener may have processed it";
             default ->
                 "; a listener may still have processed it, in another delivery or in a call that outlasted its timeout";
         };

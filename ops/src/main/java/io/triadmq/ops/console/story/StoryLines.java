@@ -152,12 +152,19 @@ public final class StoryLines {
         if (group.rewoundMillis() > 0) {
             sentences.add(words.say("story.rewound", Instant.ofEpochMilli(group.rewoundMillis())));
         } else if (group.mayBeProcessed() && group.state() != GroupState.RESET_PAST) {
-            sentences.add(words.say("story.mayBeProcessed"));
+            sentences.add(words.say(doubtOf(group)));
         }
         if (words.texts().containsKey(key + ".hint")) {
             sentences.add(words.say(key + ".hint"));
         }
         return String.join(" ", sentences);
+    }
+
+    private static String doubtOf(GroupStory group) {
+        if (group.state() == GroupState.FAILING && group.attempts().clientId() != null) {
+            return "story.failsInBatch";
+        }
+        return group.state() == GroupState.WAITING ? "story.fetchedBeforeFailover" : "story.mayBeProcessed";
     }
 
     private List<String> describe(GroupStory group) {

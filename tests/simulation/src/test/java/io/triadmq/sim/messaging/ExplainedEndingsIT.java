@@ -629,16 +629,73 @@ final class ExplainedEndingsIT extends MessagingFixture {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messagesOfAFailingBatch_mayBeProcessed(boolean byKey) {
+        withOrder(1, () -> {
+            try (Producer producer = producer()) {
+                producer.send(new Message("Orders", new byte[1]).withKeys(List.of("order-2")));
+                producer.send(new Message("Orders", new byte[1]).withKeys(List.of("order-3")));
+            }
+            PushConsumerBuilder builder = byKey ? push().keysInParallel() : push();
+            try (var failing = builder.batchMessages(2)
+                    .maxReconsumeTimes(1_000)
+                    .startOrderly(all -> OrderlyListener.Result.SUSPEND)) {
+                explains("billing: failing", "another message may be the cause");
+                awaitOutput("triad explain order-2", 0, "another message may be the cause");
+                assertContains(output(), "--offset 1");
+                awaitOutput("triad explain order-3", 0, "blocked behind offset 0");
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"AFTER_RETRY", "SHARED"})
+    void resentDeadLetter_mayBeProcessed_onlyIfAResendLeftNoDeadLetter(Style style) {
+        withOrder(1, () -> {
+            giveUp(style);
+            succeed("triad dlq resend billing --open");
+            giveUp(style);
+            assertFalse(output().contains(DOUBT), output());
+
+            succeed("triad dlq resend billing --open");
+            try (var repaired = consume(style, message -> true)) {
+                explains("now done");
+            }
+            succeed("triad dlq resend billing --all");
+            giveUp(style);
+            explains(DOUBT);
+        });
+    }
+
     @Test
-    void messageBeforeTheStartOfARecreatedConsumerGroup_mayBeProcessed() {
+    void deadLetterThatAnotherConsumerGroupReads_mayBeProcessed() {
+        withOrder(1, () -> {
+            giveUp(Style.WITH_REASON);
+            succeed("triad dlq list billing");
+            explains("billing: given up at");
+            assertFalse(output().contains(DOUBT), output());
+            try (var rescue = PushConsumer.builder("rescue")
+                    .nameServers(cluster.addresses())
+                    .subscribe("%DLQ%billing", "*")
+                    .startPosition(StartPosition.first())
+                    .startConcurrent(all -> ConcurrentListener.Result.SUCCESS)) {
+                explains(DOUBT, "reads the dead letters");
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --topic Orders"})
+    void messageBeforeTheStartOfARecreatedConsumerGroup_mayBeProcessed(String options) {
         withOrder(1, () -> {
             try (var former = consume(Style.ORDERLY, message -> true)) {
                 explains("billing: done");
             }
-            succeed("triad group delete billing");
+            succeed("triad group delete billing" + options);
             try (var late = push().startPosition(StartPosition.last())
                     .startConcurrent(all -> ConcurrentListener.Result.SUCCESS)) {
-                explains("started after", DOUBT, "deleted consumer group");
+                explains("started after", DOUBT, "before a deletion");
             }
         });
     }

@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 record Ending(GroupState state, long position) {
     /** The consumer group's newest ending; null if it has none. */
     static @Nullable Ending newest(String group, Trail trail, FailureHistory history, TopicTable topics) {
+        return all(group, trail, history, topics).stream()
+                .max(Comparator.comparingLong(Ending::position))
+                .orElse(null);
+    }
+
+    static List<Ending> all(String group, Trail trail, FailureHistory history, TopicTable topics) {
         String letterTopic = SystemTopic.deadLetterTopic(group);
         List<Ending> endings = new ArrayList<>();
         long previousLetter = 0;
@@ -44,7 +50,11 @@ record Ending(GroupState state, long position) {
                 case ERROR, SKIP, COUNT, OVERDUE -> {}
             }
         }
-        return endings.stream().max(Comparator.comparingLong(Ending::position)).orElse(null);
+        return endings;
+    }
+
+    boolean madeDeadLetter() {
+        return state == GroupState.DEAD_LETTER || state == GroupState.SKIPPED || state == GroupState.PURGED;
     }
 
     /** Such a note enters the log before the commit or the acknowledgement. If that is lost, the message comes again. */

@@ -106,6 +106,7 @@ public final class ListenerVerdicts {
             boolean failing = progress.orderly() && (attempts.failures() > 0 || !attempts.running());
             return Optional.of(message.is(failing ? GroupState.FAILING : GroupState.IN_PROGRESS)
                     .withAttempts(attempts)
+                    .withMayBeProcessed(progress.inBatch())
                     .withBlocker(progress.orderly() ? refAt(message, message.offset()) : null));
         }
         boolean before = progress.orderly() && progress.offset() >= 0 && progress.offset() < message.offset();

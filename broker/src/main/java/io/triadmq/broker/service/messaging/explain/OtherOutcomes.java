@@ -4,7 +4,6 @@ import io.triadmq.broker.store.history.ReadHistory;
 import io.triadmq.broker.store.history.ReadHistoryTable;
 import io.triadmq.broker.store.history.Rereads;
 import io.triadmq.broker.store.state.MessageLookup;
-import io.triadmq.broker.store.state.Trash;
 import io.triadmq.protocol.explain.GroupStory;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -16,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rows the message's own row, and then its retries
  * @param ending the consumer group's newest ending
+ * @param letters the consumer group's dead letters of the message
  */
 record OtherOutcomes(
         ReadHistoryTable reads,
-        Trash trash,
         String group,
         List<MessageLookup.Located> rows,
         @Nullable Ending ending,
+        List<MessageLookup.Located> letters,
         FailureHistory failures) {
     boolean mayHaveProcessed(GroupStory story) {
         boolean known = story.mayBeProcessed() || story.rewoundMillis() > 0;
@@ -36,6 +36,7 @@ record OtherOutcomes(
                         || wasReread(Rereads::contains)
                         || failures.hasOverdueCall()
                         || endedBeforeHistory()
+                        || hasLetterReader()
                         || hadPredecessor();
             default -> story.mayBeProcessed();
         };
@@ -46,11 +47,15 @@ record OtherOutcomes(
         return rows.size() > 1 || !failures.notes().isEmpty();
     }
 
-    /** Whether the trash has a consumer group of the same name that was deleted after the message arrived. Its history is gone. */
+    /** Whether the consumer group, or its subscription, was deleted after the message arrived. The earlier history is gone. */
     private boolean hadPredecessor() {
-        long arrival = rows.get(0).row().visibleAt();
-        return trash.all().stream()
-                .anyMatch(entry -> entry.group() != null && entry.name().equals(group) && entry.id() > arrival);
+        MessageLookup.Located own = rows.get(0);
+        return reads.erasedAt(group, own.queue().topicId()) > own.row().visibleAt();
+    }
+
+    private boolean hasLetterReader() {
+        return letters.stream()
+                .anyMatch(letter -> !reads.groupsOf(letter.queue().topicId()).isEmpty());
     }
 
     private boolean wasReread(BiPredicate<Rereads, Long> contains) {

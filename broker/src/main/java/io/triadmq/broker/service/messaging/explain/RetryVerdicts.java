@@ -133,6 +133,9 @@ public final class RetryVerdicts {
         GroupStory story;
         if (ending != null && decides(ending, current, inQueue, pending)) {
             story = ofEnding(current, ending, letter, history);
+            if (ending.madeDeadLetter() && hasResendWithoutLetter(group, trail, history)) {
+                story = story.withMayBeProcessed(true);
+            }
         } else if (pending != null && isDeadLetter(pending)) {
             story = ofPendingLetter(current, pending, history);
             letterState = DeadLetterState.OPEN;
@@ -146,7 +149,23 @@ public final class RetryVerdicts {
         List<MessageLookup.Located> rows = deliveredRows(group, trail, own);
         story = story.withLetter(letterState).withRewoundMillis(rewoundMillis(group, rows, ending));
         return story.withMayBeProcessed(
-                new OtherOutcomes(reads, topics.trash(), group, rows, ending, history).mayHaveProcessed(story));
+                new OtherOutcomes(reads, group, rows, ending, letters, history).mayHaveProcessed(story));
+    }
+
+    /** The first delivery and each resend leave one dead letter if they fail. A resend is a copy without failures. */
+    private boolean hasResendWithoutLetter(String group, Trail trail, FailureHistory history) throws IOException {
+        int resends = 0;
+        for (MessageLookup.Located retry : trail.rowsIn(topics.get(SystemTopic.retryTopic(group)))) {
+            byte[] copy =
+                    retry.row().move() == null ? lookup.readIntact(retry.row().position()) : null;
+            if (copy != null && MessageRecord.reconsumeTimes(copy, 0) == 0) {
+                resends++;
+            }
+        }
+        long letters = Ending.all(group, trail, history, topics).stream()
+                .filter(Ending::madeDeadLetter)
+                .count();
+        return letters < 1 + resends;
     }
 
     /** The scheduled retries of a message that has left its queue, by consumer group. They are still delivered. */

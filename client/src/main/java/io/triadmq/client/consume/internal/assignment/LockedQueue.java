@@ -143,6 +143,11 @@ public abstract class LockedQueue extends AssignedQueue {
         return deliveries().stream().findFirst();
     }
 
+    /** Whether the message at this offset is one of several whose call has failed as a whole. */
+    public boolean failsInBatch(long offset) {
+        return false;
+    }
+
     /**
      * Ends the retry pause of the queue, or sharding key, whose running or failed batch has the message at this offset.
      * The caller must not hold this object's monitor.

@@ -392,6 +392,12 @@ public final class KeyedAssignedQueue extends LockedQueue {
     }
 
     @Override
+    public synchronized boolean failsInBatch(long offset) {
+        return lines.values().stream()
+                .anyMatch(line -> line.attemptsOfFirst > 0 && line.failedTogether > 1 && line.isAt(offset));
+    }
+
+    @Override
     public boolean retryNow(long offset) {
         Line found;
         synchronized (this) {

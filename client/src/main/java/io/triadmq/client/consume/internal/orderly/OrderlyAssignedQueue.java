@@ -202,10 +202,20 @@ public final class OrderlyAssignedQueue extends LockedQueue implements OrderlyLi
     }
 
     @Override
+    public synchronized boolean failsInBatch(long offset) {
+        return attemptsOfFirst > 0 && failedTogether > 1 && isAt(offset);
+    }
+
+    /** Whether the running or failed batch has the message at this offset. */
+    private boolean isAt(long offset) {
+        int batch = Math.max(batchRemaining, attemptsOfFirst > 0 ? failedTogether : 0);
+        return buffer.stream().limit(batch).anyMatch(message -> message.queueOffset() == offset);
+    }
+
+    @Override
     public boolean retryNow(long offset) {
         synchronized (this) {
-            int batch = Math.max(batchRemaining, attemptsOfFirst > 0 ? failedTogether : 0);
-            if (buffer.stream().limit(batch).noneMatch(message -> message.queueOffset() == offset)) {
+            if (!isAt(offset)) {
                 return false;
             }
             suspendedUntil = now();

@@ -63,8 +63,10 @@ public final class MessageInspection {
                             runtime.clientId(),
                             delivery.millis() / 1000,
                             delivery.callMillis() >= 0);
-                    return new ListenerProgress(
-                            /* finished= */ false, delivery.queueOffset(), attempts, /* orderly= */ true);
+                    return queue.failsInBatch(offset)
+                            ? ListenerProgress.ofFailedBatch(offset, attempts)
+                            : new ListenerProgress(
+                                    /* finished= */ false, delivery.queueOffset(), attempts, /* orderly= */ true);
                 })
                 .orElse(ListenerProgress.NOT_BEGUN);
     }
