@@ -270,7 +270,7 @@ final class ConsoleTimelineIT {
                 .hides("unpaid-100");
         operator.follow("Later").shows("unpaid-100").hides("unpaid-99");
         operator.follow("Timeline").shows("The message is scheduled for");
-        operator.open("/change/delete-topic?topic=Timeouts").shows("101 scheduled message(s)");
+        operator.open("/change/delete-topic?topic=Timeouts").shows("101 scheduled messages");
         assertEquals(400, operator.open("/scheduled/Timeouts?cursor=x").status());
         assertEquals(404, operator.open("/scheduled/Misspelt").status());
     }

@@ -56,7 +56,7 @@ final class ZonesIT {
             try (Console console = Console.start(new ConsoleConfig("127.0.0.1", 0, null, cluster.nameServers()));
                     Operator operator = new Operator(console.address())) {
                 operator.openUntil("/", "A takeover's proof would lack n3.")
-                        .shows("a takeover, without loss", "2 voter(s) would remain");
+                        .shows("a takeover, without loss", "2 voters would remain");
                 operator.open("/?lang=zh").shows("会丢失消息", "缺少 n3", "接管后只剩 2 个投票节点");
             }
 

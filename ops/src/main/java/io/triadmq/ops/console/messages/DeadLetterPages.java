@@ -1,5 +1,6 @@
 package io.triadmq.ops.console.messages;
 
+import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
@@ -269,7 +270,7 @@ public final class DeadLetterPages implements Page {
                     throw e;
                 }
                 throw new TriadClientException(
-                        "resent " + run.sent() + " message(s) to " + group + ", then: " + e.getMessage(), e);
+                        "resent " + Plurals.count(run.sent(), "message") + " to " + group + ", then: " + e.getMessage(), e);
             }
         }
         return run.sent();

@@ -172,7 +172,7 @@ public final class StoryLines {
         List<String> sentences = new ArrayList<>();
         if (attempts.failures() > 0) {
             sentences.add(
-                    words.say(attempts.failures() == 1 ? "story.failedOnce" : "story.failures", attempts.failures()));
+                    words.say("story.failures", attempts.failures()));
             if (attempts.error() == null) {
                 sentences.add(words.say("story.noError"));
             }

@@ -1,5 +1,6 @@
 package io.triadmq.ops.console.web;
 
+import java.util.regex.MatchResult;
 import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.attribute.TopicAttributes;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record UiTexts(String language, Map<String, String> texts) {
     private static final Map<String, UiTexts> ALL =
             Stream.of("en", "zh").collect(Collectors.toMap(Function.identity(), UiTexts::read));
-    private static final Pattern ARGUMENT = Pattern.compile("\\{(\\d)}");
+    private static final Pattern ARGUMENT = Pattern.compile("\\{(\\d)(?:\\|([^|}]*)\\|([^|}]*))?}");
     private static final Pattern COOKIE = Pattern.compile("(?:^|; *)lang=(\\w+)");
 
     private static UiTexts read(String language) {
@@ -84,7 +85,8 @@ public record UiTexts(String language, Map<String, String> texts) {
     }
 
     /**
-     * A text, with {@code {0}}, {@code {1}} and so on replaced by the arguments.
+     * A text, with {@code {0}}, {@code {1}} and so on replaced by the arguments. A choice such as {@code {0|error|errors}}
+     * becomes its first form if the argument is 1, and else its second form.
      *
      * @throws IllegalArgumentException if there is no such text
      */
@@ -95,6 +97,15 @@ public record UiTexts(String language, Map<String, String> texts) {
         }
         return ARGUMENT.matcher(text)
                 .replaceAll(
-                        found -> Matcher.quoteReplacement(Formats.text(arguments[Integer.parseInt(found.group(1))])));
+                        found -> Matcher.quoteReplacement(replacement(found, arguments)));
+    }
+
+    private static String replacement(MatchResult placeholder, Object[] arguments) {
+        String argument = Formats.text(arguments[Integer.parseInt(placeholder.group(1))]);
+        String singular = placeholder.group(2);
+        if (singular == null) {
+            return argument;
+        }
+        return argument.equals("1") ? singular : placeholder.group(3);
     }
 }

@@ -147,7 +147,7 @@ final class StrandedMessagesIT {
         assertEquals(
                 3, cluster.out().lines().filter(line -> line.startsWith("Typo")).count(), cluster.out());
         assertTrue(metrics().contains("triad_consumer_backlog{consumer_group=\"typo-readers\",topic=\"Typo\"} 2"));
-        awaitFailure("topic Typo has 2 message(s) that consumer group typo-readers cannot read");
+        awaitFailure("topic Typo has 2 messages that consumer group typo-readers cannot read");
         assertTrue(cluster.out().contains("triad topic create Typo --existing --read-queues 3"), cluster.out());
         assertTrue(metrics()
                 .contains("triad_condition_active{kind=\"unreadable-queues\",severity=\"error\",subject=\"Typo\"} 1"));
@@ -172,7 +172,7 @@ final class StrandedMessagesIT {
         join("later", queue("Shrunk", A, 0));
 
         assertEquals(List.of(1L, 0L, 0L), List.of(backlog("slow"), backlog("fast"), backlog("later")));
-        awaitFailure("topic Shrunk has 1 message(s) that consumer group slow cannot read");
+        awaitFailure("topic Shrunk has 1 message that consumer group slow cannot read");
 
         run("group", "reset", "fast", "--topic", "Shrunk", "--to", "begin");
         run("group", "reset", "slow", "--topic", "Shrunk", "--to", "now");

@@ -53,7 +53,7 @@ final class DeadLetterStatesIT extends OneBrokerFixture {
             until(
                     cluster::out,
                     () -> cluster.run("status") == ExitCode.OK
-                            && cluster.out().contains("consumer group work has 3 open dead letter(s)"));
+                            && cluster.out().contains("consumer group work has 3 open dead letters"));
 
             assertEquals(ExitCode.FAILED, cluster.run("dlq", "discard", "work", ids.get(0), "nobody"));
             done("dlq", "discard", "work", "--all", "--dry-run");

@@ -27,7 +27,7 @@ final class ClusterPageTest {
 
         assertEquals(1, overview.problems().size(), overview.problems()::toString);
         assertTrue(ClusterPage.verdict(overview.all(), UiTexts.in("en"))
-                .startsWith("The cluster is not healthy: 1 error(s)"));
+                .startsWith("The cluster is not healthy: 1 error,"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.triadmq.ops.console.web;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.triadmq.broker.config.ConfigKey;
 import io.triadmq.client.admin.KeyStory;
 import io.triadmq.ops.console.brokers.BrokerChanges;
@@ -52,6 +53,15 @@ final class UiTextsTest {
     @Test
     void argument_isInsertedAsItIs() {
         assertEquals("$1 {1}: \\", UiTexts.in("en").say("titleOf", "$1 {1}", "\\"));
+    }
+
+    @Test
+    void noun_agreesWithItsNumber() {
+        UiTexts words = UiTexts.in("en");
+        assertEquals("Searched 0 of 1 message.", words.say("searchedMessages", 0, 1L));
+        assertEquals("Searched 0 of 0 messages.", words.say("searchedMessages", 0, 0));
+        assertEquals("Searched 1 of 1,001 messages.", words.say("searchedMessages", 1, 1_001));
+        words.texts().forEach((name, text) -> assertFalse(text.contains("(s)"), name));
     }
 
     @Test

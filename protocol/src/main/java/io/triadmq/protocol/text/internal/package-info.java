@@ -1,4 +1,4 @@
-/** Messages on settings that brokers and NameServers share. Not part of the API. */
+/** Wording that the servers and the tools share. Not part of the API. */
 @NullMarked
 package io.triadmq.protocol.text.internal;
 

@@ -110,7 +110,7 @@ abstract class TopicExpandScenario extends CatalogFixture {
                 load.during(() -> change("Row", Map.of("a", 1, "b", 4)));
                 load.during(() -> change("Row", Map.of("b", 2)));
                 assertEquals(ResponseCode.NO_PERMISSION, rawSend("a", "Row", null));
-                awaitOutput("triad topic barriers Row", ExitCode.OK, "older message(s) in a");
+                awaitOutput("triad topic barriers Row", ExitCode.OK, "older messages in a");
 
                 NumberedKeys.Received fresh = load.new Received();
                 try (PushConsumer unused = fresh.consume("fresh", StartPosition.first())) {

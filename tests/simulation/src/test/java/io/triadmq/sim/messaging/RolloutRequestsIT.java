@@ -79,7 +79,7 @@ final class RolloutRequestsIT extends MessagingFixture {
             ok(v1.ask(leader, pull(OLD, 1, 0)));
             until("the condition", () -> condition(PASSED_OVER).isPresent());
             NodeCondition passedOver = condition(PASSED_OVER).orElseThrow();
-            assertTrue(passedOver.problem().contains(" 2 message(s) of topic Orders"), passedOver.problem());
+            assertTrue(passedOver.problem().contains(" 2 messages of topic Orders"), passedOver.problem());
             assertTrue(passedOver.advice().contains("triad group replay billing --topic Orders"), passedOver.advice());
             assertFalse(passedOver.fails(), "the tag may have been removed on purpose");
 

@@ -86,7 +86,7 @@ final class BadMessagesIT {
                 .brokerProperty("metricsPromExporterPort", Integer.toString(metricsPort)));
 
         failAll("billing", 30);
-        await(() -> triad("status") == 0 && output.contains("consumer group billing has 30 open dead letter(s)"));
+        await(() -> triad("status") == 0 && output.contains("consumer group billing has 30 open dead letters"));
         assertTrue(metrics(metricsPort).contains("triad_dead_letters_total{consumer_group=\"billing\"} 30"), output);
         assertTrue(output.contains("triad_dead_letters_open{consumer_group=\"billing\"} 30"), output);
 

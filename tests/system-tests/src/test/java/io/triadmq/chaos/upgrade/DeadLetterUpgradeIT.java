@@ -75,7 +75,7 @@ final class DeadLetterUpgradeIT {
 
             assertSays(0, "", "upgrade", "finalize");
             group.awaitLevel(FeatureLevel.KNOWN);
-            assertSays(0, "consumer group billing has 3 open dead letter(s)", "status");
+            assertSays(0, "consumer group billing has 3 open dead letters", "status");
             assertSays(0, "discarded 3 open", "dlq", "discard", "billing", "--before", "now");
         }
     }

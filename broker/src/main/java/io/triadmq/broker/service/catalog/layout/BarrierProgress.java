@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.catalog.layout;
 
+import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.service.messaging.pull.QueueReader;
 import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.store.archived.ArchiveReadException;
@@ -72,7 +73,7 @@ public final class BarrierProgress {
                 first = first == null ? "queue " + number + ", offset " + consumed : first;
             }
         }
-        return first == null ? null : count + " older message(s) in " + ownGroup + " (first: " + first + ")";
+        return first == null ? null : Plurals.count(count, "older message") + " in " + ownGroup + " (first: " + first + ")";
     }
 
     /** The first pull at this node is not the consumer group's start if a former leader has logged an earlier read. */

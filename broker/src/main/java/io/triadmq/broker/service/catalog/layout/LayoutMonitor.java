@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.catalog.layout;
 
+import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Topic;
@@ -302,7 +303,7 @@ public final class LayoutMonitor {
                 conditions.add(ConditionKind.HELD_KEYS.of(
                         topic,
                         age(watch.held, true) >= STUCK_BARRIER_MILLIS ? Severity.ERROR : Severity.WARNING,
-                        "the new messages of " + moveOf(topic).heldKeys().size() + " key(s) of topic " + topic
+                        "the new messages of " + Plurals.count(moveOf(topic).heldKeys().size(), "key") + " of topic " + topic
                                 + " wait for half messages from before its queues changed",
                         "resolve them (triad transaction list --topic " + ShellWords.quote(topic)
                                 + "), and check that the topic's broker groups and the catalog's owner run"));

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.deadletter;
 
+import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.service.messaging.deadletter.DeadLetterTracker.Letter;
 import io.triadmq.broker.service.messaging.deadletter.DeadLetterTracker.Summary;
 import io.triadmq.broker.service.messaging.timer.OldRecords;
@@ -77,7 +78,7 @@ public final class DeadLetterConditions {
     }
 
     private NodeCondition condition(Summary summary, Duration age) {
-        String problem = "consumer group " + summary.group() + " has " + summary.open() + " open dead letter(s)";
+        String problem = "consumer group " + summary.group() + " has " + Plurals.count(summary.open(), "open dead letter");
         Duration retention = retentionOf(summary.topic());
         // A dead letter points to the original message's record in the log. Up to a quarter of that record's retention
         // time may have passed before it became a dead letter.

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.offset;
 
+import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.config.TopicPolicy;
 import io.triadmq.broker.service.messaging.filter.PropertyFilters;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
@@ -189,8 +190,7 @@ public final class ConsumerConditions {
             if (backlog > 0) {
                 found.add(ConditionKind.CONSUMPTION_DISABLED.of(
                         group.name(),
-                        "consumer group " + group.name() + " may not consume and has a backlog of " + backlog
-                                + " message(s)",
+                        "consumer group " + group.name() + " may not consume and has a backlog of " + Plurals.count(backlog, "message"),
                         "to resume it, run triad group create " + ShellWords.quote(group.name()) + " --no-paused"));
             }
         }

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.offset;
 
+import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.protocol.body.ListenerStall;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
@@ -106,7 +107,7 @@ public final class StalledListeners {
     private static String describe(StallCause cause, ListenerStall stall) {
         return switch (cause) {
             case ORDERLY_CALL ->
-                stall.failures() == 0 ? "its call has not returned" : stall.failures() + " call(s) failed";
+                stall.failures() == 0 ? "its call has not returned" : Plurals.count(stall.failures(), "call") + " failed";
             case CONCURRENT_CALL ->
                 "its call has not returned, so a restart or a rebalance would deliver the later messages again";
             case WAITING -> "its call waits for room in the connection pool";

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.rollout;
 
+import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.Coverage;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
@@ -133,7 +134,7 @@ public final class RolloutConditions {
         return ConditionKind.MESSAGES_PASSED_OVER.of(
                 group + "/" + topic,
                 wantedNow || crashLoop ? Severity.ERROR : Severity.WARNING,
-                "consumer group " + group + " has passed over " + passedOver.count() + " message(s) of topic " + topic
+                "consumer group " + group + " has passed over " + Plurals.count(passedOver.count(), "message") + " of topic " + topic
                         + " since " + since + ", which " + (wantedNow ? "a member wants" : departed)
                         + " with the filter " + passedOver.missedByText(),
                 replayAdvice(members, topic, rollout, "run triad group replay " + target)

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.upkeep.condition;
 
+import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.model.TopicSettings;
@@ -69,7 +70,7 @@ public final class UnreadableQueues {
             return Optional.of(ConditionKind.UNREADABLE_QUEUES.of(
                     topic.name(),
                     mayBeConsumed ? Severity.WARNING : Severity.ERROR,
-                    "topic " + topic.name() + " has " + most + " message(s) that " + named(waiting)
+                    "topic " + topic.name() + " has " + Plurals.count(most, "message") + " that " + named(waiting)
                             + " cannot read, because " + cause(topic),
                     advice(topic)));
         }
