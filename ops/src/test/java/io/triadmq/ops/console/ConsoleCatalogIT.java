@@ -46,7 +46,7 @@ final class ConsoleCatalogIT {
                             "127.0.0.1", 0, null, cluster.eachNameServer().get(0)));
                     Operator operator = new Operator(console.address())) {
                 operator.open(console.signInLink().orElseThrow().toString());
-                operator.open("/").shows("Catalog owner");
+                operator.open("/").shows("Catalog owner", "b gone", "Applications: unknown");
                 operator.open("/topics").shows("Ledger", "b (down)");
                 operator.follow("Create topic")
                         .fill("name", "Ledger")

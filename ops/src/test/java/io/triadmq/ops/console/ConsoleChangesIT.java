@@ -144,6 +144,53 @@ final class ConsoleChangesIT {
     }
 
     @Test
+    void team_isSetInTheForms_shownInTheLists_andSelectedOnTheFirstPage() throws Exception {
+        operator.open("/change/create-topic")
+                .fill("name", "Owned")
+                .fill("team", "payments")
+                .reviewAndConfirm()
+                .shows("Team payments");
+        operator.follow("Edit").fill("attributes", "reserve.time=24").reviewAndConfirm();
+        assertEquals(
+                Map.of("team", "payments", "reserve.time", "24"),
+                topic("Owned").orElseThrow().attributes());
+        operator.open("/change/create-group")
+                .fill("name", "owned")
+                .fill("team", "logistics")
+                .reviewAndConfirm()
+                .shows("Team logistics");
+
+        operator.open("/topics").follow("payments").shows("Team payments: healthy");
+        operator.open("/groups").follow("logistics").shows("Team logistics: healthy");
+        operator.fill("team", "(none)").press("show-team").shows("Applications without a team:");
+
+        operator.open("/change/edit-topic?topic=Owned")
+                .fill("team", "")
+                .press("review")
+                .shows("payments → –")
+                .press("confirm");
+        operator.open("/change/edit-group?group=owned")
+                .fill("team", "")
+                .reviewAndConfirm()
+                .hides("logistics");
+        assertEquals(404, operator.open("/?team=payments").status());
+    }
+
+    @Test
+    void invalidTeamOrScope_isRefused_andStaysText() throws Exception {
+        for (String form : List.of("create-topic", "create-group")) {
+            operator.open("/change/" + form)
+                    .fill("name", "Unowned")
+                    .fill("team", "<i>x")
+                    .press("review")
+                    .shows("<i>x")
+                    .hides("<i>x", "id=\"confirm\"");
+        }
+        operator.open("/?team=%3Ci%3Ex").shows("belongs to team <i>x").hides("<i>x");
+        assertEquals(400, operator.open("/?scope=other").status());
+    }
+
+    @Test
     void badInput_isNamed_andTheFormKeepsIt() throws Exception {
         create("Taken", 0);
         operator.open("/change/create-topic")

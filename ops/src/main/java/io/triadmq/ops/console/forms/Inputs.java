@@ -2,6 +2,8 @@ package io.triadmq.ops.console.forms;
 
 import io.triadmq.ops.console.web.ConsoleRequest;
 import io.triadmq.ops.console.web.Problem;
+import io.triadmq.ops.console.web.UiTexts;
+import io.triadmq.protocol.attribute.Attribute;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -37,6 +39,17 @@ public final class Inputs {
             throw Problem.badInput("fieldChoice", request.say(name), String.join(", ", values));
         }
         return request.field(name);
+    }
+
+    /** The text in an attribute's own field; empty if the attribute is not to be set. */
+    public static String attribute(ConsoleRequest request, Attribute<?> attribute) {
+        String name = UiTexts.nameOf(attribute);
+        String value = request.field(name);
+        if (!value.isEmpty() && attribute.type().parser().apply(value).isEmpty()) {
+            throw Problem.badInput(
+                    "fieldLimits", request.say(name), attribute.type().limits(), value);
+        }
+        return value;
     }
 
     /** At least one of these values. */

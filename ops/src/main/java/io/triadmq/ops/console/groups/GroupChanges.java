@@ -96,7 +96,9 @@ public final class GroupChanges {
             String field = UiTexts.nameOf(attribute);
             attributes.put(
                     attribute.name(),
-                    attribute.isBoolean() ? Boolean.toString(request.has(field)) : request.field(field));
+                    attribute.isBoolean()
+                            ? Boolean.toString(request.has(field))
+                            : Inputs.attribute(request, attribute));
         }
         return new GroupSpec(
                 name,

@@ -6,6 +6,7 @@ import io.triadmq.client.admin.GroupActivity;
 import io.triadmq.client.admin.GroupMember;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.QueueProgress;
+import io.triadmq.client.admin.Teams;
 import io.triadmq.ops.console.forms.Inputs;
 import io.triadmq.ops.console.history.InternalNames;
 import io.triadmq.ops.console.web.ClusterClient;
@@ -15,13 +16,16 @@ import io.triadmq.ops.console.web.Formats;
 import io.triadmq.ops.console.web.Links;
 import io.triadmq.ops.console.web.Page;
 import io.triadmq.ops.console.web.Reply;
+import io.triadmq.ops.console.web.TeamLink;
 import io.triadmq.ops.console.web.Templates;
+import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.deadletter.BlockingMessage;
 import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.message.SystemTopic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +51,7 @@ public final class GroupPages implements Page {
      */
     record Group(
             String name,
+            @Nullable TeamLink team,
             int members,
             long left,
             boolean agree,
@@ -96,11 +101,15 @@ public final class GroupPages implements Page {
             return group.blocking().size() > blockers.size();
         }
 
-        /** The declared attributes that are set, without order per key, which has its own place on the page. */
+        /** The declared attributes that are set, without order per key and the team, which have their own places on the page. */
         String attributes() {
-            return settings == null
-                    ? ""
-                    : Inputs.lines(settings.extensions().withOrderPerKey(null).getAttributes());
+            if (settings == null) {
+                return "";
+            }
+            Map<String, String> others =
+                    new HashMap<>(settings.extensions().withOrderPerKey(null).getAttributes());
+            others.remove(GroupAttributes.TEAM.name());
+            return Inputs.lines(others);
         }
     }
 
@@ -154,18 +163,19 @@ public final class GroupPages implements Page {
         Admin admin = request.admin();
         Set<String> paused = ClusterClient.ifPermitted(admin.consumerGroups()::paused, Set::of);
         Map<String, Long> filtered = admin.consumerGroups().filteredOut();
+        Optional<Teams> teams = ClusterClient.ifAvailable(admin::teams);
         String name = request.pathSegment(1);
         if (!name.isEmpty()) {
             List<QueueProgress> progress = admin.progress(name, null);
             return templates.page(
-                    request, "group", one(group(admin, name, progress, paused, filtered), progress, request));
+                    request, "group", one(group(admin, name, progress, paused, filtered, teams), progress, request));
         }
         List<String> names =
                 ClusterClient.ifPermitted(admin.consumerGroups()::names, admin.users()::permittedGroups).stream()
                         .filter(each -> InternalNames.isConsumerGroup(each) == request.wantsSystem())
                         .toList();
         FilteredRows<Group> groups = FilteredRows.among(names, Function.identity(), request)
-                .map(each -> group(admin, each, admin.progress(each, null), paused, filtered));
+                .map(each -> group(admin, each, admin.progress(each, null), paused, filtered, teams));
         return templates.page(request, "groups", groups);
     }
 
@@ -197,13 +207,19 @@ public final class GroupPages implements Page {
     }
 
     private static Group group(
-            Admin admin, String name, List<QueueProgress> progress, Set<String> paused, Map<String, Long> filtered) {
+            Admin admin,
+            String name,
+            List<QueueProgress> progress,
+            Set<String> paused,
+            Map<String, Long> filtered,
+            Optional<Teams> teams) {
         List<GroupMember> members = admin.consumerGroups().members(name);
         Optional<Long> openLetters = ClusterClient.ifAvailable(() -> admin.deadLetters().queues(name).stream()
                 .mapToLong(queue -> queue.count(DeadLetterState.OPEN))
                 .sum());
         return new Group(
                 name,
+                TeamLink.of(teams.map(all -> all.ofConsumerGroup(name)).orElse("")),
                 members.size(),
                 progress.stream().mapToLong(QueueProgress::lag).sum(),
                 GroupMember.agree(members),

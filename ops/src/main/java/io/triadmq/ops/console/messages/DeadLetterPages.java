@@ -1,6 +1,5 @@
 package io.triadmq.ops.console.messages;
 
-import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
@@ -26,6 +25,7 @@ import io.triadmq.protocol.audit.AuditRecord;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.message.SystemTopic;
+import io.triadmq.protocol.text.internal.Plurals;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -270,7 +270,8 @@ public final class DeadLetterPages implements Page {
                     throw e;
                 }
                 throw new TriadClientException(
-                        "resent " + Plurals.count(run.sent(), "message") + " to " + group + ", then: " + e.getMessage(), e);
+                        "resent " + Plurals.count(run.sent(), "message") + " to " + group + ", then: " + e.getMessage(),
+                        e);
             }
         }
         return run.sent();

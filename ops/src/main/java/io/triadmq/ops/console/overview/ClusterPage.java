@@ -1,6 +1,7 @@
 package io.triadmq.ops.console.overview;
 
 import io.triadmq.ops.cluster.ClusterProblem;
+import io.triadmq.ops.cluster.GoneGroup;
 import io.triadmq.ops.cluster.Member;
 import io.triadmq.ops.cluster.Overview;
 import io.triadmq.ops.console.history.Metric;
@@ -9,13 +10,20 @@ import io.triadmq.ops.console.web.ConsoleRequest;
 import io.triadmq.ops.console.web.Page;
 import io.triadmq.ops.console.web.Reply;
 import io.triadmq.ops.console.web.Templates;
-import io.triadmq.ops.console.web.UiTexts;
+import io.triadmq.protocol.condition.ProblemScope;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the console's home page: the cluster's health, its charts, and a diagram of each broker group. */
+/**
+ * Shows the console's home page. The verdicts, the nodes and the charts come first, and their height does not depend on the
+ * number of problems. The problems and a diagram of each broker group follow.
+ */
 public final class ClusterPage implements Page {
+    private static final List<String> WORST_HEALTH_FIRST = List.of("bad", "warn", "good");
+
     private final Templates templates;
 
     public ClusterPage(Templates templates) {
@@ -26,28 +34,31 @@ public final class ClusterPage implements Page {
     record View(
             String nameServers,
             @Nullable String owner,
-            String verdict,
-            List<ProblemCard> problems,
+            List<VerdictBanner> verdicts,
+            ProblemSelection selection,
+            List<ProblemGroup> kinds,
             long nodesUp,
             long nodesInAll,
             @Nullable Long sent,
             @Nullable Long delivered,
             @Nullable Long lag,
             List<Group> groups,
+            List<GoneGroup> gone,
             List<ZoneRow> zones) {
         boolean hasZones() {
             return !zones.isEmpty();
         }
 
-        String tone() {
-            if (problems.isEmpty()) {
-                return "good";
-            }
-            return problems.stream().anyMatch(ProblemCard::fails) ? "bad" : "warn";
+        /** The list of nodes scrolls in a large cluster, and a dead node must be visible without scrolling. */
+        List<Group> worstFirst() {
+            return groups.stream()
+                    .sorted(Comparator.comparingInt(
+                            group -> WORST_HEALTH_FIRST.indexOf(group.picture().health())))
+                    .toList();
         }
 
         boolean allNodesUp() {
-            return nodesUp > 0 && nodesUp == nodesInAll;
+            return nodesUp > 0 && nodesUp == nodesInAll && gone.isEmpty();
         }
     }
 
@@ -76,16 +87,19 @@ public final class ClusterPage implements Page {
                 .findFirst()
                 .orElse(null);
         List<ClusterProblem> problems = overview.all();
+        ProblemSelection selection = ProblemSelection.of(request, problems);
         return templates.page(
                 request,
                 "cluster",
                 new View(
                         request.cluster().nameServers(),
                         leader == null ? null : request.cluster().catalogOwner(leader),
-                        verdict(problems, request.words()),
-                        problems.stream()
-                                .map(problem -> ProblemCard.of(problem, request.words()))
+                        Stream.of(ProblemScope.values())
+                                .map(scope -> VerdictBanner.of(
+                                        scope, selection.filter().team(), problems, request.words()))
                                 .toList(),
+                        selection,
+                        ProblemGroup.byKind(selection.filter().select(problems), request.words()),
                         all.stream()
                                 .filter(member -> member.answer().value() != null)
                                 .count(),
@@ -94,17 +108,10 @@ public final class ClusterPage implements Page {
                         sum(sampler, Metric.DELIVERED),
                         sum(sampler, Metric.LAG),
                         groups,
+                        overview.gone(),
                         overview.zoneLosses().stream()
                                 .map(loss -> ZoneRow.of(loss, request.words()))
                                 .toList()));
-    }
-
-    static String verdict(List<ClusterProblem> problems, UiTexts words) {
-        long errors = problems.stream().filter(ClusterProblem::fails).count();
-        if (errors > 0) {
-            return words.say("verdict.bad", errors, problems.size() - errors);
-        }
-        return problems.isEmpty() ? words.say("verdict.good") : words.say("verdict.warn", problems.size());
     }
 
     private static @Nullable Long sum(Sampler sampler, Metric metric) {

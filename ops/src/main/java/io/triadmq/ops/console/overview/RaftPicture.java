@@ -45,6 +45,11 @@ record RaftPicture(String health, String healthText, long term, List<Node> nodes
             @Nullable String problem,
             String leadLink,
             String restorable) {
+        /** Empty if the node has no zone, or does not answer. */
+        String zoneName() {
+            return status == null ? "" : status.zone();
+        }
+
         String stored() {
             return status == null ? "" : Formats.size(status.endPosition() - status.minPosition());
         }

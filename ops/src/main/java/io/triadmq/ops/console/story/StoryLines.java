@@ -171,8 +171,7 @@ public final class StoryLines {
         Attempts attempts = group.attempts();
         List<String> sentences = new ArrayList<>();
         if (attempts.failures() > 0) {
-            sentences.add(
-                    words.say("story.failures", attempts.failures()));
+            sentences.add(words.say("story.failures", attempts.failures()));
             if (attempts.error() == null) {
                 sentences.add(words.say("story.noError"));
             }

@@ -18,6 +18,7 @@ import io.triadmq.ops.console.web.Formats;
 import io.triadmq.ops.console.web.Links;
 import io.triadmq.ops.console.web.Problem;
 import io.triadmq.ops.console.web.UiTexts;
+import io.triadmq.protocol.attribute.TopicAttributes;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.internal.ShellWords;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class TopicEditor {
         List<String> brokers = brokerGroups(request);
         return new Form(request, "createTopic", "", "/topics")
                 .input("name", "text", "")
+                .input("team", "text", "")
                 .input("queues", "number", TopicSpec.DEFAULT_QUEUES)
                 .checkboxes("brokers", brokers, brokers)
                 .select("permission", "6", PERMISSIONS)
@@ -62,10 +64,11 @@ public final class TopicEditor {
         }
         TopicPlan plan = admin.planTopic(TopicChange.of(spec, brokers));
         return new Change.Builder(request, "createTopic", name, "/topics")
+                .fact("team", team(attributes))
                 .fact("queues", queues)
                 .fact("brokers", String.join(", ", brokers))
                 .fact("permission", request.say("permission." + permission))
-                .fact("attributes", Inputs.lines(attributes))
+                .fact("attributes", otherAttributes(attributes))
                 .doing(() -> {
                     plan.apply(Set.of());
                     plan.awaitRoute();
@@ -78,12 +81,13 @@ public final class TopicEditor {
         SortedMap<String, TopicConfig> present = present(request, name);
         TopicConfig now = present.values().iterator().next();
         return new Form(request, "editTopic", name, Links.to("topics", name))
+                .input("team", "text", team(now.attributes()))
                 .input("writeQueues", "number", now.writeQueueNums())
                 .input("readQueues", "number", now.readQueueNums())
                 .checkboxes("brokers", choices(request, present), present.keySet())
                 .hint("editBrokersHint")
                 .select("permission", Integer.toString(now.perm() & ~INHERIT), PERMISSIONS)
-                .input("attributes", "textarea", Inputs.lines(now.attributes()));
+                .input("attributes", "textarea", otherAttributes(now.attributes()));
     }
 
     public static Change edit(ConsoleRequest request) {
@@ -122,6 +126,7 @@ public final class TopicEditor {
         Set<String> uncommitted = inOrder ? admin.layouts().uncommittedReaders(name) : Set.of();
         return new Change.Builder(request, "editTopic", name, Links.to("topics", name))
                 .fact("brokers", String.join(", ", brokers))
+                .changed("team", before(replaced, now -> team(now.attributes())), team(attributes))
                 .changed(
                         "writeQueues", before(replaced, now -> Formats.text(now.writeQueueNums())), Formats.text(write))
                 .changed("readQueues", before(replaced, now -> Formats.text(now.readQueueNums())), Formats.text(read))
@@ -130,7 +135,9 @@ public final class TopicEditor {
                         before(replaced, now -> permissionOf(now, request.words())),
                         request.say("permission." + permission))
                 .changed(
-                        "attributes", before(replaced, now -> Inputs.lines(now.attributes())), Inputs.lines(attributes))
+                        "attributes",
+                        before(replaced, now -> otherAttributes(now.attributes())),
+                        otherAttributes(attributes))
                 .warnIf(inOrder, "movesKeysInOrder")
                 .warnIf(!uncommitted.isEmpty(), "stopsUncommitted", String.join(", ", uncommitted))
                 .warnIf(unordered, "movesKeys")
@@ -218,12 +225,27 @@ public final class TopicEditor {
     /** The request separates attributes with commas, and reads a leading minus as a removal. */
     private static Map<String, String> attributes(ConsoleRequest request) {
         Map<String, String> attributes = Inputs.pairs(request, "attributes");
+        if (request.has("team")) {
+            attributes.put(TopicAttributes.TEAM.name(), Inputs.attribute(request, TopicAttributes.TEAM));
+        }
         attributes.forEach((name, value) -> {
             if (!name.matches("\\w[\\w.-]*") || value.contains(",")) {
                 throw Problem.badInput("badAttribute", name + "=" + value);
             }
         });
         return attributes;
+    }
+
+    /** The team as it is written, so that the review page does not hide an invalid name. */
+    private static String team(Map<String, String> attributes) {
+        return attributes.getOrDefault(TopicAttributes.TEAM.name(), "");
+    }
+
+    /** The attributes as lines, without the team, which has its own field. */
+    private static String otherAttributes(Map<String, String> attributes) {
+        Map<String, String> others = new TreeMap<>(attributes);
+        others.remove(TopicAttributes.TEAM.name());
+        return Inputs.lines(others);
     }
 
     private static String before(List<TopicConfig> replaced, Function<TopicConfig, String> value) {

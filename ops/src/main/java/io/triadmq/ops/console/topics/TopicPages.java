@@ -17,6 +17,7 @@ import io.triadmq.ops.console.web.Formats;
 import io.triadmq.ops.console.web.Links;
 import io.triadmq.ops.console.web.Page;
 import io.triadmq.ops.console.web.Reply;
+import io.triadmq.ops.console.web.TeamLink;
 import io.triadmq.ops.console.web.Templates;
 import io.triadmq.protocol.attribute.TopicAttributes;
 import io.triadmq.protocol.body.QueueData;
@@ -51,14 +52,15 @@ public final class TopicPages implements Page {
             int queues,
             String brokers,
             @Nullable String type,
-            String permission) {
+            String permission,
+            @Nullable TeamLink team) {
         String link() {
             return Links.to("topics", name);
         }
 
         /** Merges in the same topic's row from another broker group. */
         Topic and(Topic other) {
-            return new Topic(name, queues + other.queues, brokers + ", " + other.brokers, type, permission);
+            return new Topic(name, queues + other.queues, brokers + ", " + other.brokers, type, permission, team);
         }
     }
 
@@ -72,6 +74,7 @@ public final class TopicPages implements Page {
     /** @param inADay messages stored in the last 24 hours that the log still has */
     record One(
             String name,
+            @Nullable TeamLink team,
             boolean internal,
             double perSecond,
             String size,
@@ -182,7 +185,8 @@ public final class TopicPages implements Page {
                                 topic.writeQueueNums(),
                                 TopicEditor.label(request, group.getKey(), offline),
                                 topic.attributes().get(TopicAttributes.MESSAGE_TYPE.name()),
-                                TopicEditor.permissionOf(topic, request.words())),
+                                TopicEditor.permissionOf(topic, request.words()),
+                                teamOf(topic)),
                         Topic::and);
             }
         }
@@ -203,7 +207,12 @@ public final class TopicPages implements Page {
                 parts.stream().mapToInt(QueueData::writeQueueNums).sum(),
                 String.join(", ", groups),
                 null,
-                parts.isEmpty() ? "" : request.say("permission." + (parts.get(0).perm() & TopicSpec.READ_WRITE)));
+                parts.isEmpty() ? "" : request.say("permission." + (parts.get(0).perm() & TopicSpec.READ_WRITE)),
+                null);
+    }
+
+    private static @Nullable TeamLink teamOf(TopicConfig topic) {
+        return TeamLink.of(TopicAttributes.TEAM.read(topic.attributes()));
     }
 
     private static Messages.@Nullable Volume volume(Admin admin, String topic, @Nullable List<String> groups) {
@@ -253,6 +262,7 @@ public final class TopicPages implements Page {
         }
         return new One(
                 topic,
+                teamOf(placement.values().iterator().next()),
                 new InternalNames(admin.groups()).isTopic(topic),
                 volume.sentPerSecond(),
                 sizeOf(volume),

@@ -1,6 +1,5 @@
 package io.triadmq.ops.console.web;
 
-import java.util.regex.MatchResult;
 import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.attribute.TopicAttributes;
@@ -10,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.ResourceBundle;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -95,9 +95,12 @@ public record UiTexts(String language, Map<String, String> texts) {
         if (text == null) {
             throw new IllegalArgumentException("no text named " + name);
         }
-        return ARGUMENT.matcher(text)
-                .replaceAll(
-                        found -> Matcher.quoteReplacement(replacement(found, arguments)));
+        return ARGUMENT.matcher(text).replaceAll(found -> Matcher.quoteReplacement(replacement(found, arguments)));
+    }
+
+    /** The text for a number of things, such as {@code 2 errors}; empty if the number is 0. */
+    public String count(String name, long number) {
+        return number == 0 ? "" : say(name, number);
     }
 
     private static String replacement(MatchResult placeholder, Object[] arguments) {

@@ -3,6 +3,20 @@ const PERIOD_MILLIS = 2000;
 const regions = [...document.querySelectorAll('[data-live]')];
 const shown = new Map();
 
+// The browser tab remembers which folds are open, so they survive a refresh, a reload and a visit to another page.
+function restoreFolds(region) {
+    region.querySelectorAll('details[id]').forEach(fold => {
+        const saved = sessionStorage.getItem(`fold ${fold.id}`);
+        if (saved !== null) {
+            fold.open = saved === 'true';
+        }
+    });
+}
+
+function saveFolds(region) {
+    region.querySelectorAll('details[id]').forEach(fold => sessionStorage.setItem(`fold ${fold.id}`, fold.open));
+}
+
 async function refresh() {
     const answer = await fetch(location.href, {headers: {'X-Poll': '1'}});
     if (answer.redirected) { // the session has ended
@@ -17,10 +31,11 @@ async function refresh() {
         const fresh = page.getElementById(region.id);
         if (fresh.innerHTML !== shown.get(region)) {
             shown.set(region, fresh.innerHTML);
-            const scrolled = [...region.querySelectorAll('.scroll')].map(each => each.scrollLeft);
-            region.querySelectorAll('details[id]').forEach(each => page.getElementById(each.id)?.toggleAttribute('open', each.open));
+            const scrolled = [...region.querySelectorAll('.scroll')].map(each => [each.scrollLeft, each.scrollTop]);
+            saveFolds(region);
+            restoreFolds(fresh);
             region.replaceChildren(...fresh.childNodes);
-            region.querySelectorAll('.scroll').forEach((each, i) => { each.scrollLeft = scrolled[i] ?? 0; });
+            region.querySelectorAll('.scroll').forEach((each, i) => each.scrollTo(...scrolled[i] ?? [0, 0]));
         }
     }
     document.dispatchEvent(new Event('refreshed'));
@@ -41,5 +56,7 @@ async function poll() {
 }
 
 if (regions.length > 0) {
+    regions.forEach(restoreFolds);
+    addEventListener('pagehide', () => regions.forEach(saveFolds));
     setTimeout(poll, PERIOD_MILLIS);
 }

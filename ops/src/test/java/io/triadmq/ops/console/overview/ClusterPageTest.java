@@ -10,12 +10,14 @@ import io.triadmq.ops.cluster.Overview;
 import io.triadmq.ops.console.web.UiTexts;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.condition.ConditionKind;
+import io.triadmq.protocol.condition.ProblemScope;
 import io.triadmq.protocol.condition.Severity;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The home page is healthy only if {@code triad status} passes. */
@@ -26,8 +28,52 @@ final class ClusterPageTest {
                 new TreeMap<>(Map.of("a", loneLeader("a", 1_000), "b", loneLeader("b", 3_601_000))), Set.of());
 
         assertEquals(1, overview.problems().size(), overview.problems()::toString);
-        assertTrue(ClusterPage.verdict(overview.all(), UiTexts.in("en"))
-                .startsWith("The cluster is not healthy: 1 error,"));
+        assertEquals("Cluster: not healthy; 1 error", verdict(ProblemScope.CLUSTER, null, overview.all()));
+    }
+
+    @Test
+    void problemsOfApplications_countOnlyForTheirScopeAndTeam() {
+        List<ClusterProblem> all = List.of(
+                problem(Severity.ERROR, "subscriptions-differ", "billing", "payments"),
+                problem(Severity.ERROR, "subscriptions-differ", "refunds", "payments"),
+                problem(Severity.WARNING, "listener-stalled", "shipping/host", "logistics"),
+                problem(Severity.WARNING, "dead-letters-open", "mail", ""));
+
+        assertEquals("Cluster: healthy; No problem is reported.", verdict(ProblemScope.CLUSTER, "payments", all));
+        assertEquals("Team payments: not healthy; 2 errors", verdict(ProblemScope.APPLICATION, "payments", all));
+        assertEquals(
+                "Team logistics: blocked; 1 warning · 1 blocked consumer group",
+                verdict(ProblemScope.APPLICATION, "logistics", all));
+        assertEquals(
+                "Applications without a team: working, with a warning; 1 warning",
+                verdict(ProblemScope.APPLICATION, "", all));
+    }
+
+    @Test
+    void withoutALeader_theApplicationsAreNotCalledHealthy() {
+        String verdict =
+                verdict(ProblemScope.APPLICATION, null, List.of(problem(Severity.ERROR, "no-leader", "a", "")));
+        assertTrue(verdict.startsWith("Applications: unknown; A broker group has no leader"), verdict);
+    }
+
+    @Test
+    void problems_areGroupedByKind_withTheClustersFirst() {
+        List<ProblemGroup> groups = ProblemGroup.byKind(
+                List.of(
+                        problem(Severity.WARNING, "dead-letters-open", "mail", ""),
+                        problem(Severity.WARNING, "unreadable-queues", "Audit", ""),
+                        problem(Severity.WARNING, "listener-stalled", "shipping/host", ""),
+                        problem(Severity.ERROR, "unreadable-queues", "Orders", ""),
+                        problem(Severity.WARNING, "of-a-later-release", "n0", "")),
+                UiTexts.in("en"));
+
+        assertEquals(
+                List.of("of-a-later-release", "unreadable-queues", "listener-stalled", "dead-letters-open"),
+                groups.stream().map(ProblemGroup::kind).toList());
+        ProblemGroup mixed = groups.get(1);
+        assertEquals(
+                List.of("1 error", "1 warning", "Orders, Audit"),
+                List.of(mixed.errors(), mixed.warnings(), mixed.preview()));
     }
 
     @Test
@@ -51,6 +97,15 @@ final class ClusterPageTest {
         for (ConditionKind kind : ConditionKind.values()) {
             assertTrue(card(kind.code(), "").link().matches("[/#][a-z].*"), kind::code);
         }
+    }
+
+    private static String verdict(ProblemScope scope, @Nullable String team, List<ClusterProblem> all) {
+        VerdictBanner banner = VerdictBanner.of(scope, team, all, UiTexts.in("en"));
+        return banner.headline() + "; " + banner.detail();
+    }
+
+    private static ClusterProblem problem(Severity severity, String kind, String subject, String team) {
+        return new ClusterProblem(severity, kind, subject, "a", "fact", "remedy", team);
     }
 
     private static ProblemCard card(String kind, String subject) {

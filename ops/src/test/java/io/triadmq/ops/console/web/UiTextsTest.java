@@ -1,11 +1,12 @@
 package io.triadmq.ops.console.web;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.triadmq.broker.config.ConfigKey;
 import io.triadmq.client.admin.KeyStory;
+import io.triadmq.ops.cluster.HealthVerdict;
 import io.triadmq.ops.console.brokers.BrokerChanges;
 import io.triadmq.protocol.explain.GroupState;
 import io.triadmq.protocol.explain.MessageState;
@@ -61,13 +62,14 @@ final class UiTextsTest {
         assertEquals("Searched 0 of 1 message.", words.say("searchedMessages", 0, 1L));
         assertEquals("Searched 0 of 0 messages.", words.say("searchedMessages", 0, 0));
         assertEquals("Searched 1 of 1,001 messages.", words.say("searchedMessages", 1, 1_001));
-        words.texts().forEach((name, text) -> assertFalse(text.contains("(s)"), name));
+        words.texts().forEach((name, text) -> assertFalse(text.matches(".*\\w\\(s\\).*"), name));
     }
 
     @Test
     void everyStepStateAndSection_hasAText() {
         Stream.of(
                         Stream.of(ElectionJournal.Kind.values()).map(kind -> "step." + kind),
+                        Stream.of(HealthVerdict.State.values()).map(state -> "verdict." + state),
                         Stream.of(ConfigKey.Section.values()).map(section -> "section." + section),
                         Stream.of(KeyStory.Gap.values()).map(gap -> "gap." + gap),
                         Stream.of(KeyStory.Gap.values())

@@ -83,9 +83,8 @@ final class Chromium implements AutoCloseable {
         return driver.findElement(By.cssSelector(selector));
     }
 
-    /** Clicks, and waits for the next page. A live region may be replaced at any moment, so this looks the element up again. */
-    void follow(String selector) {
-        script("window.leaving = true");
+    /** A live region may be replaced at any moment, so this looks the element up again. */
+    void click(String selector) {
         await("a click on " + selector, () -> {
             try {
                 find(selector).click();
@@ -94,6 +93,12 @@ final class Chromium implements AutoCloseable {
                 return false;
             }
         });
+    }
+
+    /** Clicks, and waits for the next page. */
+    void follow(String selector) {
+        script("window.leaving = true");
+        click(selector);
         await(
                 "the next page",
                 () -> Boolean.TRUE.equals(script("return !window.leaving && document.readyState === 'complete'")));

@@ -346,6 +346,7 @@ final class ConsoleBrowserIT {
     @Order(7)
     void blockedOrder_isFoundFromTheWarningAndTheSearchBox_andItsBlockerIsSkipped() throws IOException {
         browser.open("/?lang=en");
+        browser.click("#kind-listener-stalled > summary");
         browser.follow(STALL_LINK);
         assertEquals("order-17", browser.text("#blockers a"));
         assertTrue(browser.text("#blockers .error-text").contains("no VAT rate"), browser.text("main"));

@@ -1,6 +1,5 @@
 package io.triadmq.broker.service.catalog.layout;
 
-import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.service.messaging.pull.QueueReader;
 import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.store.archived.ArchiveReadException;
@@ -9,6 +8,7 @@ import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.protocol.text.internal.Plurals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -73,7 +73,9 @@ public final class BarrierProgress {
                 first = first == null ? "queue " + number + ", offset " + consumed : first;
             }
         }
-        return first == null ? null : Plurals.count(count, "older message") + " in " + ownGroup + " (first: " + first + ")";
+        return first == null
+                ? null
+                : Plurals.count(count, "older message") + " in " + ownGroup + " (first: " + first + ")";
     }
 
     /** The first pull at this node is not the consumer group's start if a former leader has logged an earlier read. */

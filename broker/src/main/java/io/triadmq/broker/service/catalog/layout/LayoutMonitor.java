@@ -1,6 +1,5 @@
 package io.triadmq.broker.service.catalog.layout;
 
-import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Topic;
@@ -12,6 +11,7 @@ import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.internal.ShellWords;
 import io.triadmq.protocol.layout.LayoutChange;
 import io.triadmq.protocol.layout.QueueLayout;
+import io.triadmq.protocol.text.internal.Plurals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -303,7 +303,8 @@ public final class LayoutMonitor {
                 conditions.add(ConditionKind.HELD_KEYS.of(
                         topic,
                         age(watch.held, true) >= STUCK_BARRIER_MILLIS ? Severity.ERROR : Severity.WARNING,
-                        "the new messages of " + Plurals.count(moveOf(topic).heldKeys().size(), "key") + " of topic " + topic
+                        "the new messages of "
+                                + Plurals.count(moveOf(topic).heldKeys().size(), "key") + " of topic " + topic
                                 + " wait for half messages from before its queues changed",
                         "resolve them (triad transaction list --topic " + ShellWords.quote(topic)
                                 + "), and check that the topic's broker groups and the catalog's owner run"));

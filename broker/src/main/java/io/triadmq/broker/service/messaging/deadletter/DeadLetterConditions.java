@@ -1,6 +1,5 @@
 package io.triadmq.broker.service.messaging.deadletter;
 
-import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.service.messaging.deadletter.DeadLetterTracker.Letter;
 import io.triadmq.broker.service.messaging.deadletter.DeadLetterTracker.Summary;
 import io.triadmq.broker.service.messaging.timer.OldRecords;
@@ -12,6 +11,7 @@ import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.internal.ShellWords;
+import io.triadmq.protocol.text.internal.Plurals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,7 +78,8 @@ public final class DeadLetterConditions {
     }
 
     private NodeCondition condition(Summary summary, Duration age) {
-        String problem = "consumer group " + summary.group() + " has " + Plurals.count(summary.open(), "open dead letter");
+        String problem =
+                "consumer group " + summary.group() + " has " + Plurals.count(summary.open(), "open dead letter");
         Duration retention = retentionOf(summary.topic());
         // A dead letter points to the original message's record in the log. Up to a quarter of that record's retention
         // time may have passed before it became a dead letter.

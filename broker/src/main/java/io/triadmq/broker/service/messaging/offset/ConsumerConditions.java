@@ -1,6 +1,5 @@
 package io.triadmq.broker.service.messaging.offset;
 
-import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.config.TopicPolicy;
 import io.triadmq.broker.service.messaging.filter.PropertyFilters;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
@@ -20,6 +19,7 @@ import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.internal.ShellWords;
 import io.triadmq.protocol.message.NameRules;
 import io.triadmq.protocol.message.SystemTopic;
+import io.triadmq.protocol.text.internal.Plurals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -190,7 +190,8 @@ public final class ConsumerConditions {
             if (backlog > 0) {
                 found.add(ConditionKind.CONSUMPTION_DISABLED.of(
                         group.name(),
-                        "consumer group " + group.name() + " may not consume and has a backlog of " + Plurals.count(backlog, "message"),
+                        "consumer group " + group.name() + " may not consume and has a backlog of "
+                                + Plurals.count(backlog, "message"),
                         "to resume it, run triad group create " + ShellWords.quote(group.name()) + " --no-paused"));
             }
         }

@@ -1,6 +1,5 @@
 package io.triadmq.broker.service.messaging.offset;
 
-import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.protocol.body.ListenerStall;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
@@ -8,6 +7,7 @@ import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.deadletter.BlockingMessage;
 import io.triadmq.protocol.internal.ShellWords;
 import io.triadmq.protocol.internal.StallCause;
+import io.triadmq.protocol.text.internal.Plurals;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -107,7 +107,9 @@ public final class StalledListeners {
     private static String describe(StallCause cause, ListenerStall stall) {
         return switch (cause) {
             case ORDERLY_CALL ->
-                stall.failures() == 0 ? "its call has not returned" : Plurals.count(stall.failures(), "call") + " failed";
+                stall.failures() == 0
+                        ? "its call has not returned"
+                        : Plurals.count(stall.failures(), "call") + " failed";
             case CONCURRENT_CALL ->
                 "its call has not returned, so a restart or a rebalance would deliver the later messages again";
             case WAITING -> "its call waits for room in the connection pool";

@@ -1,6 +1,5 @@
 package io.triadmq.broker.service.messaging.rollout;
 
-import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.Coverage;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
@@ -9,6 +8,7 @@ import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.internal.ShellWords;
+import io.triadmq.protocol.text.internal.Plurals;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -134,7 +134,8 @@ public final class RolloutConditions {
         return ConditionKind.MESSAGES_PASSED_OVER.of(
                 group + "/" + topic,
                 wantedNow || crashLoop ? Severity.ERROR : Severity.WARNING,
-                "consumer group " + group + " has passed over " + Plurals.count(passedOver.count(), "message") + " of topic " + topic
+                "consumer group " + group + " has passed over " + Plurals.count(passedOver.count(), "message")
+                        + " of topic " + topic
                         + " since " + since + ", which " + (wantedNow ? "a member wants" : departed)
                         + " with the filter " + passedOver.missedByText(),
                 replayAdvice(members, topic, rollout, "run triad group replay " + target)

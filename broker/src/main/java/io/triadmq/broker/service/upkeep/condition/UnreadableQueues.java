@@ -1,6 +1,5 @@
 package io.triadmq.broker.service.upkeep.condition;
 
-import io.triadmq.protocol.text.internal.Plurals;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.model.TopicSettings;
@@ -12,6 +11,7 @@ import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.internal.ShellWords;
 import io.triadmq.protocol.message.SystemTopic;
+import io.triadmq.protocol.text.internal.Plurals;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
