@@ -11,7 +11,7 @@ import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cluster.ClusterException;
 import io.triadmq.ops.cluster.RpcClients;
-import io.triadmq.ops.site.Takeover.Step;
+import io.triadmq.ops.site.SiteTakeover.Step;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;

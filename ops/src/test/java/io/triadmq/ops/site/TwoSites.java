@@ -160,10 +160,10 @@ final class TwoSites implements AutoCloseable {
     }
 
     /** Runs a takeover, and the action after one of its steps. */
-    void takeOver(String zone, Takeover.Step step, Runnable action) throws InterruptedException {
+    void takeOver(String zone, SiteTakeover.Step step, Runnable action) throws InterruptedException {
         try (RpcClient rpc = RpcClients.create()) {
-            Takeover takeover =
-                    new Takeover(rpc, cluster.eachNameServer(), zone, new Takeover.Consent(false, false), line -> {
+            SiteTakeover takeover = new SiteTakeover(
+                    rpc, cluster.eachNameServer(), zone, new SiteTakeover.Consent(false, false), line -> {
                         if (line.startsWith(step.name().toLowerCase(Locale.ROOT) + ":")) {
                             action.run();
                         }
@@ -173,7 +173,7 @@ final class TwoSites implements AutoCloseable {
         }
     }
 
-    void dieAfter(String zone, Takeover.Step step) {
+    void dieAfter(String zone, SiteTakeover.Step step) {
         assertThrows(
                 Killed.class,
                 () -> takeOver(zone, step, () -> {

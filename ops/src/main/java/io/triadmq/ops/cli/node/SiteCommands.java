@@ -10,7 +10,7 @@ import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.ops.members.MemberChanges;
 import io.triadmq.ops.site.Cancellation;
 import io.triadmq.ops.site.SiteReturn;
-import io.triadmq.ops.site.Takeover;
+import io.triadmq.ops.site.SiteTakeover;
 import io.triadmq.protocol.transport.RpcClient;
 import java.time.Duration;
 import java.util.List;
@@ -68,8 +68,8 @@ public final class SiteCommands {
                 Cancellation.cancel(rpc, each(nameServers), zone, dryRun.isGiven(), this::say);
                 return ExitCode.OK;
             }
-            Takeover takeover = new Takeover(
-                    rpc, each(nameServers), zone, new Takeover.Consent(acceptLoss, singleVoter), this::say);
+            SiteTakeover takeover = new SiteTakeover(
+                    rpc, each(nameServers), zone, new SiteTakeover.Consent(acceptLoss, singleVoter), this::say);
             boolean moves = takeover.plan();
             if (dryRun.isGiven()) {
                 return ExitCode.OK;

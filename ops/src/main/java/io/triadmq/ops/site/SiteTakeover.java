@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * <p>All state is on the nodes, so another run continues an interrupted one. The methods block, and throw {@link ClusterException}
  * with the reason when they give up.
  */
-public final class Takeover {
+public final class SiteTakeover {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(90);
 
     /** A node that has just restarted registers within this time. */
@@ -64,7 +64,7 @@ public final class Takeover {
      * @param rpc owned by the caller
      * @param out gets the lines for the operator
      */
-    public Takeover(RpcClient rpc, List<String> nameServers, String zone, Consent consent, Consumer<String> out) {
+    public SiteTakeover(RpcClient rpc, List<String> nameServers, String zone, Consent consent, Consumer<String> out) {
         this.client = new SiteClient(rpc);
         this.nameServers = nameServers;
         this.zone = zone;
