@@ -78,7 +78,8 @@ public final class Bench implements Callable<Integer> {
             names = "--peers",
             split = ",",
             paramLabel = "PEER",
-            description = "Only these of: dledger, dledger-batch-push, pair, pair-default, pair-proxy, pair-secure,"
+            description = "Only these of: controller, controller-two-acks, dledger, dledger-batch-push,"
+                    + " pair, pair-default, pair-proxy, pair-secure,"
                     + " unreplicated, kafka, single, triadmq-secure, two-sites, one-site; or none.")
     private List<String> peers = new ArrayList<>();
 
@@ -436,7 +437,14 @@ public final class Bench implements Callable<Integer> {
         if (peers.isEmpty()) {
             return quick
                     ? List.of("dledger", "dledger-batch-push", "pair-proxy")
-                    : List.of("dledger", "dledger-batch-push", "pair", "pair-proxy", "unreplicated", "kafka");
+                    : List.of(
+                            "controller",
+                            "dledger",
+                            "dledger-batch-push",
+                            "pair",
+                            "pair-proxy",
+                            "unreplicated",
+                            "kafka");
         }
         return peers.equals(List.of("none")) ? List.of() : peers;
     }

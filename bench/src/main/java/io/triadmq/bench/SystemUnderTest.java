@@ -175,7 +175,10 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
             return isOurs(); // compared with another row of our own
         }
         // The pair and a single node have nobody who takes over; batches make no difference to DLedger's election.
-        return row != Row.FAILOVER || isOurs() || peer == RocketMqSetUp.DLEDGER;
+        return row != Row.FAILOVER
+                || isOurs()
+                || peer == RocketMqSetUp.DLEDGER
+                || (peer != null && peer.hasController());
     }
 
     Cluster start(

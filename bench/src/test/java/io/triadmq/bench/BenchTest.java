@@ -52,6 +52,15 @@ class BenchTest {
     }
 
     @Test
+    void controllerMode_hasTheFailoverRow_andRatesInBothFlushModes() {
+        assertEquals(
+                Map.of(
+                        "controller", List.of(Row.SYNC_128_1K, Row.FAILOVER),
+                        "controller-sync", List.of(Row.SYNC_128_1K)),
+                plan("--peers-only --peers controller --rows sync-128-1k,failover"));
+    }
+
+    @Test
     void kafka_skipsRocketMqsFeatures_andSyncFlush() {
         assertEquals(
                 Map.of("kafka", List.of(Row.ASYNC_1K)),

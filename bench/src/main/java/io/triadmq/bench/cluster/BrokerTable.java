@@ -20,6 +20,9 @@ import java.util.function.Predicate;
 final class BrokerTable {
     private static final Duration CALL_PATIENCE = Duration.ofSeconds(2);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
+    /** RocketMQ takes seconds for this answer on a busy machine. */
+    private static final Duration RUNTIME_INFO_TIMEOUT = Duration.ofSeconds(30);
+
     private static final long POLL_MILLIS = 20;
 
     private final RpcClient rpc;
@@ -59,8 +62,8 @@ final class BrokerTable {
         if (leader == null) {
             throw new IllegalStateException("nobody leads " + group + ", so there is no CommitLog to ask for");
         }
-        Command answer = rpc.invoke(leader, Command.request(RequestCode.GET_BROKER_RUNTIME_INFO), CALL_PATIENCE)
-                .get(2 * CALL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        Command answer = rpc.invoke(leader, Command.request(RequestCode.GET_BROKER_RUNTIME_INFO), RUNTIME_INFO_TIMEOUT)
+                .get(2 * RUNTIME_INFO_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         return BodyCodec.decode(answer.body(), KVTable.class).table();
     }
 

@@ -57,6 +57,12 @@ public interface Cluster extends AutoCloseable {
     void awaitReady(Duration patience) throws Exception;
 
     /**
+     * Returns when the replicas that an earlier load left behind are in sync again. RocketMQ's controller mode needs this
+     * before each row, because its master stops waiting for a slow replica.
+     */
+    default void awaitInSync(Duration timeout) throws InterruptedException {}
+
+    /**
      * Kills the leader as {@code kill -9} does and returns when it is dead.
      *
      * @return time of the kill by {@link System#nanoTime}

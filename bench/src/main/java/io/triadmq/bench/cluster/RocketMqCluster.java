@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,7 @@ public final class RocketMqCluster implements Cluster {
     private final List<ServerProcess> brokers = new ArrayList<>();
     private final BrokerTable table;
     private final @Nullable RocketMqSecurity security;
+    private final @Nullable RocketMqController controller;
     /** The proxy's gRPC port; its remoting port is the next one. 0 without a proxy. */
     private final int proxyPort;
 
@@ -89,14 +91,20 @@ public final class RocketMqCluster implements Cluster {
         proxyPort = setUp.hasProxy() ? blocks.take(2) : 0;
         security = setUp == RocketMqSetUp.PAIR_SECURE ? new RocketMqSecurity(directory.resolve("security")) : null;
         table = new BrokerTable(security == null ? rpc : security.rpc(), nameServerAddress, GROUP);
-        nameServer = server(
-                "namesrv",
-                "256m",
-                List.of("org.apache.rocketmq.namesrv.NamesrvStartup", "-c"),
-                Map.of("listenPort", Integer.toString(nameServerPort), "bindAddress", RocketMqPorts.HOST));
+        controller = setUp.hasController() ? new RocketMqController(rpc, blocks.take(1)) : null;
+        nameServer = startNameServer(nameServerPort);
         for (int i = 0; i < setUp.nodes(); i++) {
             brokers.add(startBroker(i));
         }
+    }
+
+    private ServerProcess startNameServer(int port) throws IOException {
+        Map<String, String> settings =
+                new HashMap<>(Map.of("listenPort", Integer.toString(port), "bindAddress", RocketMqPorts.HOST));
+        if (controller != null) {
+            settings.putAll(controller.nameServerSettings(directory.resolve("controller")));
+        }
+        return server("namesrv", "256m", List.of("org.apache.rocketmq.namesrv.NamesrvStartup", "-c"), settings);
     }
 
     private ServerProcess startBroker(int index) throws IOException {
@@ -109,6 +117,9 @@ public final class RocketMqCluster implements Cluster {
         settings.put("storePathRootDir", store.toString());
         settings.put("storePathCommitLog", store.resolve("commitlog").toString());
         settings.put("namesrvAddr", nameServerAddress);
+        if (controller != null) {
+            settings.put("controllerAddr", controller.address());
+        }
         if (security != null) {
             settings.putAll(security.brokerSettings());
         }
@@ -220,7 +231,7 @@ public final class RocketMqCluster implements Cluster {
 
     @Override
     public boolean failsOver() {
-        return setUp.isDledger();
+        return setUp.isDledger() || setUp.hasController();
     }
 
     @Override
@@ -232,8 +243,16 @@ public final class RocketMqCluster implements Cluster {
                 },
                 patience,
                 setUp + " is not ready");
+        awaitInSync(patience);
         if (security != null) {
             SecurityCheck.run(ports.get(0).address(), security.access());
+        }
+    }
+
+    @Override
+    public void awaitInSync(Duration timeout) throws InterruptedException {
+        if (controller != null) {
+            controller.awaitInSync(ports.stream().map(RocketMqPorts::address).toList(), timeout);
         }
     }
 

@@ -9,6 +9,10 @@ public enum RocketMqSetUp {
     DLEDGER(3, "DLedger x3"),
     /** Three nodes of DLedger with the setting that its documentation gives for throughput. */
     DLEDGER_BATCH_PUSH(3, "DLedger x3, enableBatchPush=true"),
+    /** Controller mode with the setting that its manual gives against loss: a send waits for every replica in sync. */
+    CONTROLLER(3, "controller mode x3, allAckInSyncStateSet=true, minInSyncReplicas=2"),
+    /** Controller mode in which a send waits for two of the three replicas, as it does in TriadMQ. */
+    CONTROLLER_TWO_ACKS(3, "controller mode x3, inSyncReplicas=2, minInSyncReplicas=2"),
     /** Master and slave, acknowledged when both have the message. */
     PAIR(2, "SYNC_MASTER + SLAVE, inSyncReplicas=2"),
     /** {@link #PAIR}, with TLS and access control. Replication stays unencrypted. */
@@ -39,6 +43,10 @@ public enum RocketMqSetUp {
 
     public boolean isDledger() {
         return this == DLEDGER || this == DLEDGER_BATCH_PUSH;
+    }
+
+    public boolean hasController() {
+        return this == CONTROLLER || this == CONTROLLER_TWO_ACKS;
     }
 
     public boolean hasProxy() {
@@ -72,6 +80,15 @@ public enum RocketMqSetUp {
             settings.put("enableScheduleAsyncDeliver", "true");
             settings.put("endTransactionThreadPoolNums", "64");
             settings.put("enableBatchPush", Boolean.toString(this == DLEDGER_BATCH_PUSH));
+        } else if (hasController()) {
+            settings.put("enableControllerMode", "true");
+            // The controller assigns the id and the role.
+            settings.put("brokerId", "-1");
+            settings.put("brokerRole", "SLAVE");
+            settings.put("totalReplicas", "3");
+            settings.put("inSyncReplicas", "2");
+            settings.put("minInSyncReplicas", "2");
+            settings.put("allAckInSyncStateSet", Boolean.toString(this == CONTROLLER));
         } else if (this == UNREPLICATED) {
             settings.put("brokerId", "0");
             settings.put("brokerRole", "ASYNC_MASTER");

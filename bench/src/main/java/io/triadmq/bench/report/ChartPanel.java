@@ -23,25 +23,18 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
             Map.entry("keyed-sync-1k", "Ordered, 128 threads, 1 KiB"),
             Map.entry("tx-1k", "Transactional, 128 threads, 1 KiB"));
 
-    private static final Map<String, String> SYSTEMS = Map.of(
-            Report.OURS,
-            "TriadMQ",
-            "single",
-            "TriadMQ, 1 node",
-            "kafka",
-            "Kafka",
-            "pair",
-            "RocketMQ pair",
-            "pair-default",
-            "RocketMQ pair, no wait",
-            "pair-proxy",
-            "RocketMQ pair, proxy",
-            "unreplicated",
-            "RocketMQ, 1 copy",
-            "dledger",
-            "DLedger",
-            "dledger-batch-push",
-            "DLedger, batch push");
+    private static final Map<String, String> SYSTEMS = Map.ofEntries(
+            Map.entry(Report.OURS, "TriadMQ"),
+            Map.entry("single", "TriadMQ, 1 node"),
+            Map.entry("kafka", "Kafka"),
+            Map.entry("pair", "RocketMQ pair"),
+            Map.entry("pair-default", "RocketMQ pair, no wait"),
+            Map.entry("pair-proxy", "RocketMQ pair, proxy"),
+            Map.entry("unreplicated", "RocketMQ, 1 copy"),
+            Map.entry("dledger", "DLedger"),
+            Map.entry("dledger-batch-push", "DLedger, batch push"),
+            Map.entry("controller", "RocketMQ controller"),
+            Map.entry("controller-two-acks", "Controller, 2 acks"));
 
     /** @param text the value as it is printed */
     record Bar(String label, double value, String text, boolean isOurs, boolean isWarm) {}

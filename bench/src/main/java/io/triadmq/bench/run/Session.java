@@ -34,6 +34,7 @@ public final class Session implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
     private static final Duration LEAST_WARM_UP = Duration.ofSeconds(8);
     private static final Duration LEAST_LOAD_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration IN_SYNC_TIMEOUT = Duration.ofMinutes(2);
     /** Queues of each topic. */
     private static final int QUEUES = 8;
 
@@ -94,6 +95,7 @@ public final class Session implements AutoCloseable {
         for (int i : clientsOf(row)) {
             Result result = newResult(row, i);
             try {
+                cluster.awaitInSync(IN_SYNC_TIMEOUT);
                 measure(row, newTopic(row, generators.get(i)), generators.get(i), result);
             } catch (InterruptedException e) {
                 throw e;

@@ -34,6 +34,17 @@ class RocketMqSetUpTest {
     }
 
     @Test
+    void controllerMode_neverAcknowledgesASingleCopy() {
+        Map<String, String> all = RocketMqSetUp.CONTROLLER.settings(0, PORTS, "", false);
+        assertEquals("true", all.get("allAckInSyncStateSet"));
+        assertEquals("2", all.get("minInSyncReplicas"));
+
+        Map<String, String> two = RocketMqSetUp.CONTROLLER_TWO_ACKS.settings(0, PORTS, "", false);
+        assertEquals("false", two.get("allAckInSyncStateSet"));
+        assertEquals("2", two.get("inSyncReplicas"));
+    }
+
+    @Test
     void dledgerNode_knowsItselfAndItsPeers() {
         Map<String, String> node = RocketMqSetUp.DLEDGER_BATCH_PUSH.settings(1, PORTS, "n0-a:1;n1-b:2", false);
         assertEquals("n1", node.get("dLegerSelfId"));
