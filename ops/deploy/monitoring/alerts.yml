@@ -1,13 +1,14 @@
 # Prometheus alert rules for TriadMQ. docs/operate/alerts.md explains them. Adjust the thresholds to your workload.
 # Route by the labels scope and team. Prometheus's external label triadmq_docs is the address before each runbook's path.
+# The label namespace keeps Kubernetes releases apart, which share their default names. The rules also work without that label.
 groups:
   - name: triadmq-availability
     rules:
       # A node that is down cannot report anything, so this also remembers the broker groups of the last hour.
       - alert: TriadNoLeader
         expr: |
-          group by (cluster, broker) (last_over_time(triad_node_info[1h]))
-            unless on (cluster, broker) triad_leader == 1
+          group by (namespace, cluster, broker) (last_over_time(triad_node_info[1h]))
+            unless on (namespace, cluster, broker) triad_leader == 1
         for: 30s
         labels:
           severity: critical
@@ -19,7 +20,7 @@ groups:
 
       - alert: TriadGroupNotCommitting
         expr: |
-          max by (cluster, broker) (
+          max by (namespace, cluster, broker) (
             triad_log_stalled_seconds * on (job, instance) group_left (cluster, broker) triad_leader
           ) > 0
         for: 30s
@@ -45,7 +46,7 @@ groups:
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
 
       - alert: TriadGroupDegraded
-        expr: sum by (cluster, broker) (triad_voting) < max by (cluster, broker) (triad_group_members)
+        expr: sum by (namespace, cluster, broker) (triad_voting) < max by (namespace, cluster, broker) (triad_group_members)
         for: 5m
         labels:
           severity: warning
@@ -82,7 +83,7 @@ groups:
 
       # The leader and the learner both report the lag, so the rule fires on either side of a cut link.
       - alert: TriadLearnerLagging
-        expr: max by (cluster, broker, learner) (triad_learner_lag_seconds) > 60
+        expr: max by (namespace, cluster, broker, learner) (triad_learner_lag_seconds) > 60
         for: 2m
         labels:
           severity: warning
@@ -96,8 +97,8 @@ groups:
       - alert: TriadNodeBehind
         expr: |
           triad_log_applied_index * on (job, instance) group_left (cluster, broker, node) triad_node_info
-            < on (cluster, broker) group_left ()
-          max by (cluster, broker) (
+            < on (namespace, cluster, broker) group_left ()
+          max by (namespace, cluster, broker) (
             triad_log_committed_index offset 1m * on (job, instance) group_left (cluster, broker) triad_node_info offset 1m
           )
         for: 5m
@@ -111,7 +112,7 @@ groups:
 
       - alert: TriadFrequentElections
         expr: |
-          max by (cluster, broker) (
+          max by (namespace, cluster, broker) (
             increase(triad_elections_total[15m]) * on (job, instance) group_left (cluster, broker) triad_node_info
           ) > 4
         labels:
@@ -202,7 +203,7 @@ groups:
       # topk takes the newer series, and "^ 0" makes its value 1. The "or" keeps the consumer groups without a team.
       - alert: TriadConsumerLag
         expr: |
-          max by (cluster, topic, consumer_group, team) (
+          max by (namespace, cluster, topic, consumer_group, team) (
             (
               triad_consumer_lag_seconds * on (job, instance, consumer_group) group_left (team)
                 topk by (job, instance, consumer_group) (1, timestamp(triad_consumer_group_team)) ^ 0
@@ -220,7 +221,7 @@ groups:
 
       - alert: TriadQueueBlocked
         expr: |
-          count by (cluster, consumer_group, team) (
+          count by (namespace, cluster, consumer_group, team) (
             triad_condition_owner{kind=~"listener-stalled|consumer-crash-loop"}
               * on (job, instance) group_left (cluster) group by (job, instance, cluster) (triad_node_info)
           )
@@ -235,7 +236,7 @@ groups:
 
       - alert: TriadDeadLetters
         expr: |
-          sum by (cluster, consumer_group, team) (
+          sum by (namespace, cluster, consumer_group, team) (
             (
               triad_dead_letters_open * on (job, instance, consumer_group) group_left (team)
                 topk by (job, instance, consumer_group) (1, timestamp(triad_consumer_group_team)) ^ 0
@@ -267,7 +268,7 @@ groups:
 
       - alert: TriadStrandedMessages
         expr: |
-          count by (cluster, kind, topic, consumer_group, team) (
+          count by (namespace, cluster, kind, topic, consumer_group, team) (
             triad_condition_owner{scope="application", severity="error"}
               * on (job, instance) group_left (cluster) group by (job, instance, cluster) (triad_node_info)
           )
@@ -281,7 +282,7 @@ groups:
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/reference/conditions.md"
 
       - alert: TriadArchiveBehind
-        expr: max by (cluster, broker) (triad_archive_lag_seconds * on (job, instance) group_left (cluster, broker) triad_leader) > 60
+        expr: max by (namespace, cluster, broker) (triad_archive_lag_seconds * on (job, instance) group_left (cluster, broker) triad_leader) > 60
         for: 2m
         labels:
           severity: critical
@@ -292,7 +293,7 @@ groups:
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/archive-health.md"
 
       - alert: TriadArchiveNotRestorable
-        expr: max by (cluster, broker) (triad_archive_restorable_age_seconds * on (job, instance) group_left (cluster, broker) triad_node_info) > 300
+        expr: max by (namespace, cluster, broker) (triad_archive_restorable_age_seconds * on (job, instance) group_left (cluster, broker) triad_node_info) > 300
         for: 2m
         labels:
           severity: critical
@@ -362,9 +363,9 @@ groups:
       # This alert and the next fire once for each team that has the condition. Their value is that of the whole broker group.
       - alert: TriadTransactionOpen
         expr: |
-          max by (cluster, broker, team) (
+          max by (namespace, cluster, broker, team) (
             triad_transaction_oldest_age_seconds * on (job, instance) group_left (cluster, broker) triad_leader
-              * on (job, instance) group_right (cluster, broker)
+              * on (job, instance) group_right (namespace, cluster, broker)
             group by (job, instance, team) (triad_condition_owner{kind="open-transactions"} or on (job, instance) triad_leader)
           ) > 300
         for: 2m
@@ -378,9 +379,9 @@ groups:
 
       - alert: TriadTransactionsParked
         expr: |
-          max by (cluster, broker, team) (
+          max by (namespace, cluster, broker, team) (
             triad_transactions_parked * on (job, instance) group_left (cluster, broker) triad_leader
-              * on (job, instance) group_right (cluster, broker)
+              * on (job, instance) group_right (namespace, cluster, broker)
             group by (job, instance, team) (triad_condition_owner{kind="parked-transactions"} or on (job, instance) triad_leader)
           ) > 0
         for: 2m

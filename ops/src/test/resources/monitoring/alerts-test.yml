@@ -156,3 +156,25 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{alertname="TriadLearnerLagging", learner="bad"}', value: 1}
+
+  - name: a healthy cluster of the same name in another namespace hides nothing
+    interval: 1m
+    input_series:
+      - {series: 'triad_node_info{instance="ok", namespace="staging", cluster="c", broker="a"}', values: 1x10}
+      - {series: 'triad_leader{instance="ok", namespace="staging", cluster="c", broker="a"}', values: 1x10}
+      - {series: 'triad_voting{instance="ok", namespace="staging", cluster="c", broker="a"}', values: 1x10}
+      - {series: 'triad_group_members{instance="ok", namespace="staging", cluster="c", broker="a"}', values: 1x10}
+      - {series: 'triad_node_info{instance="bad", namespace="prod", cluster="c", broker="a"}', values: 1x10}
+      - {series: 'triad_leader{instance="bad", namespace="prod", cluster="c", broker="a"}', values: 0x10}
+      - {series: 'triad_voting{instance="bad", namespace="prod", cluster="c", broker="a"}', values: 1x10}
+      - {series: 'triad_group_members{instance="bad", namespace="prod", cluster="c", broker="a"}', values: 2x10}
+      - {series: 'triad_transactions_parked{instance="ok", namespace="staging"}', values: 1x10}
+      - {series: 'triad_dead_letters_open{instance="ok", namespace="staging", consumer_group="g"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, namespace) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="TriadNoLeader", namespace="prod"}', value: 1}
+          - {labels: '{alertname="TriadGroupDegraded", namespace="prod"}', value: 1}
+          - {labels: '{alertname="TriadTransactionsParked", namespace="staging"}', value: 1}
+          - {labels: '{alertname="TriadDeadLetters", namespace="staging"}', value: 1}
