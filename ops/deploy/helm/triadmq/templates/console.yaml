@@ -59,5 +59,7 @@ spec:
           readinessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 5
+            # In an incident, the probe queues behind pages that wait for brokers. The only pod must stay reachable then.
+            timeoutSeconds: 30
           resources: {{- toYaml .Values.console.resources | nindent 12 }}
 {{- end }}

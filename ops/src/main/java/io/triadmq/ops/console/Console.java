@@ -62,8 +62,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Console implements AutoCloseable {
-    /** Enough for a few concurrent users: requests block on brokers, and each open page polls. */
-    private static final int THREADS = 16;
+    /** Requests block on brokers, for seconds if a node is frozen, and each open page of every team polls. */
+    private static final int THREADS = 64;
 
     private final HttpServer server;
     private final ExecutorService threads;

@@ -3,6 +3,10 @@ package io.triadmq.ops.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
@@ -13,6 +17,7 @@ import io.triadmq.client.Credentials;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.ops.console.signin.SingleSignOn;
 import io.triadmq.ops.console.sso.FakeProvider;
 import io.triadmq.ops.console.sso.SsoConfig;
 import io.triadmq.ops.console.sso.SsoFile;
@@ -41,6 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Single sign-on with a fake provider and a real broker. */
 @Tag("system")
@@ -55,6 +61,8 @@ final class ConsoleSsoIT {
     @TempDir
     Path directory;
 
+    private final Logger logger = (Logger) LoggerFactory.getLogger(SingleSignOn.class);
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private Duration idleTimeout = Duration.ofHours(1);
     private FakeProvider provider;
     private Console console;
@@ -100,6 +108,9 @@ final class ConsoleSsoIT {
 
     @BeforeEach
     void start() throws Exception {
+        log.start();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(log);
         provider = new FakeProvider(null);
         for (String name : List.of("client", "root", "orders", "temp")) {
             Files.writeString(directory.resolve(name), name + "-secret\n");
@@ -142,6 +153,8 @@ final class ConsoleSsoIT {
 
     @AfterEach
     void stop() {
+        logger.detachAppender(log);
+        logger.setLevel(null);
         browser.close();
         console.close();
         provider.close();
@@ -191,6 +204,52 @@ final class ConsoleSsoIT {
         browser.signIn("root", "root-secret")
                 .openUntil("/audit?action=reported", "sub:id-admin")
                 .shows("denied");
+    }
+
+    @Test
+    void groupsThatTheTokenLacks_comeFromUserInfo_ofTheSamePerson() throws Exception {
+        provider.userInfo.putAll(Map.of("sub", "id-ann", "groups", List.of("/orders")));
+        assertSignedIn(signInWith("groups", null));
+        assertRefused(signInWith("groups", List.of("/sales")), "is in no group");
+        provider.userInfo.put("sub", "id-bob");
+        assertRefused(signInWith("groups", null), "is in no group");
+        provider.metadata.put("userinfo_endpoint", provider.issuer() + "/missing");
+        assertRefused(signInWith("groups", null), "is in no group");
+        assertLogged("/missing answered with HTTP status 404");
+    }
+
+    @Test
+    void log_hasTheProvidersReasons() throws Exception {
+        provider.signsIn("ann");
+        assertRefused(signInWith("_claim_names", Map.of("groups", "src1")), "is in no group");
+        assertLogged("too many groups");
+
+        Return back = begin("/", "");
+        String denied = back.link().replaceFirst("code=[^&]*", "error=access_denied&error_description=not%0Aassigned");
+        assertRefused(get(denied, back.cookie()), "access_denied");
+        assertLogged("not assigned");
+
+        provider.clientSecret = "new-secret";
+        assertRefused(signIn(), "invalid_client");
+        assertLogged("the secret has expired");
+    }
+
+    private void assertLogged(String text) {
+        synchronized (log) { // the appender's own lock
+            assertTrue(
+                    log.list.stream()
+                            .anyMatch(line -> line.getFormattedMessage().contains(text)),
+                    log.list::toString);
+        }
+    }
+
+    @Test
+    void manyPeopleAtOnce_allReachTheProvider() {
+        HttpRequest begin = request("/sign-in/sso", "").build();
+        Stream.generate(() -> HTTP.sendAsync(begin, HttpResponse.BodyHandlers.discarding()))
+                .limit(30)
+                .toList()
+                .forEach(call -> assertEquals(303, call.join().statusCode()));
     }
 
     @Test
@@ -311,7 +370,7 @@ final class ConsoleSsoIT {
         HttpRequest begin = request("/sign-in/sso", "").build();
         List<CompletableFuture<HttpResponse<Void>>> waiting = Stream.generate(
                         () -> HTTP.sendAsync(begin, HttpResponse.BodyHandlers.discarding()))
-                .limit(20)
+                .limit(40)
                 .toList();
         browser.open("/topics").shows("ann (orders)");
         browser.signIn("root", "root-secret").open("/topics").shows("Payroll");

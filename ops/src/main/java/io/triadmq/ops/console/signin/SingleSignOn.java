@@ -5,6 +5,7 @@ import io.triadmq.ops.console.sso.OidcProvider;
 import io.triadmq.ops.console.sso.Person;
 import io.triadmq.ops.console.sso.SsoAttempts;
 import io.triadmq.ops.console.sso.SsoConfig;
+import io.triadmq.ops.console.sso.SsoRefusedException;
 import io.triadmq.ops.console.web.ClusterClient;
 import io.triadmq.ops.console.web.ConsoleRequest;
 import io.triadmq.ops.console.web.Links;
@@ -95,10 +96,12 @@ public final class SingleSignOn {
             throws IOException, InterruptedException {
         try {
             if (!request.has("code")) {
-                String error = request.field("error");
-                throw new Problem(Reply.FORBIDDEN, "ssoRefused", error.matches("\\w{1,64}") ? error : "?");
+                throw new SsoRefusedException(request.field("error"), request.field("error_description"));
             }
             return provider.identify(attempt, request.field("code"));
+        } catch (SsoRefusedException e) {
+            log(request, "refused by the provider: " + e.getMessage());
+            throw new Problem(Reply.FORBIDDEN, "ssoRefused", e.code());
         } catch (Problem e) {
             log(request, "refused: " + e.getMessage());
             throw e;
@@ -127,9 +130,9 @@ public final class SingleSignOn {
             log(request, who + " acts as " + mapping.user());
             return session;
         } catch (Problem e) {
-            log(
-                    request,
-                    "refused " + who + " with " + config.groupsClaim() + "=" + person.groups() + ": " + e.getMessage());
+            String groups =
+                    person.groups() + (identity.groupsError().isEmpty() ? "" : " (" + identity.groupsError() + ")");
+            log(request, "refused " + who + " with " + config.groupsClaim() + "=" + groups + ": " + e.getMessage());
             console.actFor(person.name(), sso.place(request.address()));
             console.report("sign-in", "Console", AuditRecord.DENIED, String.valueOf(e.getMessage()));
             throw e;

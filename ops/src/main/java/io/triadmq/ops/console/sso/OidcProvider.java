@@ -25,14 +25,17 @@ import com.nimbusds.oauth2.sdk.id.Issuer;
 import com.nimbusds.oauth2.sdk.id.State;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import com.nimbusds.oauth2.sdk.util.JSONObjectUtils;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.LogoutRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponse;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
+import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import io.triadmq.ops.console.sso.SsoAttempts.Attempt;
+import io.triadmq.ops.console.web.Links;
 import io.triadmq.ops.console.web.Problem;
 import io.triadmq.ops.console.web.Reply;
 import java.io.IOException;
@@ -52,18 +55,22 @@ public final class OidcProvider {
 
     private static final int MAX_CLOCK_SKEW_SECONDS = 60;
 
+    /** By default, nginx refuses a request line above 8 KiB. A token with 150 group ids is longer. */
+    private static final int MAX_LINK_CHARS = 8_000;
+
     /**
      * The result of a sign-in at the provider.
      *
      * @param signOutLink ends the person's session at the provider; empty if the provider has no such endpoint
+     * @param groupsError why the person's groups are unknown, for the log; empty if they are known
      */
-    public record Identity(Person person, String signOutLink) {}
+    public record Identity(Person person, String signOutLink, String groupsError) {}
 
     private final SsoConfig config;
     private final ClientID clientId;
     private final ProviderHttp http;
 
-    /** @param maxCalls how many threads may wait for the provider; further calls fail at once */
+    /** @param maxCalls how many threads may wait for the provider; further calls wait briefly, and then fail */
     public OidcProvider(SsoConfig config, int maxCalls) {
         this.config = config;
         this.clientId = new ClientID(config.clientId());
@@ -86,19 +93,62 @@ public final class OidcProvider {
     /**
      * Exchanges a code for an ID token, and validates the token.
      *
-     * @throws Problem if the provider refuses the code, or if the token is invalid
+     * @throws Problem if the token is invalid
      */
-    public Identity identify(Attempt attempt, String code) throws IOException, InterruptedException {
+    public Identity identify(Attempt attempt, String code)
+            throws IOException, InterruptedException, SsoRefusedException {
         OIDCProviderMetadata metadata = discover();
-        JWT token = redeem(metadata, attempt, code);
-        Map<String, Object> claims = validate(token, keys(metadata.getJWKSetURI()), attempt);
-        URI endSession = metadata.getEndSessionEndpointURI();
-        String signOutLink = SsoConfig.isSecure(endSession)
-                ? new LogoutRequest(endSession, token, config.publicUrl().resolve("/sign-in"), null)
-                        .toURI()
-                        .toString()
-                : "";
-        return new Identity(Person.of(claims, config.nameClaim(), config.groupsClaim()), signOutLink);
+        OIDCTokens tokens = redeem(metadata, attempt, code);
+        Map<String, Object> claims = validate(tokens.getIDToken(), keys(metadata.getJWKSetURI()), attempt);
+        Person person = Person.of(claims, config.nameClaim(), config.groupsClaim());
+        String signOutLink = signOutLink(metadata, tokens.getIDToken());
+        if (!person.groups().isEmpty()) {
+            return new Identity(person, signOutLink, "");
+        }
+        if (claims.get("_claim_names") instanceof Map<?, ?> elsewhere && elsewhere.containsKey(config.groupsClaim())) {
+            return new Identity(person, signOutLink, "the token only links to the claim, as for too many groups");
+        }
+        try {
+            return new Identity(withUserInfoGroups(person, metadata, tokens), signOutLink, "");
+        } catch (IOException e) {
+            return new Identity(person, signOutLink, "cannot read UserInfo: " + e.getMessage());
+        }
+    }
+
+    /** In the code flow, a provider may keep the ID token small, and serve the claims of scopes only as UserInfo. */
+    private Person withUserInfoGroups(Person person, OIDCProviderMetadata metadata, OIDCTokens tokens)
+            throws IOException, InterruptedException {
+        URI endpoint = metadata.getUserInfoEndpointURI();
+        if (!SsoConfig.isSecure(endpoint)) {
+            return person;
+        }
+        Map<String, Object> claims;
+        try {
+            claims = JSONObjectUtils.parse(http.get(endpoint, tokens.getAccessToken()));
+        } catch (ParseException e) {
+            throw new IOException(endpoint + " did not answer with a JSON object", e);
+        }
+        if (!person.subject().equals(claims.get("sub"))) {
+            throw new IOException(endpoint + " answered for another subject");
+        }
+        List<String> groups =
+                Person.of(claims, config.nameClaim(), config.groupsClaim()).groups();
+        return new Person(person.subject(), person.name(), groups);
+    }
+
+    /** Some providers require the token as a hint, so only a link that would be too long names the client instead. */
+    private String signOutLink(OIDCProviderMetadata metadata, JWT token) {
+        URI endpoint = metadata.getEndSessionEndpointURI();
+        if (!SsoConfig.isSecure(endpoint)) {
+            return "";
+        }
+        URI back = config.publicUrl().resolve("/sign-in");
+        String link = new LogoutRequest(endpoint, token, back, null).toURI().toString();
+        if (link.length() <= MAX_LINK_CHARS) {
+            return link;
+        }
+        return endpoint + (endpoint.getRawQuery() == null ? "?" : "&") + "client_id=" + Links.encoded(config.clientId())
+                + "&post_logout_redirect_uri=" + Links.encoded(back.toString());
     }
 
     private OIDCProviderMetadata discover() throws IOException, InterruptedException {
@@ -123,8 +173,8 @@ public final class OidcProvider {
         return metadata;
     }
 
-    private JWT redeem(OIDCProviderMetadata metadata, Attempt attempt, String code)
-            throws IOException, InterruptedException {
+    private OIDCTokens redeem(OIDCProviderMetadata metadata, Attempt attempt, String code)
+            throws IOException, InterruptedException, SsoRefusedException {
         URI endpoint = metadata.getTokenEndpointURI();
         AuthorizationCodeGrant grant = new AuthorizationCodeGrant(
                 new AuthorizationCode(code), config.redirectUri(), new CodeVerifier(attempt.verifier()));
@@ -139,17 +189,17 @@ public final class OidcProvider {
             throw new IOException(endpoint + " answered with a malformed token response");
         }
         if (response instanceof OIDCTokenResponse success) {
-            JWT token = success.getOIDCTokens().getIDToken();
-            if (token == null) {
+            OIDCTokens tokens = success.getOIDCTokens();
+            if (tokens.getIDToken() == null) {
                 throw new IOException(endpoint + " answered without an ID token");
             }
-            return token;
+            return tokens;
         }
         ErrorObject error = response.toErrorResponse().getErrorObject();
         if (error.getCode() == null) {
             throw new IOException(endpoint + " answered with HTTP status " + error.getHTTPStatusCode());
         }
-        throw new Problem(Reply.FORBIDDEN, "ssoRefused", error.getCode());
+        throw new SsoRefusedException(error.getCode(), error.getDescription());
     }
 
     private ClientAuthentication authentication(OIDCProviderMetadata metadata, Secret secret) {

@@ -2,6 +2,7 @@ package io.triadmq.ops.console.sso;
 
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
+import com.nimbusds.oauth2.sdk.token.AccessToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -28,6 +29,9 @@ final class ProviderHttp {
     /** For the whole call, from the name lookup to the last byte. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    /** A burst of sign-ins queues for a healthy provider, while a frozen provider holds further threads only briefly. */
+    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(2);
+
     private static final int MAX_BODY_BYTES = 1 << 20;
 
     private final Supplier<SSLContext> tls;
@@ -36,11 +40,24 @@ final class ProviderHttp {
 
     ProviderHttp(Supplier<SSLContext> tls, int maxCalls) {
         this.tls = tls;
-        this.calls = new Semaphore(maxCalls);
+        this.calls = new Semaphore(maxCalls, /* fair= */ true);
     }
 
     String get(URI url) throws IOException, InterruptedException {
-        HTTPResponse response = send(HttpRequest.newBuilder(url));
+        return bodyOf(url, send(HttpRequest.newBuilder(url)));
+    }
+
+    String get(URI url, AccessToken token) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(url);
+        try {
+            request.header("Authorization", "Bearer " + token.getValue());
+        } catch (IllegalArgumentException quotesTheToken) {
+            throw new IOException("the access token is not valid in an HTTP header");
+        }
+        return bodyOf(url, send(request));
+    }
+
+    private static String bodyOf(URI url, HTTPResponse response) throws IOException {
         if (!response.indicatesSuccess()) {
             throw new IOException(url + " answered with HTTP status " + response.getStatusCode());
         }
@@ -57,7 +74,7 @@ final class ProviderHttp {
     private HTTPResponse send(HttpRequest.Builder builder) throws IOException, InterruptedException {
         HttpRequest request =
                 builder.setHeader("Accept", "application/json, */*").build();
-        if (!calls.tryAcquire()) {
+        if (!calls.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IOException(
                     "too many sign-ins are waiting for " + request.uri().getHost());
         }

@@ -46,6 +46,7 @@ public final class FakeProvider implements AutoCloseable {
     }
 
     public final Map<String, Object> metadata = new ConcurrentHashMap<>();
+    public final Map<String, Object> userInfo = new ConcurrentHashMap<>();
     public final AtomicInteger frozenCalls = new AtomicInteger();
     public volatile ECKey key = newKey("first");
     public volatile TokenFactory tokens = claims -> signed(claims, key);
@@ -71,12 +72,17 @@ public final class FakeProvider implements AutoCloseable {
                 "authorization_endpoint", issuer() + "/authorize",
                 "token_endpoint", issuer() + "/token",
                 "jwks_uri", issuer() + "/keys",
+                "userinfo_endpoint", issuer() + "/userinfo",
                 "end_session_endpoint", issuer() + "/logout",
                 "subject_types_supported", List.of("public")));
         server.createContext(OidcProvider.DISCOVERY_PATH, exchange -> json(exchange, 200, metadata));
         server.createContext("/keys", exchange -> json(exchange, 200, new JWKSet(key).toJSONObject()));
         server.createContext("/authorize", this::authorize);
         server.createContext("/token", this::token);
+        server.createContext("/userinfo", exchange -> {
+            boolean known = "Bearer access".equals(exchange.getRequestHeaders().getFirst("Authorization"));
+            json(exchange, known ? 200 : 401, userInfo);
+        });
         server.start();
     }
 
@@ -124,14 +130,14 @@ public final class FakeProvider implements AutoCloseable {
         CodeChallenge challenge =
                 CodeChallenge.compute(CodeChallengeMethod.S256, new CodeVerifier(form.get("code_verifier")));
         if (!isConsole(exchange, form)) {
-            json(exchange, 401, Map.of("error", "invalid_client"));
+            json(exchange, 401, Map.of("error", "invalid_client", "error_description", "the secret has expired"));
         } else if (!challenge.getValue().equals(asked.get("code_challenge"))) {
             json(exchange, 400, Map.of("error", "invalid_grant"));
         } else {
             json(
                     exchange,
                     200,
-                    Map.of("token_type", "Bearer", "access_token", "unused", "id_token", idToken(asked.get("nonce"))));
+                    Map.of("token_type", "Bearer", "access_token", "access", "id_token", idToken(asked.get("nonce"))));
         }
     }
 

@@ -49,6 +49,10 @@ final class OidcProviderIT {
     }
 
     private String signIn(String settings) throws Exception {
+        return identify(settings).person().name();
+    }
+
+    private OidcProvider.Identity identify(String settings) throws Exception {
         Path file = Files.writeString(directory.resolve("sso.yaml"), settings + "\nissuer: " + provider.issuer() + """
 
                 clientId: console
@@ -58,9 +62,7 @@ final class OidcProviderIT {
         OidcProvider client = new OidcProvider(SsoFile.read(file), 1);
         SsoAttempts.Attempt attempt = new SsoAttempts(Clock.systemUTC()).begin("browser", "/");
         return client.identify(
-                        attempt, provider.codeFor(client.signInLink(attempt).getRawQuery()))
-                .person()
-                .name();
+                attempt, provider.codeFor(client.signInLink(attempt).getRawQuery()));
     }
 
     private void assertFails(String settings, String expected) {
@@ -83,6 +85,16 @@ final class OidcProviderIT {
         assertEquals("ann", signIn(USUAL));
         provider.clientSecret = null;
         assertEquals("ann", signIn("caFile: ca.crt"));
+    }
+
+    @Test
+    void signOutLink_leavesOutATokenThatIsTooLongForAUrl() throws Exception {
+        assertTrue(identify(USUAL).signOutLink().contains("id_token_hint="));
+        provider.signsIn("ann", "group".repeat(2_000));
+        assertEquals(
+                provider.issuer()
+                        + "/logout?client_id=console&post_logout_redirect_uri=https%3A%2F%2Flocalhost%2Fsign-in",
+                identify(USUAL).signOutLink());
     }
 
     @Test

@@ -132,6 +132,8 @@ final class HelmOptionsIT {
                 "[\"console\",\"--sso\",\"/etc/triadmq-sso/sso.yaml\"]",
                 console.get("args").toString());
         assertTrue(console.findValuesAsText("mountPath").contains("/etc/triadmq-sso"));
+        assertEquals(
+                30, console.at("/readinessProbe/timeoutSeconds").asInt(), "a busy console must stay in the Ingress");
     }
 
     @Test
