@@ -5,6 +5,7 @@ import io.triadmq.metrics.Metric;
 import io.triadmq.metrics.Metric.Area;
 import io.triadmq.metrics.Readings;
 import io.triadmq.protocol.command.NodeCondition;
+import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.ProblemScope;
 import java.util.List;
 
@@ -20,14 +21,16 @@ public final class ConditionReadings {
     private static final Metric CONDITION_OWNER = Metric.gauge(
             Area.NODE,
             "triad_condition_owner",
-            "1 for each current condition, with its scope and team, and the topic or consumer group that names the team.",
+            "1 for each current condition, with its scope and team, and the topic or consumer group that names the team."
+                    + " The label blocking is true if the condition stops a consumer group.",
             "kind",
             "subject",
             "severity",
             "scope",
             "team",
             "topic",
-            "consumer_group");
+            "consumer_group",
+            "blocking");
 
     private ConditionReadings() {}
 
@@ -46,7 +49,8 @@ public final class ConditionReadings {
                     ProblemScope.ofKind(condition.kind()).label(),
                     condition.team(),
                     condition.extensions().getTopic(),
-                    condition.extensions().getConsumerGroup());
+                    condition.extensions().getConsumerGroup(),
+                    Boolean.toString(ConditionKind.blocks(condition)));
         }
     }
 }

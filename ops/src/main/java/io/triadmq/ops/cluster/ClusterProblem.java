@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param fact what is wrong; names the subject and the broker group
  * @param remedy what the operator should do
  * @param team the team of the affected topic or consumer group; empty if there is none, or if the user may not see names
+ * @param blocks whether a consumer group is stuck at a message, or is paused with a backlog
  */
 public record ClusterProblem(
         Severity severity,
@@ -24,10 +25,19 @@ public record ClusterProblem(
         @Nullable String brokerGroup,
         String fact,
         String remedy,
-        String team) {
-    /** The kinds that stop a consumer group even while they are only warnings. Their subjects begin with the consumer group. */
-    private static final Set<ConditionKind> BLOCKING = Set.of(
-            ConditionKind.LISTENER_STALLED, ConditionKind.CONSUMER_CRASH_LOOP, ConditionKind.CONSUMPTION_DISABLED);
+        String team,
+        boolean blocks) {
+    /** Creates a problem that blocks if its kind usually does. */
+    public ClusterProblem(
+            Severity severity,
+            String kind,
+            String subject,
+            @Nullable String brokerGroup,
+            String fact,
+            String remedy,
+            String team) {
+        this(severity, kind, subject, brokerGroup, fact, remedy, team, ConditionKind.usuallyBlocks(kind));
+    }
 
     /** Creates a problem without a team. */
     public ClusterProblem(
@@ -53,7 +63,8 @@ public record ClusterProblem(
                 brokerGroup,
                 fact,
                 condition.advice(),
-                condition.team());
+                condition.team(),
+                ConditionKind.blocks(condition));
     }
 
     /** Whether the problem fails a health check. */
@@ -63,11 +74,6 @@ public record ClusterProblem(
 
     public ProblemScope scope() {
         return ProblemScope.ofKind(kind);
-    }
-
-    /** Whether a consumer group is stuck at a message, or is paused with a backlog. */
-    public boolean blocks() {
-        return isOneOf(BLOCKING);
     }
 
     boolean isOneOf(Set<ConditionKind> kinds) {

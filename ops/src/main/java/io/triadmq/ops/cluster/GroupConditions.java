@@ -25,6 +25,9 @@ public final class GroupConditions {
      */
     private static final Duration FOUNDING_TIME = Duration.ofMinutes(1);
 
+    private static final Comparator<NodeCondition> URGENCY =
+            Comparator.comparing(NodeCondition::fails).thenComparing(ConditionKind::blocks);
+
     private GroupConditions() {}
 
     /** Returns each condition once, even if several nodes report it, and the conflicts between the nodes. */
@@ -39,7 +42,7 @@ public final class GroupConditions {
                 merged.merge(
                         List.of(condition.kind(), condition.subject()),
                         condition,
-                        (first, second) -> first.fails() || !second.fails() ? first : second);
+                        (first, second) -> URGENCY.compare(first, second) >= 0 ? first : second);
             }
         }
         if (statuses.stream().anyMatch(status -> status.extensions().getArchiveLagMillis() != null)) {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Sums up a list of problems.
  *
- * @param blockedGroups the consumer groups that a problem {@linkplain ClusterProblem#blocks blocks}; at most 1 for a user who may not see names
+ * @param blockedGroups the consumer groups that a problem {@linkplain ClusterProblem#blocks blocks}; 0 for a user who may not see names
  */
 public record HealthVerdict(State state, int errors, int warnings, int blockedGroups) {
     /** From the best to the worst. A verdict has the worst state that applies. */
@@ -26,6 +26,7 @@ public record HealthVerdict(State state, int errors, int warnings, int blockedGr
         int blockedGroups = (int) problems.stream()
                 .filter(ClusterProblem::blocks)
                 .map(problem -> problem.subject().split("/", 2)[0])
+                .filter(group -> !group.isEmpty())
                 .distinct()
                 .count();
 
@@ -34,7 +35,7 @@ public record HealthVerdict(State state, int errors, int warnings, int blockedGr
             state = State.UNHEALTHY;
         } else if (!complete) {
             state = State.UNKNOWN;
-        } else if (blockedGroups > 0) {
+        } else if (problems.stream().anyMatch(ClusterProblem::blocks)) {
             state = State.BLOCKED;
         } else {
             state = problems.isEmpty() ? State.HEALTHY : State.WARNING;

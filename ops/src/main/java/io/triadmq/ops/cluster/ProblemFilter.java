@@ -4,6 +4,7 @@ import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.ProblemScope;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,13 @@ public record ProblemFilter(
     public List<ClusterProblem> select(List<ClusterProblem> all) {
         return all.stream()
                 .filter(problem -> includes(problem.scope()) && (team == null || team.equals(problem.team())))
+                .toList();
+    }
+
+    /** The problems to list. Without the {@link #blindSpots}, an incomplete selection could read as "no problem". */
+    public List<ClusterProblem> selectWithBlindSpots(List<ClusterProblem> all) {
+        return Stream.concat(select(all).stream(), blindSpots(all).stream())
+                .distinct()
                 .toList();
     }
 

@@ -75,4 +75,9 @@ public record NodeCondition(
     public NodeCondition withTeam(String team) {
         return new NodeCondition(kind, subject, severity, problem, advice, extensions.withTeam(team));
     }
+
+    /** Returns a copy with this value of {@link NodeConditionExtensions#isNonBlocking}. */
+    public NodeCondition withNonBlocking(boolean nonBlocking) {
+        return new NodeCondition(kind, subject, severity, problem, advice, extensions.withNonBlocking(nonBlocking));
+    }
 }

@@ -12,20 +12,23 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public final class NodeConditionExtensions {
     /** Names no topic, no consumer group and no team. */
-    public static final NodeConditionExtensions NONE = new NodeConditionExtensions("", "", "");
+    public static final NodeConditionExtensions NONE = new NodeConditionExtensions("", "", "", false);
 
     private final String topic;
     private final String consumerGroup;
     private final String team;
+    private final boolean nonBlocking;
 
     @JsonCreator
     private NodeConditionExtensions(
             @JsonProperty("topic") @Nullable String topic,
             @JsonProperty("consumerGroup") @Nullable String consumerGroup,
-            @JsonProperty("team") @Nullable String team) {
+            @JsonProperty("team") @Nullable String team,
+            @JsonProperty("nonBlocking") boolean nonBlocking) {
         this.topic = Objects.requireNonNullElse(topic, "");
         this.consumerGroup = Objects.requireNonNullElse(consumerGroup, "");
         this.team = Objects.requireNonNullElse(team, "");
+        this.nonBlocking = nonBlocking;
     }
 
     /** The topic whose team owns the condition; empty if there is none. */
@@ -34,7 +37,7 @@ public final class NodeConditionExtensions {
     }
 
     public NodeConditionExtensions withTopic(String topic) {
-        return new NodeConditionExtensions(topic, consumerGroup, team);
+        return new NodeConditionExtensions(topic, consumerGroup, team, nonBlocking);
     }
 
     /** The consumer group whose team owns the condition; empty if there is none. */
@@ -43,7 +46,7 @@ public final class NodeConditionExtensions {
     }
 
     public NodeConditionExtensions withConsumerGroup(String consumerGroup) {
-        return new NodeConditionExtensions(topic, consumerGroup, team);
+        return new NodeConditionExtensions(topic, consumerGroup, team, nonBlocking);
     }
 
     /** The team of that topic or consumer group, as the reporting node knows it; empty if there is none. */
@@ -52,7 +55,17 @@ public final class NodeConditionExtensions {
     }
 
     public NodeConditionExtensions withTeam(String team) {
-        return new NodeConditionExtensions(topic, consumerGroup, team);
+        return new NodeConditionExtensions(topic, consumerGroup, team, nonBlocking);
+    }
+
+    /** Whether later messages go on, although conditions of this kind usually block their consumer group. */
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    public boolean isNonBlocking() {
+        return nonBlocking;
+    }
+
+    public NodeConditionExtensions withNonBlocking(boolean nonBlocking) {
+        return new NodeConditionExtensions(topic, consumerGroup, team, nonBlocking);
     }
 
     @Override
@@ -60,16 +73,18 @@ public final class NodeConditionExtensions {
         return other instanceof NodeConditionExtensions that
                 && topic.equals(that.topic)
                 && consumerGroup.equals(that.consumerGroup)
-                && team.equals(that.team);
+                && team.equals(that.team)
+                && nonBlocking == that.nonBlocking;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(topic, consumerGroup, team);
+        return Objects.hash(topic, consumerGroup, team, nonBlocking);
     }
 
     @Override
     public String toString() {
-        return "[topic=" + topic + ", consumerGroup=" + consumerGroup + ", team=" + team + "]";
+        return "[topic=" + topic + ", consumerGroup=" + consumerGroup + ", team=" + team + ", nonBlocking="
+                + nonBlocking + "]";
     }
 }

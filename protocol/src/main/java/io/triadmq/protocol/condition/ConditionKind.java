@@ -885,6 +885,17 @@ public enum ConditionKind {
         return code.equals(condition.kind());
     }
 
+    /** Whether a condition stops a consumer group, even as a warning. The subject of such a condition begins with the consumer group. */
+    public static boolean blocks(NodeCondition condition) {
+        return !condition.extensions().isNonBlocking() && usuallyBlocks(condition.kind());
+    }
+
+    /** Whether conditions with this code {@linkplain #blocks block}, unless their node says otherwise. */
+    public static boolean usuallyBlocks(String code) {
+        return Stream.of(LISTENER_STALLED, CONSUMER_CRASH_LOOP, CONSUMPTION_DISABLED)
+                .anyMatch(kind -> kind.code.equals(code));
+    }
+
     /** The value of {@link NodeCondition#kind}. */
     public String code() {
         return code;

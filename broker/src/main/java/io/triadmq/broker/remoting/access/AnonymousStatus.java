@@ -50,10 +50,12 @@ final class AnonymousStatus {
         return PUBLIC_KINDS.stream().anyMatch(kind -> kind.matches(condition))
                 ? condition
                 : new NodeCondition(
-                        condition.kind(),
-                        "",
-                        condition.severity(),
-                        "a node reports " + condition.kind(),
-                        "for the details, set TRIAD_ACCESS_KEY and TRIAD_SECRET_KEY to a user with Get on the cluster");
+                                condition.kind(),
+                                "",
+                                condition.severity(),
+                                "a node reports " + condition.kind(),
+                                "for the details, your user needs Get on the cluster; triad takes the user from"
+                                        + " its context, or else from TRIAD_ACCESS_KEY and TRIAD_SECRET_KEY")
+                        .withNonBlocking(condition.extensions().isNonBlocking());
     }
 }

@@ -7,7 +7,6 @@ import io.triadmq.protocol.condition.ProblemScope;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Prints the verdicts and the problems with which the status commands begin. */
@@ -37,8 +36,7 @@ public final class HealthReport {
         }
         output.note("");
 
-        List<ClusterProblem> shown = Stream.concat(selected.stream(), blindSpots.stream())
-                .distinct()
+        List<ClusterProblem> shown = filter.selectWithBlindSpots(all).stream()
                 .sorted(Comparator.comparing(ClusterProblem::severity).thenComparing(ClusterProblem::scope))
                 .toList();
         for (ClusterProblem problem : shown) {

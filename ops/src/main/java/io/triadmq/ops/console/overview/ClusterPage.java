@@ -99,7 +99,7 @@ public final class ClusterPage implements Page {
                                         scope, selection.filter().team(), problems, request.words()))
                                 .toList(),
                         selection,
-                        ProblemGroup.byKind(selection.filter().select(problems), request.words()),
+                        ProblemGroup.byKind(selection.filter().selectWithBlindSpots(problems), request.words()),
                         all.stream()
                                 .filter(member -> member.answer().value() != null)
                                 .count(),

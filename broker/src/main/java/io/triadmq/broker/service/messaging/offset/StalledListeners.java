@@ -94,12 +94,15 @@ public final class StalledListeners {
             return;
         }
         // The consume timeout ends a concurrent call's stall, and the queue's later messages go on meanwhile.
-        Severity severity = cause == StallCause.CONCURRENT_CALL ? Severity.WARNING : severityOf(stall);
-        NodeCondition condition = ConditionKind.LISTENER_STALLED.of(
-                subject,
-                severity,
-                listenerProblem(group, clientId, stall) + ": " + describe(cause, stall),
-                advice(cause, group, stall));
+        boolean concurrent = cause == StallCause.CONCURRENT_CALL;
+        Severity severity = concurrent ? Severity.WARNING : severityOf(stall);
+        NodeCondition condition = ConditionKind.LISTENER_STALLED
+                .of(
+                        subject,
+                        severity,
+                        listenerProblem(group, clientId, stall) + ": " + describe(cause, stall),
+                        advice(cause, group, stall))
+                .withNonBlocking(concurrent);
         boolean skippable = cause == StallCause.ORDERLY_CALL || cause == StallCause.HELD;
         put(new Report(group, stall, skipsFinished, skippable, condition, after(RENEWAL_LIFETIME), error));
     }

@@ -167,7 +167,8 @@ public final class NodeConditions {
                         bounded(condition.problem()),
                         boundedAdvice(condition.advice()))
                 .withTopic(bounded(condition.extensions().getTopic()))
-                .withConsumerGroup(bounded(condition.extensions().getConsumerGroup()));
+                .withConsumerGroup(bounded(condition.extensions().getConsumerGroup()))
+                .withNonBlocking(condition.extensions().isNonBlocking());
     }
 
     /** Never cuts a command, which would do something else without its last option or digit. */
