@@ -219,11 +219,15 @@ groups:
           description: "triad group show {{ $labels.consumer_group }} --clients shows each queue and its consumer."
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/backlog.md"
 
+      # A new leader must detect the stall again, so a former leader's report counts for another 90 s.
       - alert: TriadQueueBlocked
         expr: |
           count by (namespace, cluster, consumer_group, team) (
-            triad_condition_owner{kind=~"listener-stalled|consumer-crash-loop"}
-              * on (job, instance) group_left (cluster) group by (job, instance, cluster) (triad_node_info)
+            (
+              triad_condition_owner{kind=~"listener-stalled|consumer-crash-loop", blocking="true"}
+              or last_over_time(triad_condition_owner{kind=~"listener-stalled|consumer-crash-loop", blocking="true"}[90s])
+                unless on (job, instance) triad_leader == 1
+            ) * on (job, instance) group_left (cluster) group by (job, instance, cluster) (last_over_time(triad_node_info[5m]))
           )
         for: 2m
         labels:
@@ -255,7 +259,7 @@ groups:
       # This alert has one rule for each scope. The second line covers a node of an older release, which reports no scope.
       - alert: TriadStrandedMessages
         expr: |
-          sum without (kind, subject) (triad_condition_owner{scope="cluster", severity="error"})
+          sum without (kind, subject, blocking) (triad_condition_owner{scope="cluster", severity="error"})
             or (triad_conditions{severity="error"} > 0 unless on (job, instance) triad_condition_owner)
         for: 2m
         labels:
@@ -327,14 +331,14 @@ groups:
 
       - alert: TriadSubscriptionConflict
         expr: |
-          max without (kind, subject, severity) (triad_condition_owner{kind="subscriptions-differ"})
+          max without (kind, subject, severity, blocking) (triad_condition_owner{kind="subscriptions-differ"})
             or on (job, instance) triad_consumer_groups_in_conflict > 0
         for: 5m
         labels:
           severity: warning
           scope: application
         annotations:
-          summary: "Members of a consumer group on {{ $labels.instance }} have different subscriptions"
+          summary: "Members of {{ or $labels.consumer_group `a consumer group` }} on {{ $labels.instance }} have different subscriptions"
           description: "Some members are idle, or the consumer group misses messages. triad status names it."
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/develop/deployments.md"
 

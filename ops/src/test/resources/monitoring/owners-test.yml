@@ -32,12 +32,12 @@ tests:
       - {series: 'triad_condition_owner{instance="n0", scope="application", kind="messages-passed-over", severity="error", consumer_group="g9", team="pay"}', values: 1x20}
       - {series: 'triad_condition_owner{instance="n0", scope="application", kind="messages-passed-over", severity="error", consumer_group="g10", team="search"}', values: 1x20}
       - {series: 'triad_condition_owner{instance="n0", scope="application", kind="messages-passed-over", severity="error", consumer_group="g11"}', values: 1x20}
-      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", severity="warning", consumer_group="g12", team="pay"}', values: 1x20}
-      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", severity="warning", consumer_group="g13", team="search"}', values: 1x20}
-      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", severity="warning", consumer_group="g14"}', values: 1x20}
-      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", severity="warning", consumer_group="g15", team="pay"}', values: 1x20}
-      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", severity="warning", consumer_group="g16", team="search"}', values: 1x20}
-      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", severity="warning", consumer_group="g17"}', values: 1x20}
+      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", blocking="true", severity="warning", consumer_group="g12", team="pay"}', values: 1x20}
+      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", blocking="true", severity="warning", consumer_group="g13", team="search"}', values: 1x20}
+      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", blocking="true", severity="warning", consumer_group="g14"}', values: 1x20}
+      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", blocking="true", severity="warning", consumer_group="g15", team="pay"}', values: 1x20}
+      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", blocking="true", severity="warning", consumer_group="g16", team="search"}', values: 1x20}
+      - {series: 'triad_condition_owner{instance="n0", scope="application", kind="listener-stalled", blocking="true", severity="warning", consumer_group="g17"}', values: 1x20}
       - {series: 'triad_condition_owner{instance="n0", scope="application", kind="subscriptions-differ", severity="warning", consumer_group="g18", team="pay"}', values: 1x20}
       - {series: 'triad_condition_owner{instance="n0", scope="application", kind="subscriptions-differ", severity="warning", consumer_group="g19", team="search"}', values: 1x20}
       - {series: 'triad_condition_owner{instance="n0", scope="application", kind="subscriptions-differ", severity="warning", consumer_group="g20"}', values: 1x20}
@@ -119,6 +119,39 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: '{alertname="TriadStrandedMessages", scope="cluster"}', value: 2}
+
+  - name: a blocked queue keeps its alert while a new leader detects it, and a long concurrent call has none
+    interval: 1m
+    input_series:
+      - {series: 'triad_node_info{instance="n0", cluster="c", broker="a"}', values: 1x5 stale}
+      - {series: 'triad_leader{instance="n0", cluster="c", broker="a"}', values: 1x5 stale}
+      - {series: 'triad_node_info{instance="n1", cluster="c", broker="a"}', values: 1x20}
+      - {series: 'triad_leader{instance="n1", cluster="c", broker="a"}', values: 0x5 1x14}
+      - {series: 'triad_condition_owner{instance="n0", kind="listener-stalled", blocking="true", consumer_group="billing"}', values: 1x5 stale}
+      - {series: 'triad_condition_owner{instance="n1", kind="listener-stalled", blocking="true", consumer_group="billing"}', values: _x7 1x3 stale}
+      - {series: 'triad_condition_owner{instance="n1", kind="listener-stalled", blocking="false", consumer_group="video"}', values: _x7 1x13}
+    promql_expr_test:
+      - expr: count by (consumer_group) (ALERTS{alertname="TriadQueueBlocked", alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{consumer_group="billing"}', value: 1}
+      - expr: ALERTS{alertname="TriadQueueBlocked"}
+        eval_time: 11m
+        exp_samples: []
+
+  - name: a conflict of subscriptions names its consumer group
+    interval: 1m
+    input_series:
+      - {series: 'triad_condition_owner{instance="n0", kind="subscriptions-differ", blocking="false", consumer_group="billing"}', values: 1x9}
+    alert_rule_test:
+      - alertname: TriadSubscriptionConflict
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: application, instance: n0, consumer_group: billing}
+            exp_annotations:
+              summary: Members of billing on n0 have different subscriptions
+              description: Some members are idle, or the consumer group misses messages. triad status names it.
+              runbook_url: docs/develop/deployments.md
 
   - name: transactions alert their topics' teams
     interval: 1m
