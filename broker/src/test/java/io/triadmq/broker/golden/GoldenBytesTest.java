@@ -186,6 +186,7 @@ final class GoldenBytesTest {
                 new ConsumerCommand.SaveOffsets(
                         List.of(new ConsumerCommand.SaveOffsets.Offset("again", queue, 0)), true));
         rereads(log, queue);
+        log.commands("erase a history", new ConsumerCommand.DropSubscription("again", queue.topicId()));
     }
 
     private static void rereads(Transcript log, QueueId queue) {
