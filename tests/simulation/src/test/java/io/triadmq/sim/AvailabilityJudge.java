@@ -2,6 +2,7 @@ package io.triadmq.sim;
 
 import static io.triadmq.sim.StepMenu.Family.CHECKS;
 
+import io.triadmq.broker.service.messaging.group.LockReleaser;
 import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.Violation.Kind;
 import io.triadmq.sim.kernel.Simulation;
@@ -63,7 +64,21 @@ final class AvailabilityJudge implements StepMenu.Source {
                         .filter(it -> it.callsOf(reader).isEmpty())
                         .map(it -> reader + " did not get " + it + " in time"))
                 .findFirst();
-        Run.await(sim, DELIVERY_TIMEOUT, () -> late.get().isEmpty());
+        Run.await(sim, DELIVERY_TIMEOUT.plus(restOfUnseenLease()), () -> late.get()
+                .isEmpty());
         late.get().ifPresent(text -> oracle.report(Kind.STALLED, text));
+    }
+
+    /** A leader that has started after a member's crash has not seen that member leave, so the member's queue locks have to expire. */
+    private Duration restOfUnseenLease() {
+        long newestLeader = cluster.nodes().stream()
+                .filter(node -> cluster.logs.leadsMajority(node.host))
+                .mapToLong(node -> node.since)
+                .max()
+                .orElse(0);
+        return Duration.ofNanos(oracle.readers.stream()
+                .filter(reader -> reader.lastCrash >= 0 && reader.lastCrash <= newestLeader)
+                .mapToLong(reader -> reader.lastCrash + LockReleaser.LEASE.toNanos() - cluster.sim.nanos())
+                .reduce(0, Math::max));
     }
 }

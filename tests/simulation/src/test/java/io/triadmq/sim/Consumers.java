@@ -325,6 +325,7 @@ final class Consumers implements StepMenu.Source {
     }
 
     private void crash(Reader reader, Member member) {
+        reader.lastCrash = sim.nanos();
         noteFault(reader, TAKEOVER);
         end(reader, member);
     }

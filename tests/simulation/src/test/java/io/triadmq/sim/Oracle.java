@@ -227,6 +227,9 @@ final class Oracle {
         /** Until when a crashed or frozen member may have held messages. */
         long memberFaultUntil = -1;
 
+        /** When a member has last crashed; -1 if none has. */
+        long lastCrash = -1;
+
         /** When a member last joined or left. */
         long membersChanged = -1;
 
