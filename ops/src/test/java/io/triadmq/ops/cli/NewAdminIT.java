@@ -170,6 +170,9 @@ final class NewAdminIT {
         listLayoutCalls();
         listTransactionCalls();
         listTrashCalls();
+        call("Teams.names", admin -> assertTrue(admin.teams().names().isEmpty()));
+        call("Teams.ofTopic", admin -> assertEquals("", admin.teams().ofTopic(TOPIC)));
+        call("Teams.ofConsumerGroup", admin -> assertEquals("", admin.teams().ofConsumerGroup(GROUP)));
         call("Nodes.confirmClock", admin -> admin.nodes().confirmClock(BROKER, false));
         call(
                 "Messages.volume",

@@ -105,7 +105,7 @@ final class ConsoleAuditIT {
                 List.of("letter-1"),
                 operator.text()
                         .lines()
-                        .filter(line -> line.matches(".*letter-.*resent \\d{4}.*"))
+                        .filter(line -> line.matches(".*resent \\d{4}.*letter-.*"))
                         .map(line -> line.replaceAll(".*(letter-\\d).*", "$1"))
                         .toList(),
                 operator.text());

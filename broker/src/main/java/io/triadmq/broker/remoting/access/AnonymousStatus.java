@@ -54,7 +54,7 @@ final class AnonymousStatus {
                                 "",
                                 condition.severity(),
                                 "a node reports " + condition.kind(),
-                                "for the details, your user needs Get on the cluster; triad takes the user from"
+                                "for the details, your user needs Get on the cluster; the command line takes the user from"
                                         + " its context, or else from TRIAD_ACCESS_KEY and TRIAD_SECRET_KEY")
                         .withNonBlocking(condition.extensions().isNonBlocking());
     }
