@@ -57,7 +57,7 @@ final class SimulationIT {
      */
     @ParameterizedTest
     @Tag("system")
-    @ValueSource(longs = {9_200_059, 9_200_361, 9_200_911})
+    @ValueSource(longs = {9_200_059, 9_200_361, 9_200_911, 9_401_290})
     void explain_isRightInRareHistories(long seed) {
         Run run = Run.random(seed);
         assertEquals(

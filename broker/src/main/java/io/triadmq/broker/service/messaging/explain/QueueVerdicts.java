@@ -100,7 +100,7 @@ public final class QueueVerdicts {
             // Only a member's heartbeat shows whether a consumer group without a committed offset broadcasts.
             boolean mayBroadcast =
                     membership.members(message.group()).orElse(List.of()).isEmpty();
-            return filters.ofPassed(message).withMayBeProcessed(mayBroadcast);
+            return mayBroadcast ? message.is(GroupState.PASSED) : filters.ofPassed(message);
         }
         OptionalLong saved = offsets.get(message.group(), message.queue());
         GroupStory story = ofUnfinished(message, progress, saved.orElse(0));
