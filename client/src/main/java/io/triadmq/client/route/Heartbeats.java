@@ -54,6 +54,9 @@ public final class Heartbeats implements RouteListener {
      */
     private final Map<String, BrokerGroup> reached = new ConcurrentHashMap<>();
 
+    /** The names of the broker groups for which {@link #isCutOff} holds, unless a node has been reached since. */
+    private final Set<String> onceCutOff = ConcurrentHashMap.newKeySet();
+
     /** Each node's refusal of the last heartbeat, so that retries log it only once. */
     private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
@@ -109,8 +112,14 @@ public final class Heartbeats implements RouteListener {
         lastAnswered.remove(address);
         BrokerGroup group = reached.remove(address);
         if (group != null && !reached.containsValue(group)) {
+            onceCutOff.add(group.name());
             cutOff.accept(group);
         }
+    }
+
+    /** Whether the last connection to the broker group has closed, and none of its nodes has accepted a heartbeat since. */
+    public boolean isCutOff(BrokerGroup group) {
+        return onceCutOff.contains(group.name()) && !reached.containsValue(group);
     }
 
     /** The reasons for which the broker groups' leaders have refused their last heartbeat. */

@@ -64,6 +64,15 @@ final class SimulationIT {
                 List.of(), run.findings().keySet().stream().map(run::describe).toList());
     }
 
+    /** In this seed, a member reconnects and renews its lock while the leader refuses its heartbeats. */
+    @Test
+    @Tag("system")
+    void memberThatTheLeaderTakesForGone_trustsNoLock() {
+        Run run = Run.random(9_400_298);
+        assertEquals(
+                List.of(), run.findings().keySet().stream().map(run::describe).toList());
+    }
+
     private static void assertBreaksNoPromise(String history) {
         Run run = Run.replay(History.parse(history));
         assertEquals(

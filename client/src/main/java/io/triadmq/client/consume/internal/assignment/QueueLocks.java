@@ -162,14 +162,26 @@ public class QueueLocks {
         byte[] body = body(queues);
         BrokerGroup group = runtime.routes().group(brokerName);
         // Send a heartbeat first, because brokers release the locks of an unregistered client.
-        return heartbeats.whenTold(group.target()).thenCompose(told -> runtime.calls()
-                .call(
-                        group,
-                        () -> lockRequest(brokerName)
-                                .with(LockField.WITH_EPOCHS, "true")
-                                .with(LockField.NUMBER, number)
-                                .withBody(body),
-                        TIMEOUT));
+        return heartbeats
+                .whenTold(group.target())
+                .thenCompose(told -> runtime.calls()
+                        .call(
+                                group,
+                                () -> lockRequest(brokerName)
+                                        .with(LockField.WITH_EPOCHS, "true")
+                                        .with(LockField.NUMBER, number)
+                                        .withBody(body),
+                                TIMEOUT))
+                .thenApply(answer -> requireRegistered(group, answer));
+    }
+
+    /** The leader also grants locks to a client that it takes for gone, and may release them at any moment. */
+    private Command requireRegistered(BrokerGroup group, Command answer) {
+        if (answer.code() == ResponseCode.SUCCESS && heartbeats.isCutOff(group)) {
+            throw new RequestFailedException(
+                    ResponseCode.SYSTEM_BUSY, "no node has accepted a heartbeat since the disconnect");
+        }
+        return answer;
     }
 
     private static void logFailure(String brokerName, Set<MessageQueue> queues, @Nullable Throwable failure) {
