@@ -71,8 +71,9 @@ final class Disturbances {
     /** Whether a member has joined or left, or the members have got other queues, since shortly before the call. */
     boolean hasRebalanced(Call call) {
         long changed = Math.max(call.reader.membersChanged, call.reader.queuesChanged);
+        // The failover of any broker group can delay a rebalance, because a member may ask it for the member list.
         return changed >= call.began - REBALANCE_NANOS
                 || (changed >= Math.max(0, call.began - REBALANCE_IN_FAILOVER_NANOS)
-                        && leaders.changedSince(call.queue().brokerName(), changed - REBALANCE_NANOS));
+                        && leaders.anyChangedSince(changed - REBALANCE_NANOS));
     }
 }
