@@ -76,14 +76,22 @@ final class LockFencingIT {
     }
 
     private Command lockRequest(int code, String clientId) {
+        return lockRequest(code, clientId, queue());
+    }
+
+    private static Command lockRequest(int code, String clientId, MessageQueue queue) {
         return Command.request(code)
                 .with(LockField.WITH_EPOCHS, "true")
-                .withBody(new LockBatchRequest("G", clientId, Set.of(queue())).toJson());
+                .withBody(new LockBatchRequest("G", clientId, Set.of(queue)).toJson());
     }
 
     /** Locks the queue, and returns the lock epoch, or 0 if the lock is refused. */
     private long lock(WireClient client, String clientId) throws Exception {
-        Command answer = ok(client.ask(leader(), lockRequest(RequestCode.LOCK_BATCH_MQ, clientId)));
+        return lock(client, clientId, queue());
+    }
+
+    private long lock(WireClient client, String clientId, MessageQueue queue) throws Exception {
+        Command answer = ok(client.ask(leader(), lockRequest(RequestCode.LOCK_BATCH_MQ, clientId, queue)));
         LockBatchResponse locked = BodyCodec.decode(answer.body(), LockBatchResponse.class);
         assertEquals(locked.lockOKMQSet().size(), locked.lockEpochs().size());
         return locked.lockEpochs().stream()
@@ -151,6 +159,30 @@ final class LockFencingIT {
                 ResponseCode.TOPIC_NOT_EXIST + "," + ResponseCode.SUCCESS,
                 mixed.fields().get(OffsetCommits.CODES_FIELD));
         assertEquals(4, saved());
+    }
+
+    @Test
+    void ownerThatReconnectsAndRenewsBeforeItsHeartbeat_keepsItsLock_untilItDisconnects() throws Exception {
+        try (WireClient firstConnection = new WireClient()) {
+            ok(firstConnection.ask(leader(), heartbeat("a", "G", TOPIC, "*")));
+            assertTrue(lock(firstConnection, "a") > 0);
+        }
+        try (WireClient secondConnection = new WireClient()) {
+            assertTrue(lock(secondConnection, "a") > 0);
+            awaitReleaseOfALaterDeparture();
+            assertEquals(0, lock(b, "b"), "a trusts its renewal");
+        }
+        Waits.until("the lock's release", () -> lock(b, "b") > 0);
+    }
+
+    /** Returns when the leader has dealt with all earlier departures. */
+    private void awaitReleaseOfALaterDeparture() throws Exception {
+        MessageQueue other = new MessageQueue(TOPIC, group.name(), 1);
+        try (WireClient departing = new WireClient()) {
+            ok(departing.ask(leader(), heartbeat("c", "G", TOPIC, "*")));
+            assertTrue(lock(departing, "c", other) > 0);
+        }
+        Waits.until("the other lock's release", () -> lock(b, "b", other) > 0);
     }
 
     @Test

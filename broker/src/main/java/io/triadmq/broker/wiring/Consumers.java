@@ -11,6 +11,7 @@ import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.group.MemberTimeouts;
 import io.triadmq.broker.service.messaging.group.SubscriptionWatch;
+import io.triadmq.broker.service.messaging.group.UnregisteredLockers;
 import io.triadmq.broker.state.LiveRoster;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.state.ReplicaState;
@@ -29,6 +30,7 @@ final class Consumers {
     private final GroupMembership membership;
     private final MemberTimeouts timeouts = new MemberTimeouts(Environment.current()::nanoTime, this::evict);
 
+    private final UnregisteredLockers lockers = new UnregisteredLockers(clients);
     private final SubscriptionWatch subscriptions;
     private final GroupReads groupReads = new GroupReads();
     private final ConnectionReads connectionReads;
@@ -84,6 +86,7 @@ final class Consumers {
     /** Removes a closed connection from all registries. It may have been a client's or a follower's. */
     void closed(ClientSession session, FollowerSession follower) {
         timeouts.closed(session);
+        lockers.closed(session);
         evict(session);
         membership.closed(follower);
     }
@@ -91,6 +94,10 @@ final class Consumers {
     private void evict(ClientSession session) {
         clients.closed(session);
         membership.clientClosed(session);
+    }
+
+    UnregisteredLockers lockers() {
+        return lockers;
     }
 
     MemberTimeouts timeouts() {

@@ -42,6 +42,7 @@ final class LockServices {
                 offsetBuffer,
                 proposer,
                 duplicates,
+                consumers.lockers(),
                 stalls,
                 retryPolicies);
     }

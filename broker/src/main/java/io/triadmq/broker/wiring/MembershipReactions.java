@@ -36,6 +36,7 @@ final class MembershipReactions implements GroupDirectory.Listener {
                 state.leadership(),
                 membership,
                 consumers.timeouts(),
+                consumers.lockers(),
                 node.replica().logClock()::millis,
                 state.locks(),
                 new TakeoverLockHold(

@@ -1,5 +1,6 @@
 package io.triadmq.broker.remoting.consume;
 
+import io.triadmq.broker.remoting.base.RemotingSession;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.messaging.offset.LockService;
 import io.triadmq.protocol.body.BodyCodec;
@@ -12,6 +13,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TakeoverField;
 import io.triadmq.protocol.command.TriadCode.LockField;
+import io.triadmq.protocol.command.TriadCode.SendField;
 import io.triadmq.protocol.internal.StallCause;
 import io.triadmq.protocol.internal.explain.FailureReport;
 import io.triadmq.protocol.transport.Connection;
@@ -37,6 +39,9 @@ final class LockHandler implements RequestHandler {
         LockService.Request lock = decode(request);
         boolean withEpochs = request.fields().booleanOr(LockField.WITH_EPOCHS, false);
         FailureReport failure = FailureReport.in(request.fields());
+        if (request.fields().get(SendField.FORWARDED_FOR) == null) {
+            locks.lockers().lockRequested(new RemotingSession(connection), lock.clientId());
+        }
         locks.stalls()
                 .report(
                         lock.group(),

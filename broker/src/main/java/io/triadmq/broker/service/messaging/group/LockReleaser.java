@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * locks. So does a client that this node never saw, until its lease expires.
  *
  * <p>A TriadMQ client that is connected but not a member has timed out, or is closing with a listener call in flight.
- * It keeps its locks until it stops renewing them. Every client keeps its locks during a {@link TakeoverLockHold}.
+ * It keeps its locks until it stops renewing them, and so do {@link UnregisteredLockers}. The grace starts again when such
+ * a client disconnects. Every client keeps its locks during a {@link TakeoverLockHold}.
  *
  * <p>Thread-safe.
  */
@@ -53,6 +54,7 @@ public final class LockReleaser {
     private final Leadership leadership;
     private final GroupMembership membership;
     private final MemberTimeouts timeouts;
+    private final UnregisteredLockers lockers;
     private final LongSupplier logClock;
     private final QueueLocks locks;
     private final TakeoverLockHold hold;
@@ -72,6 +74,7 @@ public final class LockReleaser {
             Leadership leadership,
             GroupMembership membership,
             MemberTimeouts timeouts,
+            UnregisteredLockers lockers,
             LongSupplier logClock,
             QueueLocks locks,
             TakeoverLockHold hold,
@@ -82,6 +85,7 @@ public final class LockReleaser {
         this.leadership = leadership;
         this.membership = membership;
         this.timeouts = timeouts;
+        this.lockers = lockers;
         this.logClock = logClock;
         this.locks = locks;
         this.hold = hold;
@@ -124,14 +128,20 @@ public final class LockReleaser {
             return;
         }
         departed.forEach((member, since) -> {
-            if (now - since >= GRACE.toNanos()) {
+            // Read before the next check, so that the release leaves out a renewal that the check has not seen.
+            OptionalLong until = locks.heldUntil(member.group(), member.clientId());
+            if (until.isPresent()
+                    && isRenewing(member, until.getAsLong())
+                    && membership.member(member.group(), member.clientId()) == null) {
+                departed.replace(member, since, now);
+            } else if (now - since >= GRACE.toNanos()) {
                 Optional<List<ConsumerMember>> members = membership.members(member.group());
                 if (members.isPresent()) {
                     departed.remove(member, since);
                     boolean back = members.get().stream()
                             .anyMatch(one -> one.clientId().equals(member.clientId()));
-                    if (!back) {
-                        release(member, since);
+                    if (!back && until.isPresent()) {
+                        release(member, since, until.getAsLong());
                     }
                 }
             }
@@ -139,32 +149,26 @@ public final class LockReleaser {
         schedule(RETRY_MILLIS);
     }
 
-    private void release(Member gone, long since) {
-        OptionalLong until = locks.heldUntil(gone.group(), gone.clientId());
-        if (until.isEmpty()) {
-            return;
+    /** Whether the client is connected, and may still trust its last renewal. */
+    private boolean isRenewing(Member member, long heldUntil) {
+        Duration trust = timeouts.lockGrace(member.clientId());
+        if (trust.isZero() && lockers.contains(member.clientId())) {
+            trust = LEASE;
         }
-        long grace = timeouts.lockGrace(gone.clientId()).toMillis();
-        long renewedAt = until.getAsLong() - LEASE.toMillis();
-        if (grace > 0 && logClock.getAsLong() - renewedAt < grace) {
-            departed.putIfAbsent(gone, nanoClock.getAsLong());
-            return;
-        }
-        proposals.propose(
-                new ConsumerCommand.ReleaseLocks(gone.group(), gone.clientId(), until.getAsLong()), outcome -> {
-                    boolean held =
-                            locks.heldUntil(gone.group(), gone.clientId()).isPresent();
-                    if (outcome instanceof AppendOutcome.Applied
-                            && !held) { // leases may have been prolonged just before
-                        LOG.info(
-                                "released the queue locks of {} in group {}, which is gone",
-                                gone.clientId(),
-                                gone.group());
-                        released.accept(gone.group());
-                    } else {
-                        departed.putIfAbsent(gone, since);
-                        schedule(RETRY_MILLIS);
-                    }
-                });
+        long renewedAt = heldUntil - LEASE.toMillis();
+        return !trust.isZero() && logClock.getAsLong() - renewedAt < trust.toMillis();
+    }
+
+    private void release(Member gone, long since, long heldUntil) {
+        proposals.propose(new ConsumerCommand.ReleaseLocks(gone.group(), gone.clientId(), heldUntil), outcome -> {
+            boolean held = locks.heldUntil(gone.group(), gone.clientId()).isPresent();
+            if (outcome instanceof AppendOutcome.Applied && !held) { // leases may have been prolonged just before
+                LOG.info("released the queue locks of {} in group {}, which is gone", gone.clientId(), gone.group());
+                released.accept(gone.group());
+            } else {
+                departed.putIfAbsent(gone, since);
+                schedule(RETRY_MILLIS);
+            }
+        });
     }
 }

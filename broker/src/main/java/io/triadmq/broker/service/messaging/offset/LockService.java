@@ -2,6 +2,7 @@ package io.triadmq.broker.service.messaging.offset;
 
 import io.triadmq.broker.service.catalog.setting.IgnoredRetryPolicies;
 import io.triadmq.broker.service.messaging.group.LockReleaser;
+import io.triadmq.broker.service.messaging.group.UnregisteredLockers;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -49,6 +50,7 @@ public final class LockService {
     private final OffsetBuffer offsets;
     private final CommandProposer proposer;
     private final DuplicateClientIds duplicates;
+    private final UnregisteredLockers lockers;
     private final StalledListeners stalls;
     private final IgnoredRetryPolicies retryPolicies;
 
@@ -59,6 +61,7 @@ public final class LockService {
             OffsetBuffer offsets,
             CommandProposer proposer,
             DuplicateClientIds duplicates,
+            UnregisteredLockers lockers,
             StalledListeners stalls,
             IgnoredRetryPolicies retryPolicies) {
         this.retryPolicies = retryPolicies;
@@ -68,7 +71,12 @@ public final class LockService {
         this.offsets = offsets;
         this.proposer = proposer;
         this.duplicates = duplicates;
+        this.lockers = lockers;
         this.stalls = stalls;
+    }
+
+    public UnregisteredLockers lockers() {
+        return lockers;
     }
 
     public StalledListeners stalls() {
