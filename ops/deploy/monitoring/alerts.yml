@@ -256,11 +256,12 @@ groups:
           description: "Resend or discard them before retention deletes them. triad dlq list {{ $labels.consumer_group }} shows them."
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/bad-messages.md#work-through-dead-letters"
 
-      # This alert has one rule for each scope. The second line covers a node of an older release, which reports no scope.
+      # This alert has one rule for each scope. The second line covers a node of an older release, which reports no scope,
+      # and a scrape job whose own label scope replaces the node's.
       - alert: TriadStrandedMessages
         expr: |
           sum without (kind, subject, blocking) (triad_condition_owner{scope="cluster", severity="error"})
-            or (triad_conditions{severity="error"} > 0 unless on (job, instance) triad_condition_owner)
+            or (triad_conditions{severity="error"} > 0 unless on (job, instance) triad_condition_owner{scope=~"cluster|application"})
         for: 2m
         labels:
           severity: critical

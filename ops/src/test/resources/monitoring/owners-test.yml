@@ -187,3 +187,14 @@ tests:
               summary: The error filter-refused holds up messages of billing
               description: triad status --scope application names the cause and the repair.
               runbook_url: https://example.org/triadmq/docs/reference/conditions.md
+
+  - name: an error still fires if the scrape job has its own label scope
+    interval: 1m
+    input_series:
+      - {series: 'triad_conditions{instance="n0", scope="prod", severity="error"}', values: 1x20}
+      - {series: 'triad_condition_owner{instance="n0", scope="prod", exported_scope="application", kind="filter-refused", severity="error"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance, scope) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="TriadStrandedMessages", instance="n0", scope="cluster"}', value: 1}
