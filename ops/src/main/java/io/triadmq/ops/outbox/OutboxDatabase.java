@@ -29,6 +29,22 @@ public final class OutboxDatabase {
         }
     }
 
+    /**
+     * Throws if PostgreSQL's row-level security applies to the user. The database would hide rows without an error, so a relay would
+     * report an empty table. A missing table passes this check.
+     */
+    public static void requireAllRowsVisible(Connection connection, String prefix) throws SQLException {
+        String table = prefix + "outbox";
+        if (SqlDialect.of(connection) == SqlDialect.POSTGRESQL
+                && Statements.number(connection, "SELECT 1 WHERE row_security_active(to_regclass(?))", table) != null) {
+            throw new SQLException(
+                    "row-level security can hide rows of " + table
+                            + " from this user; run ALTER USER ... BYPASSRLS, or ALTER TABLE " + table
+                            + " DISABLE ROW LEVEL SECURITY",
+                    "42501");
+        }
+    }
+
     /** The schema's database id is 0 until a producer has used the tables. */
     public static Schema schemaOf(Connection connection, String prefix) throws SQLException {
         Long id = Statements.number(connection, "SELECT content FROM " + prefix + "metadata WHERE name = 'database'");

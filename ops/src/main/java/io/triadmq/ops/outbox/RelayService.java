@@ -30,6 +30,12 @@ public final class RelayService implements AutoCloseable {
 
     private static final long BORROW_TIMEOUT_MILLIS = 10_000;
 
+    /**
+     * A switchover can leave the connections to the former primary open, and the pool's validation accepts them. The relay reaches
+     * the new primary only when the pool replaces them. This is HikariCP's minimum; its default is 30 minutes.
+     */
+    private static final long CONNECTION_LIFETIME_MILLIS = 30_000;
+
     /** Examines the database before the producer writes to it. */
     public interface StartCheck {
         void run(Connection connection) throws SQLException;
@@ -53,6 +59,10 @@ public final class RelayService implements AutoCloseable {
         pool.setMaximumPoolSize(MAX_CONNECTIONS);
         pool.setMinimumIdle(2);
         pool.setConnectionTimeout(BORROW_TIMEOUT_MILLIS);
+        pool.setMaxLifetime(CONNECTION_LIFETIME_MILLIS);
+        // These two defaults exceed the lifetime, so HikariCP would warn of them.
+        pool.setIdleTimeout(0);
+        pool.setKeepaliveTime(0);
         pool.setInitializationFailTimeout(-1);
         // On MySQL, each switch of auto-commit would cost a poll one more round trip.
         pool.setAutoCommit(false);

@@ -12,6 +12,7 @@ import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputFormat;
 import io.triadmq.ops.cli.output.OutputOption;
+import io.triadmq.ops.outbox.OutboxDatabase;
 import io.triadmq.ops.outbox.OutboxDiagnosis;
 import io.triadmq.ops.outbox.OutboxDiagnosis.Verdict;
 import java.sql.Connection;
@@ -85,6 +86,7 @@ final class OutboxStatusCommand implements Callable<Integer> {
     }
 
     private List<Verdict> report(Connection connection, Schema schema) throws SQLException, InterruptedException {
+        OutboxDatabase.requireAllRowsVisible(connection, schema.prefix());
         List<Verdict> verdicts = OutboxDiagnosis.of(connection, schema, groups(connection, schema));
         Listing groups = new Listing("group", "state", "rows", "held", "capped", "oldest seconds", "bound to", "cause")
                 .hideInTable("capped", "cause");

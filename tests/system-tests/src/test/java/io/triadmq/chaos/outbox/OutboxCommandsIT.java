@@ -289,6 +289,47 @@ final class OutboxCommandsIT {
         }
     }
 
+    @Test
+    void rowLevelSecurity_failsADrainAndTheStatus_insteadOfHidingRows() {
+        createTopic(topic);
+        insert("shop", "17", 2);
+        database.execute("ALTER TABLE " + prefix + "outbox ENABLE ROW LEVEL SECURITY");
+
+        assertFails(drain(cluster, "--wait=60"), "row-level security");
+        assertFails(outbox("status", "--url=" + urlOf("reader"), "--table-prefix=" + prefix), "row-level security");
+
+        database.execute("ALTER USER relay BYPASSRLS");
+        try {
+            assertDrained();
+            assertEquals(2, stored(topic));
+        } finally {
+            database.execute("ALTER USER relay NOBYPASSRLS");
+        }
+    }
+
+    @Test
+    @Tag("release")
+    void relay_followsASwitchover_thatLeavesItsConnectionsOpen() throws IOException {
+        assumeTrue(DatabaseServer.Kind.MARIADB.isInstalled(), "MariaDB is not installed");
+        createTopic(topic);
+        String insert =
+                "INSERT INTO " + prefix + "outbox (producer_group, topic, body) VALUES ('shop', '" + topic + "', 'x')";
+        try (ReplicatedDatabase servers = new ReplicatedDatabase(DatabaseServer.Kind.MARIADB)) {
+            servers.newReplica();
+            OutboxScripts.createTables(servers.primary(), "--table-prefix=" + prefix);
+            try (RelayProcess relay = new RelayProcess(directory, Map.of(), optionsFor(servers.url()))) {
+                servers.primary().execute(insert);
+                WAITER.until(relay::output, () -> stored(topic) == 1);
+
+                servers.primary().execute("SET GLOBAL read_only = 1");
+                servers.awaitReplica();
+                servers.promote();
+                servers.primary().execute(insert);
+                WAITER.until(relay::output, () -> stored(topic) == 2);
+            }
+        }
+    }
+
     private String[] optionsFor(String url, String... more) {
         return concat(
                 List.of(
