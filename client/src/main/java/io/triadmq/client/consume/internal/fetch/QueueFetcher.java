@@ -342,8 +342,10 @@ public final class QueueFetcher {
         byte[] body = answer.body();
         long next = answer.fields().requiredLong("nextBeginOffset");
         List<ReceivedMessage> messages = new ArrayList<>();
+        // Reading a tag decodes the message's properties. Only a filter without tags accepts a missing tag.
+        boolean acceptsAllTags = filter.acceptsTag(null);
         for (StoredMessage record : body == null ? List.<StoredMessage>of() : StoredMessage.decodeAll(body)) {
-            if (!filter.acceptsTag(record.tag())) {
+            if (!acceptsAllTags && !filter.acceptsTag(record.tag())) {
                 continue;
             }
             // A listener would fail on a message that this host cannot expand, and make a valid message a dead letter.
