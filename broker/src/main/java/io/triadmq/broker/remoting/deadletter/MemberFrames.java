@@ -77,10 +77,15 @@ public final class MemberFrames implements MemberCalls {
                 continue;
             }
             Queue queue = new Queue(entry.getKey().topic(), entry.getKey().queueId());
+            long lastCallMillis = state.path("lastConsumeTimestamp").asLong();
             if (state.path("transactionMsgCount").asLong() > 0) {
-                heads.put(queue, new Head(state.path("transactionMsgMinOffset").asLong(), /* running= */ true));
+                heads.put(
+                        queue,
+                        new Head(state.path("transactionMsgMinOffset").asLong(), /* running= */ true, lastCallMillis));
             } else if (state.path("cachedMsgCount").asLong() > 0) {
-                heads.put(queue, new Head(state.path("cachedMsgMinOffset").asLong(), /* running= */ false));
+                heads.put(
+                        queue,
+                        new Head(state.path("cachedMsgMinOffset").asLong(), /* running= */ false, lastCallMillis));
             }
         }
         return heads;

@@ -17,8 +17,9 @@ public interface MemberCalls {
      * The first message that RocketMQ's orderly consumer has pulled from a queue and not finished.
      *
      * @param running whether a listener call has it now
+     * @param lastCallMillis when the queue's latest listener call began, by the consumer's clock
      */
-    record Head(long offset, boolean running) {}
+    record Head(long offset, boolean running, long lastCallMillis) {}
 
     /** Tells the member to give up a message. The answer is empty if the member's client does not know this request. */
     CompletableFuture<Optional<SkipAnswer>> skip(String clientId, QueuedMessage message);

@@ -149,9 +149,7 @@ public final class PullSkips {
                 new MemberCalls.Queue(message.topic(), message.queue().number());
         return ask(owner, members.heads(message.group(), owner), heads -> {
             MemberCalls.Head head = heads.get(queue);
-            if (looks == 1
-                    || head == null
-                    || !head.equals(new MemberCalls.Head(message.offset(), /* running= */ true))) {
+            if (looks == 1 || head == null || head.offset() != message.offset() || !head.running()) {
                 return inStockConsumer(owner, message, head);
             }
             CompletableFuture<Void> pause = new CompletableFuture<>();

@@ -43,7 +43,14 @@ public final class StallDetector {
     private record Member(String group, String clientId) {}
 
     /** A queue whose offset has not moved for so many seconds, although it has a backlog. */
-    private record Suspect(MemberCalls.Queue queue, long seconds) {}
+    private record Suspect(MemberCalls.Queue queue, long seconds, HeadTimer timer) {}
+
+    /** When the detector first saw a position. Only RocketMQ's orderly consumers use the timer. */
+    private record Standstill(long sinceNanos, HeadTimer timer) {
+        long seconds() {
+            return TimeUnit.NANOSECONDS.toSeconds(Environment.current().nanoTime() - sinceNanos);
+        }
+    }
 
     private final TopicTable topics;
     private final ConsumeQueueIndex index;
@@ -56,8 +63,8 @@ public final class StallDetector {
     private final StalledListeners stalls;
     private final LongSupplier logTime;
 
-    /** When each position was first seen, in nanoseconds. Holds only the positions of the last look. */
-    private Map<Position, Long> since = new HashMap<>();
+    /** Holds only the positions of the last look. */
+    private Map<Position, Standstill> standstills = new HashMap<>();
 
     public StallDetector(
             TopicTable topics,
@@ -83,8 +90,8 @@ public final class StallDetector {
     }
 
     public void look() {
-        Map<Position, Long> before = since;
-        since = new HashMap<>();
+        Map<Position, Standstill> before = standstills;
+        standstills = new HashMap<>();
         if (leadership.current().leading()) {
             shared.forEach((group, queue, leases) -> lookAtLeases(group, queue, leases, before));
             stockSuspects(before).forEach(this::askStockConsumer);
@@ -95,13 +102,14 @@ public final class StallDetector {
      * Reports a stall if a consumer has held the queue's oldest ordered message for too long. An expired lease does not
      * count: the consumers have stopped, which is only a backlog.
      */
-    private void lookAtLeases(String group, QueueId queue, Collection<Lease> leases, Map<Position, Long> before) {
+    private void lookAtLeases(String group, QueueId queue, Collection<Lease> leases, Map<Position, Standstill> before) {
         Lease first = leases.stream().findFirst().orElse(null);
         TopicSettings topic = topics.get(queue.topicId());
         if (first == null || topic == null || first.deliveries() == 0 || !(first.isOrdered() || first.hasKey())) {
             return;
         }
-        long seconds = secondsAt(new Position(group, queue, first.offset()), before);
+        long seconds =
+                standstillAt(new Position(group, queue, first.offset()), before).seconds();
         if (seconds >= STALL.toSeconds() && shared.dueAt(first) > logTime.getAsLong()) {
             stalls.reportLease(
                     group,
@@ -110,7 +118,7 @@ public final class StallDetector {
         }
     }
 
-    private Map<Member, List<Suspect>> stockSuspects(Map<Position, Long> before) {
+    private Map<Member, List<Suspect>> stockSuspects(Map<Position, Standstill> before) {
         Map<Member, List<Suspect>> suspects = new LinkedHashMap<>();
         locks.byGroup().forEach((group, queues) -> {
             for (long packed : queues.keySet()) {
@@ -123,10 +131,12 @@ public final class StallDetector {
                         || offset >= index.range(queue).next()) {
                     continue;
                 }
-                long seconds = secondsAt(new Position(group, queue, offset), before);
+                Standstill standstill = standstillAt(new Position(group, queue, offset), before);
+                long seconds = standstill.seconds();
                 if (seconds >= STALL.toSeconds()) {
                     suspects.computeIfAbsent(new Member(group, lock.owner()), member -> new ArrayList<>())
-                            .add(new Suspect(new MemberCalls.Queue(topic.name(), queue.number()), seconds));
+                            .add(new Suspect(
+                                    new MemberCalls.Queue(topic.name(), queue.number()), seconds, standstill.timer()));
                 }
             }
         });
@@ -134,27 +144,35 @@ public final class StallDetector {
     }
 
     /**
-     * Asks the consumer which message blocks it. An unmoved offset is no proof: the backlog may be filtered out, or be
-     * held back to keep key order after a change of the topic's queues.
+     * Asks the consumer which message blocks it. An unmoved offset is no proof: the backlog may be filtered out, wait for a
+     * thread, or be held back to keep key order after a change of the topic's queues.
      */
     private void askStockConsumer(Member member, List<Suspect> suspects) {
         var unused = members.heads(member.group(), member.clientId()).thenAccept(heads -> {
+            boolean busy = heads.values().stream().anyMatch(MemberCalls.Head::running);
             for (Suspect suspect : suspects) {
                 MemberCalls.Queue queue = suspect.queue();
                 MemberCalls.Head head = heads.get(queue);
-                if (head != null) {
+                if (head == null) {
+                    continue;
+                }
+                long seconds = suspect.timer().update(head, busy, suspect.seconds());
+                if (seconds >= STALL.toSeconds()) {
                     stalls.reportStockConsumer(
                             member.group(),
                             member.clientId(),
-                            new ListenerStall(queue.topic(), queue.queueId(), head.offset(), suspect.seconds(), 0));
+                            new ListenerStall(queue.topic(), queue.queueId(), head.offset(), seconds, 0));
                 }
             }
         });
     }
 
-    private long secondsAt(Position position, Map<Position, Long> before) {
-        long now = Environment.current().nanoTime();
-        return TimeUnit.NANOSECONDS.toSeconds(
-                now - since.computeIfAbsent(position, it -> before.getOrDefault(it, now)));
+    private Standstill standstillAt(Position position, Map<Position, Standstill> before) {
+        Standstill known = before.get(position);
+        return standstills.computeIfAbsent(
+                position,
+                unused -> known != null
+                        ? known
+                        : new Standstill(Environment.current().nanoTime(), new HeadTimer()));
     }
 }
