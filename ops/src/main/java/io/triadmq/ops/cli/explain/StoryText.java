@@ -136,7 +136,8 @@ public final class StoryText {
             case PASSED ->
                 "unknown: the consumer offset is past it, but its outcome is not on record;"
                         + " members with different filters may have dropped it, a consumer may have used seek to jump over it,"
-                        + " its retry may have been deleted, or the consumer group may have been undeleted";
+                        + " its retry may have been deleted, the consumer group may have been undeleted,"
+                        + " or it may have been read before an upgrade of the brokers";
             case COMMITTED ->
                 "committed by a pull consumer" + failures
                         + "; only that application knows whether it processed the message, sought over it, or failed on it";

@@ -122,8 +122,16 @@ public final class FilterVerdicts {
             case CONFIRMING -> GroupState.DONE;
             case PULLING -> GroupState.COMMITTED;
             case UNREGISTERED -> hasHadListeners(message) ? GroupState.PASSED : GroupState.COMMITTED;
-            case UNRECORDED -> reads.hasPullConsumer(message.group()) ? GroupState.COMMITTED : GroupState.DONE;
+            case UNRECORDED -> ofUnrecordedConsumers(message);
         };
+    }
+
+    /** Release 0.6.0 did not record the kind of consumer, so the current members and the later reads stand in. */
+    private GroupState ofUnrecordedConsumers(GroupMessage message) {
+        if (reads.hasPullConsumer(message.group())) {
+            return GroupState.COMMITTED;
+        }
+        return hasHadListeners(message) ? GroupState.DONE : GroupState.PASSED;
     }
 
     private boolean hasHadListeners(GroupMessage message) {

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.explain;
 
+import io.triadmq.broker.service.messaging.history.ReadDescription;
 import io.triadmq.broker.store.history.ReadHistory;
 import io.triadmq.broker.store.history.ReadHistoryTable;
 import io.triadmq.broker.store.history.Rereads;
@@ -36,6 +37,7 @@ record OtherOutcomes(
                         || wasReread(Rereads::contains)
                         || failures.hasOverdueCall()
                         || endedBeforeHistory()
+                        || wasReadUnderOlderRelease()
                         || hasLetterReader()
                         || hadPredecessor();
             default -> story.mayBeProcessed();
@@ -51,6 +53,14 @@ record OtherOutcomes(
     private boolean hadPredecessor() {
         MessageLookup.Located own = rows.get(0);
         return reads.erasedAt(group, own.queue().topicId()) > own.row().visibleAt();
+    }
+
+    /** Release 0.6.0 recorded no restart and no reread, so the history cannot rule out a second delivery. */
+    private boolean wasReadUnderOlderRelease() {
+        MessageLookup.Located own = rows.get(0);
+        ReadHistory.Range range = reads.get(group, own.queue()).at(own.row().queueOffset());
+        ReadDescription read = ReadDescription.decode(range.filter());
+        return !read.filters().isEmpty() && read.consumers() == ReadDescription.Consumers.UNRECORDED;
     }
 
     private boolean hasLetterReader() {
