@@ -9,7 +9,7 @@ import java.util.Set;
  * page was least recently opened. Thread-safe.
  */
 final class Watchlist {
-    /** Each name costs one request per broker group and round. */
+    /** Each name costs one request per broker group and round. The text {@code sampledLag} repeats this number. */
     static final int CAPACITY = 30;
 
     /** The next name to drop comes first. */
