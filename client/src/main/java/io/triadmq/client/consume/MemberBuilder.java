@@ -141,9 +141,10 @@ abstract class MemberBuilder<B extends MemberBuilder<B>> {
         return self();
     }
 
-    final ReadAheadBudget.Share newBudgetShare() {
-        return ReadAheadBudget.ofThisProcess()
-                .newShare(maxTotalBufferedBytes > 0 ? maxTotalBufferedBytes : ReadAheadBudget.defaultBytes());
+    final ReadAheadBudget.Share newBudgetShare(boolean batchListener) {
+        ReadAheadBudget budget = ReadAheadBudget.ofThisProcess();
+        long bytes = maxTotalBufferedBytes > 0 ? maxTotalBufferedBytes : ReadAheadBudget.defaultBytes();
+        return batchListener ? budget.newBatchShare(bytes) : budget.newShare(bytes);
     }
 
     /**
@@ -151,11 +152,15 @@ abstract class MemberBuilder<B extends MemberBuilder<B>> {
      *
      * @param queueBytes 0 if the application has not set it
      */
-    final FlowLimits newFlowLimits(int queueMessages, long queueBytes, BooleanSupplier hasFreeThread) {
+    final FlowLimits newFlowLimits(
+            int queueMessages, long queueBytes, boolean batchListener, BooleanSupplier hasFreeThread) {
         if (queueBytes > 0 && maxTotalBufferedBytes == 0) {
             return new FlowLimits(queueMessages, queueBytes);
         }
         return new FlowLimits(
-                queueMessages, queueBytes > 0 ? queueBytes : DEFAULT_QUEUE_BYTES, newBudgetShare(), hasFreeThread);
+                queueMessages,
+                queueBytes > 0 ? queueBytes : DEFAULT_QUEUE_BYTES,
+                newBudgetShare(batchListener),
+                hasFreeThread);
     }
 }

@@ -150,7 +150,8 @@ public final class PullConsumer implements AutoCloseable {
                 runtime.timer(), runtime.rpc()::coalesce, Environment.current()::nanoTime, config.maxPullPause);
         return new PolledQueues(
                 runtime,
-                () -> config.newFlowLimits(config.maxBufferedMessages, config.maxBufferedBytes, () -> false),
+                () -> config.newFlowLimits(
+                        config.maxBufferedMessages, config.maxBufferedBytes, /* batchListener= */ false, () -> false),
                 (queue, limits, sink) -> new QueueFetcher(
                         runtime,
                         config.group,

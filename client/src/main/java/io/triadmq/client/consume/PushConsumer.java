@@ -341,7 +341,11 @@ public final class PushConsumer implements AutoCloseable {
     }
 
     private FlowLimits newLimits() {
-        return config.newFlowLimits(config.maxBufferedMessages, config.maxBufferedBytes, pool::hasFreeThread);
+        return config.newFlowLimits(
+                config.maxBufferedMessages,
+                config.maxBufferedBytes,
+                /* batchListener= */ batchMessages > 1,
+                pool::hasFreeThread);
     }
 
     private QueueFetcher fetcher(MessageQueue queue, FlowLimits limits, FetchSink sink) {

@@ -118,7 +118,7 @@ public final class SharedConsumer implements AutoCloseable {
                 new SendBack(runtime, config.group, -1, errors),
                 errors,
                 config.threads + config.takeBatch,
-                config.newBudgetShare(),
+                config.newBudgetShare(/* batchListener= */ false),
                 config.consumeTimeout,
                 this::madeRoom);
         this.takers = new MessageTakers(runtime, topics.keySet(), groupStart, offsets, this::taker);

@@ -14,6 +14,7 @@ import io.triadmq.client.testing.FakeCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -80,6 +81,32 @@ final class TotalBufferTest extends PushConsumerFixture {
                 await(() -> received.size() == 400);
             }
             assertTrue(cluster.pulledBytes("paused") <= BUDGET, cluster.pulledBytes("paused") + " bytes");
+        }
+    }
+
+    @Test
+    void batchListener_getsFullBatches_whenOtherConsumersHaveUsedUpTheBudget() {
+        storeLarge(40, 1);
+        long budget = 10 * BUDGET;
+        List<ReadAheadBudget.Share> others = Stream.generate(
+                        () -> ReadAheadBudget.ofThisProcess().newShare(budget))
+                .limit(100)
+                .toList();
+        others.forEach(ReadAheadBudget.Share::open);
+        others.get(0).update(budget);
+        List<Integer> batchSizes = new CopyOnWriteArrayList<>();
+        try (PushConsumer consumer = builder()
+                .maxTotalBufferedBytes(budget)
+                .batchMessages(10)
+                .pullBatch(10, 512 << 10)
+                .startConcurrent(messages -> {
+                    batchSizes.add(messages.size());
+                    return take(messages);
+                })) {
+            await(() -> received.size() == 40);
+            assertEquals(List.of(10, 10, 10, 10), batchSizes);
+        } finally {
+            others.forEach(ReadAheadBudget.Share::close);
         }
     }
 

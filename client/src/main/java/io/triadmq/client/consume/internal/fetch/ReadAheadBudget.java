@@ -10,6 +10,9 @@ import io.triadmq.protocol.env.Environment;
  * idle queues cost only their part. The others borrow from the rest. Each borrower's limit is the free rest divided by the number of
  * borrowers. Equal borrowers thus settle at half of the rest, and a paused consumer leaves memory for a later one.
  *
+ * <p>A batch holds only prefetched messages, so a small limit multiplies a batch listener's calls. The buffers of batch listeners
+ * therefore divide a guaranteed quarter of their own. That quarter is not deducted from the rest, which is seldom used up.
+ *
  * <p>A message that waits for a retry in memory is no read-ahead, and would keep the messages behind it from being fetched. Such messages
  * have an allowance of their own, of twice the budget. Beyond it they count as read-ahead, so that an outage cannot fill the heap.
  *
@@ -26,6 +29,9 @@ public final class ReadAheadBudget {
     /** Written under the lock. */
     private volatile int openShares;
 
+    /** The open shares of batch listeners. Written under the lock. */
+    private volatile int openBatchShares;
+
     private int borrowers;
     private long borrowedBytes;
     private long retryBytes;
@@ -40,20 +46,27 @@ public final class ReadAheadBudget {
 
     /** Returns a share that counts from {@link Share#open} until {@link Share#close}. */
     public Share newShare(long budgetBytes) {
-        return new Share(budgetBytes);
+        return new Share(budgetBytes, /* forBatches= */ false);
+    }
+
+    /** As {@link #newShare}, for a listener that gets several messages in one call. */
+    public Share newBatchShare(long budgetBytes) {
+        return new Share(budgetBytes, /* forBatches= */ true);
     }
 
     /** One buffer's part of the budget. */
     public final class Share {
         private final long budgetBytes;
+        private final boolean forBatches;
 
         // Guarded by the budget's lock.
         private boolean open;
         private long borrowed;
         private long heldForRetries;
 
-        private Share(long budgetBytes) {
+        private Share(long budgetBytes, boolean forBatches) {
             this.budgetBytes = budgetBytes;
+            this.forBatches = forBatches;
         }
 
         /** Called at most once. */
@@ -61,6 +74,7 @@ public final class ReadAheadBudget {
             synchronized (ReadAheadBudget.this) {
                 open = true;
                 openShares++;
+                openBatchShares += forBatches ? 1 : 0;
             }
         }
 
@@ -70,6 +84,7 @@ public final class ReadAheadBudget {
                 if (open) {
                     open = false;
                     openShares--;
+                    openBatchShares -= forBatches ? 1 : 0;
                     borrow(0);
                     holdForRetries(0);
                 }
@@ -78,7 +93,7 @@ public final class ReadAheadBudget {
 
         /** The bytes that the buffer may hold whatever the others do; at least 1. */
         long guaranteedBytes() {
-            return Math.max(1, budgetBytes / GUARANTEED_PART / Math.max(1, openShares));
+            return Math.max(1, budgetBytes / GUARANTEED_PART / Math.max(1, forBatches ? openBatchShares : openShares));
         }
 
         /** Records the bytes that the buffer holds now, and returns its limit. A buffer at its limit must not fetch. */

@@ -73,6 +73,20 @@ final class ReadAheadBudgetTest {
     }
 
     @Test
+    void batchListeners_divideAQuarter_thatNoBorrowerCanTake() {
+        open(1_000).get(0).update(BUDGET);
+        Share slow = budget.newBatchShare(BUDGET);
+        Share healthy = budget.newBatchShare(BUDGET);
+        slow.open();
+        healthy.open();
+
+        assertEquals(BUDGET / 8, fill(List.of(slow)));
+        assertEquals(BUDGET / 8, fill(List.of(healthy)));
+        slow.close();
+        assertEquals(BUDGET / 4, fill(List.of(healthy)));
+    }
+
+    @Test
     void emptyBuffer_mayFetchWhenTheBudgetIsExhausted() {
         open(1).get(0).update(10 * BUDGET);
 
