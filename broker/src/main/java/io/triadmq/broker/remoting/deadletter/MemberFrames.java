@@ -55,20 +55,21 @@ public final class MemberFrames implements MemberCalls {
     }
 
     @Override
-    public CompletableFuture<Map<Queue, Head>> heads(String group, String clientId) {
+    public CompletableFuture<Heads> heads(String group, String clientId) {
         Command request = Command.request(RequestCode.GET_CONSUMER_RUNNING_INFO)
                 .with("consumerGroup", group)
                 .with("clientId", clientId)
                 .with("jstackEnable", "false");
         return invoke(group, clientId, request)
-                .thenApply(answer -> headsIn(BodyCodec.decode(successful(answer).body(), ConsumerRunningInfo.class)));
+                .thenApply(answer ->
+                        headsIn(BodyCodec.decode(successful(answer).body(), ConsumerRunningInfo.class), brokerName));
     }
 
     /** RocketMQ's clients call the messages of a running orderly call a transaction, and leave them out of the cached ones. */
-    private Map<Queue, Head> headsIn(ConsumerRunningInfo info) {
+    static Heads headsIn(ConsumerRunningInfo info, String brokerName) {
         Map<Queue, Head> heads = new HashMap<>();
         if (!Boolean.parseBoolean(info.properties().get("PROP_CONSUMEORDERLY"))) {
-            return heads;
+            return new Heads(heads, /* busy= */ false);
         }
         for (Map.Entry<MessageQueue, JsonNode> entry : info.mqTable().entrySet()) {
             JsonNode state = entry.getValue();
@@ -78,7 +79,7 @@ public final class MemberFrames implements MemberCalls {
             }
             Queue queue = new Queue(entry.getKey().topic(), entry.getKey().queueId());
             long lastCallMillis = state.path("lastConsumeTimestamp").asLong();
-            if (state.path("transactionMsgCount").asLong() > 0) {
+            if (isInCall(state)) {
                 heads.put(
                         queue,
                         new Head(state.path("transactionMsgMinOffset").asLong(), /* running= */ true, lastCallMillis));
@@ -88,7 +89,11 @@ public final class MemberFrames implements MemberCalls {
                         new Head(state.path("cachedMsgMinOffset").asLong(), /* running= */ false, lastCallMillis));
             }
         }
-        return heads;
+        return new Heads(heads, info.mqTable().values().stream().anyMatch(MemberFrames::isInCall));
+    }
+
+    private static boolean isInCall(JsonNode queueState) {
+        return queueState.path("transactionMsgCount").asLong() > 0;
     }
 
     @Override

@@ -21,11 +21,18 @@ public interface MemberCalls {
      */
     record Head(long offset, boolean running, long lastCallMillis) {}
 
+    /**
+     * One answer of RocketMQ's consumer.
+     *
+     * @param busy whether a listener call runs in any queue, including those of other broker groups
+     */
+    record Heads(Map<Queue, Head> byQueue, boolean busy) {}
+
     /** Tells the member to give up a message. The answer is empty if the member's client does not know this request. */
     CompletableFuture<Optional<SkipAnswer>> skip(String clientId, QueuedMessage message);
 
     /** Asks RocketMQ's consumer where it stands. The answer lacks idle queues, and is empty if the consumer is not orderly. */
-    CompletableFuture<Map<Queue, Head>> heads(String group, String clientId);
+    CompletableFuture<Heads> heads(String group, String clientId);
 
     /** Tells RocketMQ's consumer to drop what it has pulled from the message's queue, and to continue after the message. One-way. */
     void continueAfter(String clientId, QueuedMessage message);

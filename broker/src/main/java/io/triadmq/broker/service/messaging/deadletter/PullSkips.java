@@ -148,7 +148,7 @@ public final class PullSkips {
         MemberCalls.Queue queue =
                 new MemberCalls.Queue(message.topic(), message.queue().number());
         return ask(owner, members.heads(message.group(), owner), heads -> {
-            MemberCalls.Head head = heads.get(queue);
+            MemberCalls.Head head = heads.byQueue().get(queue);
             if (looks == 1 || head == null || head.offset() != message.offset() || !head.running()) {
                 return inStockConsumer(owner, message, head);
             }

@@ -149,14 +149,13 @@ public final class StallDetector {
      */
     private void askStockConsumer(Member member, List<Suspect> suspects) {
         var unused = members.heads(member.group(), member.clientId()).thenAccept(heads -> {
-            boolean busy = heads.values().stream().anyMatch(MemberCalls.Head::running);
             for (Suspect suspect : suspects) {
                 MemberCalls.Queue queue = suspect.queue();
-                MemberCalls.Head head = heads.get(queue);
+                MemberCalls.Head head = heads.byQueue().get(queue);
                 if (head == null) {
                     continue;
                 }
-                long seconds = suspect.timer().update(head, busy, suspect.seconds());
+                long seconds = suspect.timer().update(head, heads.busy(), suspect.seconds());
                 if (seconds >= STALL.toSeconds()) {
                     stalls.reportStockConsumer(
                             member.group(),
