@@ -3,6 +3,7 @@ package stock;
 import java.io.BufferedReader;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
@@ -73,6 +74,10 @@ final class Listening {
         if (words.contains("blocked")) {
             consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
                 MessageExt message = messages.get(0);
+                if ("hang".equals(message.getTags())) {
+                    Loading.say(answers, "HANGS " + message.getQueueId());
+                    new Semaphore(0).acquireUninterruptibly();
+                }
                 boolean bad = "bad".equals(message.getTags());
                 Loading.say(answers, (bad ? "FAILED " : "CONSUMED ") + message.getQueueOffset());
                 return bad ? ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT : ConsumeOrderlyStatus.SUCCESS;

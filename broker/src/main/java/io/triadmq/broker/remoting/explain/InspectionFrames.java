@@ -27,7 +27,7 @@ public final class InspectionFrames implements MemberInspection {
     /** A frozen consumer must not make the tool's first attempt time out, which takes 2 s. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** RocketMQ's consumer counts neither time nor failures. It counts as stuck if it is at the same message after this pause. */
+    /** RocketMQ's consumer counts neither time nor failures. Its answer counts only if it is at the same message after this pause. */
     private static final long SECOND_LOOK_MILLIS = 400;
 
     private final ClientRegistry clients;

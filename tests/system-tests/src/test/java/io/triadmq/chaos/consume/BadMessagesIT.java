@@ -8,6 +8,7 @@ import io.triadmq.chaos.stock.StockProcess;
 import io.triadmq.chaos.stock.StockVersion;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.Admin;
@@ -51,6 +52,9 @@ final class BadMessagesIT {
     private static final int BACKLOG = 1_200;
 
     private static final long BAD_OFFSET = 2;
+
+    /** The default number of listener threads in RocketMQ's consumer. */
+    private static final int STOCK_THREADS = 20;
 
     @TempDir
     Path directory;
@@ -99,6 +103,42 @@ final class BadMessagesIT {
         start(ClusterSpec.in(directory.resolve("cluster")).nodesPerGroup(1).nameServers(1));
         for (StockVersion version : List.of(StockVersion.V4_3_2, StockVersion.V4_9_8, StockVersion.V5_5_0)) {
             skipInStockConsumer(version, true);
+        }
+    }
+
+    @Test
+    @Tag("release")
+    void explain_blamesNoMessageOfAQueueThatWaitsForAThread() throws Exception {
+        start(ClusterSpec.in(directory.resolve("cluster")).nodesPerGroup(1).nameServers(1));
+        admin.putTopic(TopicSpec.of("busy", STOCK_THREADS + 1));
+        try (Producer producer = newProducer()) {
+            for (MessageQueue queue : producer.queues("busy")) {
+                producer.send(new Message("busy", "hang", "first-" + queue.queueId(), new byte[1]), queue);
+                producer.send(new Message("busy", "good", "second-" + queue.queueId(), new byte[1]), queue);
+            }
+        }
+        List<Integer> hungQueues = new CopyOnWriteArrayList<>();
+        try (LineProcess consumer =
+                StockProcess.start(StockVersion.V5_5_0, cluster.nameServerAddresses(), directory, "busy", line -> {
+                    if (line.startsWith("HANGS ")) {
+                        hungQueues.add(Integer.parseInt(line.substring("HANGS ".length())));
+                    }
+                })) {
+            consumer.say("listen busy busy blocked");
+            await(() -> hungQueues.size() == STOCK_THREADS);
+            await(() -> triad("explain", "second-" + hungQueues.get(0), "--topic", "busy") == 0
+                    && output.contains("busy: blocked behind offset 0"));
+            int waitingQueue = IntStream.rangeClosed(0, STOCK_THREADS)
+                    .filter(id -> !hungQueues.contains(id))
+                    .findFirst()
+                    .orElseThrow();
+
+            for (String key : List.of("second-" + waitingQueue, "first-" + waitingQueue)) {
+                // A fetched message is in progress if the consumer does not answer in time.
+                await(() -> triad("explain", key, "--topic", "busy") == 0 && !output.contains("busy: in progress"));
+                assertTrue(output.contains("busy: waiting: not committed yet"), output);
+            }
+            consumer.kill();
         }
     }
 
@@ -191,12 +231,16 @@ final class BadMessagesIT {
                 .subscribe(name, "*");
     }
 
-    private void fill(String topic, int messages) {
-        admin.putTopic(TopicSpec.of(topic, 1));
-        try (Producer producer = Producer.builder("writers")
+    private Producer newProducer() {
+        return Producer.builder("writers")
                 .nameServers(cluster.nameServerAddresses())
                 .sendTimeout(PATIENCE)
-                .build()) {
+                .build();
+    }
+
+    private void fill(String topic, int messages) {
+        admin.putTopic(TopicSpec.of(topic, 1));
+        try (Producer producer = newProducer()) {
             IntStream.range(0, messages)
                     .mapToObj(i -> producer.sendAsync(
                             new Message(topic, i == BAD_OFFSET ? "bad" : "good", new byte[1]).withShardingKey("key")))

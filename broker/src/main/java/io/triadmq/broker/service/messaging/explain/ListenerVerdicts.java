@@ -102,6 +102,10 @@ public final class ListenerVerdicts {
     /** Empty if the listener neither has the message nor is stuck before it. */
     Optional<GroupStory> ofMember(GroupMessage message, ListenerProgress progress) throws IOException {
         Attempts attempts = progress.attempts();
+        boolean inCall = progress.offset() == message.offset() && attempts.running();
+        if (!inCall && mayBeOnlyABacklog(message, progress)) {
+            return Optional.empty();
+        }
         if (progress.offset() == message.offset()) {
             boolean failing = progress.orderly() && (attempts.failures() > 0 || !attempts.running());
             return Optional.of(message.is(failing ? GroupState.FAILING : GroupState.IN_PROGRESS)
@@ -111,6 +115,16 @@ public final class ListenerVerdicts {
         }
         boolean before = progress.orderly() && progress.offset() >= 0 && progress.offset() < message.offset();
         return before ? blocked(message, progress.offset(), attempts) : Optional.empty();
+    }
+
+    /**
+     * RocketMQ's orderly consumer reports neither durations nor failures. In its answer, a wait for a thread looks like a pause between
+     * retries, and a short call looks like a hung call. Only the leader's stall detector watches long enough to tell them apart.
+     */
+    private boolean mayBeOnlyABacklog(GroupMessage message, ListenerProgress progress) {
+        return progress.attempts().seconds() < 0
+                && !stalls.isDetectedAt(
+                        message.group(), message.topic(), message.queue().number(), progress.offset());
     }
 
     /** As {@link #ofMember}, for POP and gRPC consumers, whose leases the leader has. */

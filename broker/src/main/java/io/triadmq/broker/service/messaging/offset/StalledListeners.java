@@ -140,7 +140,7 @@ public final class StalledListeners {
     /** Takes a stall of RocketMQ's orderly consumer, which does not count its failures. */
     public void reportStockConsumer(String group, String clientId, ListenerStall stall) {
         NodeCondition condition = ConditionKind.LISTENER_STALLED.of(
-                subjectOfQueue(group, stall),
+                subjectOfQueue(group, stall.topic(), stall.queueId()),
                 severityOf(stall),
                 listenerProblem(group, clientId, stall),
                 repairOrSkip(group, stall));
@@ -161,7 +161,7 @@ public final class StalledListeners {
      */
     public void reportLease(String group, ListenerStall stall, boolean behindSkipped) {
         NodeCondition condition = ConditionKind.LISTENER_STALLED.of(
-                subjectOfQueue(group, stall),
+                subjectOfQueue(group, stall.topic(), stall.queueId()),
                 Severity.WARNING,
                 "a POP or gRPC consumer of consumer group " + group + heldUp(stall),
                 behindSkipped
@@ -180,6 +180,12 @@ public final class StalledListeners {
     /** The stall that a member has reported with its latest lock request. */
     public @Nullable Report reportOf(String group, String clientId) {
         return reports.get(group + "/" + clientId);
+    }
+
+    /** Whether the leader's stall detector currently reports a stall at the message. */
+    public boolean isDetectedAt(String group, String topic, int queueId, long offset) {
+        Report report = reports.get(subjectOfQueue(group, topic, queueId));
+        return report != null && report.isAt(topic, queueId, offset);
     }
 
     /** The current stalls. */
@@ -239,8 +245,8 @@ public final class StalledListeners {
         return stall.seconds() < ERROR_AFTER.toSeconds() ? Severity.WARNING : Severity.ERROR;
     }
 
-    private static String subjectOfQueue(String group, ListenerStall stall) {
-        return group + "/" + stall.topic() + "/" + stall.queueId();
+    private static String subjectOfQueue(String group, String topic, int queueId) {
+        return group + "/" + topic + "/" + queueId;
     }
 
     private static String listenerProblem(String group, String clientId, ListenerStall stall) {
