@@ -107,9 +107,11 @@ final class RestorableJudge implements StepMenu.Source {
         if (damage == Damage.ROT && earlier != null && momentOf(earlier).problem() != null) {
             sim.sleep(ROUND);
         }
+        int damaged = 0;
         for (int left = damage == Damage.ROT ? 1 : 1 + random.nextInt(3); left > 0; left--) {
             List<String> keys = victims(group.archiveUrl());
             keys.forEach(key -> bucket.damage(key, damage));
+            damaged += keys.size();
             keys.stream()
                     .limit(1)
                     .forEach(key -> cluster.output.append(
@@ -129,6 +131,10 @@ final class RestorableJudge implements StepMenu.Source {
         }
         NodeStatus before = leaderOf(group);
         sim.sleep(ROUND);
+        // A consumer can find one of several rotten files first. Its repair then puts the scrub off in the same way.
+        if (damage == Damage.ROT && damaged > 1) {
+            sim.sleep(ROUND);
+        }
         judge(group, before);
         bucket.deniesWrites = false;
         bucket.undoDamage();
