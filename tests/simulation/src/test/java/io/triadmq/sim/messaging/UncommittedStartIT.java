@@ -35,7 +35,7 @@ final class UncommittedStartIT extends MessagingFixture {
         simulate(1, () -> {
             start(3);
             createAndSend("older", "fetched");
-            fetchSecondMessage(byPushConsumer);
+            fetchSecondMessage(leader(), byPushConsumer);
             crashLeader();
 
             consume(
@@ -47,6 +47,22 @@ final class UncommittedStartIT extends MessagingFixture {
         });
     }
 
+    @Test
+    void nextOwner_continuesAtAFirstReadThatWentToAFollower() {
+        simulate(1, () -> {
+            start(3);
+            createAndSend("older", "fetched");
+            fetchSecondMessage(follower(), /* byPushConsumer= */ true);
+
+            consume(
+                    /* orderly= */ true,
+                    StartPosition.at(Environment.current().clock().instant()));
+            send("last");
+            until("the last message", () -> received.contains("last"));
+            assertEquals(List.of("fetched", "last"), received);
+        });
+    }
+
     /** By default, each instance of RocketMQ's consumer takes its own time: 30 minutes before its start. */
     @Test
     void rocketMqConsumerThatStartsAtATime_isToldTheFirstRead() {
@@ -54,7 +70,7 @@ final class UncommittedStartIT extends MessagingFixture {
             // In a young queue, the broker would report offset 0.
             start(1, "accessMessageInMemoryMaxRatio=0.0000000001");
             createAndSend("older", "fetched");
-            fetchSecondMessage(/* byPushConsumer= */ true);
+            fetchSecondMessage(leader(), /* byPushConsumer= */ true);
 
             try (RawClient next = new RawClient()) {
                 RawClient.ok(next.ask(
@@ -96,12 +112,13 @@ final class UncommittedStartIT extends MessagingFixture {
         });
     }
 
-    private void fetchSecondMessage(boolean byPushConsumer) throws Exception {
+    private void fetchSecondMessage(String node, boolean byPushConsumer) throws Exception {
         try (RawClient first = new RawClient()) {
             if (byPushConsumer) {
-                RawClient.ok(first.ask(leader(), RawClient.heartbeat("first", "billing", "Orders", "*")));
+                RawClient.ok(first.ask(node, RawClient.heartbeat("first", "billing", "Orders", "*")));
             }
-            RawClient.ok(first.ask(leader(), RawClient.pull("billing", "Orders", 0, 1, 0)));
+            sim.sleep(Duration.ofSeconds(1)); // a follower reports its members to the leader
+            RawClient.ok(first.ask(node, RawClient.pull("billing", "Orders", 0, 1, 0)));
             sim.sleep(Duration.ofSeconds(1));
         }
     }

@@ -125,14 +125,14 @@ public final class BarrierConfirmation {
         return lags ? CompletableFuture.completedFuture(false) : caughtUp;
     }
 
-    /** Whether a leader could take this consumer's next pull for its start. The barrier may come later than the read. */
+    /**
+     * Whether a leader could take this consumer's next pull for its start. The barrier may come later than the read. The queue's next
+     * owner and {@code triad explain} rely on the same record.
+     */
     private boolean needsLoggedRead(Pull pull) {
-        if (pull.origin().inspectsReplica()
-                || offsets.get(pull.consumerGroup(), pull.queue()).isPresent()
-                || !notes.records(pull.consumerGroup())) {
-            return false;
-        }
-        return pull.origin().mayOmitStart() || mayBePullConsumer(pull);
+        return !pull.origin().inspectsReplica()
+                && offsets.get(pull.consumerGroup(), pull.queue()).isEmpty()
+                && notes.records(pull.consumerGroup());
     }
 
     /** RocketMQ's pull consumers read before their first heartbeat. */
