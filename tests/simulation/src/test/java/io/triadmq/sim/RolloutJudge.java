@@ -301,6 +301,11 @@ final class RolloutJudge implements StepMenu.Source, Judge {
         if (!members.isEmpty()) {
             cluster.triad("triad group dismiss " + GROUP + " --topic " + Event.REFUNDED.topic);
         }
+        if (!removed.isEmpty()) {
+            // A restarted leader awaits the departed version for a minute, and then grants a grace. The audit allows
+            // only the minute.
+            Run.await(sim, RENEWS_GRACE, () -> missing().findAny().isEmpty());
+        }
     }
 
     @Override
