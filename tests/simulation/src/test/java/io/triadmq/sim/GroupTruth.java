@@ -114,8 +114,14 @@ final class GroupTruth {
     }
 
     private Optional<Objection> ifHandledSince(GroupStory line) {
+        // Without a leader, no node can record that it has served a message again.
+        boolean unrecorded = calls.stream()
+                .filter(call -> isHandledBefore(call, span.began()))
+                .allMatch(call -> leaders.hadNoneAt(call.queue().brokerName(), call.began));
         return unless(
-                !wasHandledLast() || line.mayBeProcessed(), Kind.FALSE_GIVEN_UP, "a listener has handled it since");
+                !wasHandledLast() || line.mayBeProcessed() || unrecorded,
+                Kind.FALSE_GIVEN_UP,
+                "a listener has handled it since");
     }
 
     /** Whether a listener has handled the message before the question, and no call has given it up since. */

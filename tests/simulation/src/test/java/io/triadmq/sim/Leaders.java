@@ -51,6 +51,15 @@ final class Leaders {
         return cluster.groups.stream().anyMatch(group -> changedSince(group.name, time));
     }
 
+    /** Whether the broker group had no leader with a majority at that time. */
+    boolean hadNoneAt(String brokerGroup, long time) {
+        return termsOf(brokerGroup).stream()
+                .filter(term -> term.began() <= time)
+                .reduce((earlier, later) -> later)
+                .map(Term::process)
+                .isEmpty();
+    }
+
     /** Whether a leader may have failed requests since that time, although it stayed the leader. */
     boolean failedRequestsSince(long time) {
         return cluster.requestFaultUntil >= time;
