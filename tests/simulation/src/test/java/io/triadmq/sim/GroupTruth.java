@@ -159,8 +159,13 @@ final class GroupTruth {
                     || leaders.anyChangedSince(message.began)
                     || leaders.hadNetworkFaultSince(message.began);
         }
-        return reader.style == Style.CONCURRENT
-                && calls.stream().anyMatch(call -> call.member.wasPausedAfter(call.began + CONSUME_TIMEOUT.toNanos()));
+        return reader.style == Style.CONCURRENT && calls.stream().anyMatch(GroupTruth::isOverdue);
+    }
+
+    /** A process that has ended no longer knows its pauses. */
+    private static boolean isOverdue(Call call) {
+        long deadline = call.began + CONSUME_TIMEOUT.toNanos();
+        return call.member.wasPausedAfter(deadline) || (call.batchEnded != Oracle.NEVER && call.batchEnded > deadline);
     }
 
     private static Optional<Objection> cause(boolean exists, String text) {
