@@ -61,6 +61,11 @@ final class Disturbances {
                                 change -> change.ended >= since && change.began - SEND_BACK_NANOS <= call.batchEnded);
     }
 
+    /** A partition can delay a pop until its member has given it up. That pop still takes a lease, which no listener sees. */
+    boolean mayHaveLostLeaseSince(long time) {
+        return leaders.hadNetworkFaultSince(time);
+    }
+
     /** An orderly member makes no dead letter while an outage keeps it from renewing its lock. It calls the listener again later. */
     boolean mayHaveDeferredDeadLetter(Call call) {
         return call.reader.style == Style.ORDERLY

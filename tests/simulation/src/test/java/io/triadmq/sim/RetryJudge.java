@@ -97,7 +97,10 @@ final class RetryJudge implements Judge {
         List<Call> calls = letter.callsOf(reader);
         // A lease that runs out uses an attempt too, perhaps before a listener is called.
         boolean mayHaveLapsed = reader.style == Style.SHARED
-                && (reader.memberFaultUntil >= letter.began || calls.isEmpty() || !isUndisturbed(calls));
+                && (reader.memberFaultUntil >= letter.began
+                        || disturbances.mayHaveLostLeaseSince(letter.began)
+                        || calls.isEmpty()
+                        || !isUndisturbed(calls));
         if (!mayHaveLapsed
                 && !reader.skippable.contains(letter.id)
                 && calls.stream().noneMatch(RetryJudge::endsInDeadLetter)
