@@ -130,19 +130,15 @@ public final class LockReleaser {
         departed.forEach((member, since) -> {
             // Read before the next check, so that the release leaves out a renewal that the check has not seen.
             OptionalLong until = locks.heldUntil(member.group(), member.clientId());
-            if (until.isPresent()
-                    && isRenewing(member, until.getAsLong())
-                    && membership.member(member.group(), member.clientId()) == null) {
+            Optional<List<ConsumerMember>> members = membership.members(member.group());
+            boolean back = members.orElse(List.of()).stream()
+                    .anyMatch(one -> one.clientId().equals(member.clientId()));
+            if (!back && until.isPresent() && isRenewing(member, until.getAsLong())) {
                 departed.replace(member, since, now);
-            } else if (now - since >= GRACE.toNanos()) {
-                Optional<List<ConsumerMember>> members = membership.members(member.group());
-                if (members.isPresent()) {
-                    departed.remove(member, since);
-                    boolean back = members.get().stream()
-                            .anyMatch(one -> one.clientId().equals(member.clientId()));
-                    if (!back && until.isPresent()) {
-                        release(member, since, until.getAsLong());
-                    }
+            } else if (now - since >= GRACE.toNanos() && members.isPresent()) {
+                departed.remove(member, since);
+                if (!back && until.isPresent()) {
+                    release(member, since, until.getAsLong());
                 }
             }
         });
