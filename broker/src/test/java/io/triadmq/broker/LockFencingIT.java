@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that queue locks fence the offset commits of former owners, also across a failover. */
 final class LockFencingIT {
@@ -171,6 +173,33 @@ final class LockFencingIT {
             assertTrue(lock(secondConnection, "a") > 0);
             awaitReleaseOfALaterDeparture();
             assertEquals(0, lock(b, "b"), "a trusts its renewal");
+        }
+        Waits.until("the lock's release", () -> lock(b, "b") > 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void ownerThatRenewsThroughAFollowerBeforeItsHeartbeat_keepsItsLock(boolean oldConnectionClosesFirst)
+            throws Exception {
+        String follower = group.address(group.follower());
+        try (WireClient secondConnection = new WireClient()) {
+            try (WireClient firstConnection = new WireClient()) {
+                ok(firstConnection.ask(leader(), heartbeat("a", "G", TOPIC, "*")));
+                assertTrue(lock(firstConnection, "a") > 0);
+                if (!oldConnectionClosesFirst) {
+                    ok(secondConnection.ask(follower, lockRequest(RequestCode.LOCK_BATCH_MQ, "a")));
+                }
+            }
+            if (oldConnectionClosesFirst) {
+                ok(secondConnection.ask(follower, lockRequest(RequestCode.LOCK_BATCH_MQ, "a")));
+            }
+            awaitReleaseOfALaterDeparture();
+
+            assertEquals(0, lock(b, "b"), "a trusts its renewal");
+
+            ok(secondConnection.ask(leader(), heartbeat("a", "G", TOPIC, "*")));
+            ok(secondConnection.ask(follower, heartbeat("a", "G", TOPIC, "*")));
+            ok(secondConnection.ask(follower, lockRequest(RequestCode.LOCK_BATCH_MQ, "a")));
         }
         Waits.until("the lock's release", () -> lock(b, "b") > 0);
     }

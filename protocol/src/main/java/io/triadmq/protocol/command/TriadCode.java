@@ -384,6 +384,9 @@ public final class TriadCode {
          */
         public static final String NUMBER = "lockRequest";
 
+        /** {@code true}: the client's connection has had no heartbeat. The node that has the connection sets it. */
+        public static final String UNREGISTERED = "lockerUnregistered";
+
         private LockField() {}
     }
 

@@ -41,6 +41,8 @@ final class LockHandler implements RequestHandler {
         FailureReport failure = FailureReport.in(request.fields());
         if (request.fields().get(SendField.FORWARDED_FOR) == null) {
             locks.lockers().lockRequested(new RemotingSession(connection), lock.clientId());
+        } else if (lock.clientId().length() <= LockService.MAX_NAME_CHARS) {
+            locks.lockers().lockForwarded(lock.clientId(), request.fields().booleanOr(LockField.UNREGISTERED, false));
         }
         locks.stalls()
                 .report(

@@ -102,7 +102,9 @@ public final class OffsetHandlers {
                     .requires(Rights.ofBody(LockBatchRequest.class, OffsetHandlers::lockRights))
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
-                    .handledBy(OffsetHandlers::guarded, it -> new LockHandler(it.locks)),
+                    .handledBy(
+                            (it, next) -> it.guarded(new UnregisteredLockerStamper(it.clients, next)),
+                            it -> new LockHandler(it.locks)),
             traffic(RequestCode.UNLOCK_BATCH_MQ)
                     .requires(Rights.ofBody(LockBatchRequest.class, OffsetHandlers::lockRights))
                     .retry(IDEMPOTENT)

@@ -42,7 +42,7 @@ public final class LockService {
             String group, String clientId, Collection<MessageQueue> queues, long number, boolean skipsFinished) {}
 
     /** Every lock stores its owner, and up to 8 former ones. */
-    private static final int MAX_NAME_CHARS = 512;
+    public static final int MAX_NAME_CHARS = 512;
 
     private final TopicTable topics;
     private final ConsumerOffsets consumerOffsets;
