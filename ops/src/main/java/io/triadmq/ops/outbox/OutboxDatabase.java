@@ -4,6 +4,7 @@ import io.triadmq.client.internal.sql.SqlDialect;
 import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.jdbc.internal.database.ServerRole;
+import io.triadmq.client.jdbc.internal.outbox.RowSecurity;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -29,20 +30,8 @@ public final class OutboxDatabase {
         }
     }
 
-    /**
-     * Throws if PostgreSQL's row-level security applies to the user. The database would hide rows without an error, so a relay would
-     * report an empty table. A missing table passes this check.
-     */
     public static void requireAllRowsVisible(Connection connection, String prefix) throws SQLException {
-        String table = prefix + "outbox";
-        if (SqlDialect.of(connection) == SqlDialect.POSTGRESQL
-                && Statements.number(connection, "SELECT 1 WHERE row_security_active(to_regclass(?))", table) != null) {
-            throw new SQLException(
-                    "row-level security can hide rows of " + table
-                            + " from this user; run ALTER USER ... BYPASSRLS, or ALTER TABLE " + table
-                            + " DISABLE ROW LEVEL SECURITY",
-                    "42501");
-        }
+        RowSecurity.requireAllRowsVisible(connection, SqlDialect.of(connection), prefix + "outbox");
     }
 
     /** The schema's database id is 0 until a producer has used the tables. */

@@ -250,7 +250,7 @@ abstract class OutboxMistakesContract extends OutboxContract {
         assertEquals(1, status.oldestAge().plusMinutes(1).toHours(), status::toString);
     }
 
-    private static void awaitHealthy(JdbcProducer instance) throws Exception {
+    static void awaitHealthy(JdbcProducer instance) throws Exception {
         await("a healthy status", () -> new OutboxStatus(0, 0, Duration.ZERO, null)
                 .equals(instance.outboxTableStatus()));
     }

@@ -1,6 +1,7 @@
 package io.triadmq.testkit.jdbc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.jdbc.JdbcProducer;
@@ -97,6 +98,33 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
                 });
             }
             assertEquals(List.of("on", "on", "on"), settings);
+        }
+    }
+
+    @Test
+    void rowLevelSecurity_makesTheCountsUnknown_unlessThePoliciesAllowEveryRow() throws Exception {
+        String direct = server.createDatabase("row_security");
+        try (Connection admin = DriverManager.getConnection(direct)) {
+            Sql.execute(admin, "CREATE ROLE application");
+            Sql.execute(admin, "GRANT ALL ON SCHEMA public TO application");
+            try (HikariDataSource restricted = pool(direct + "&options=-c%20role%3Dapplication", 5);
+                    JdbcProducer relay = builder(topic, restricted).build()) {
+                Sql.execute(admin, "ALTER TABLE triad_outbox ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
+                Sql.execute(admin, "CREATE POLICY tenant ON triad_outbox USING (sharding_key = 'visible')");
+                insertOn(admin, "hidden", "a");
+                insertOn(admin, "visible", "b");
+
+                awaitStatus(relay, "row-level security");
+                assertFalse(relay.outboxStatus().isKnown());
+                awaitBodies("b");
+
+                Sql.execute(admin, "CREATE POLICY triad_relay ON triad_outbox TO application USING (true)");
+                awaitBodies("b", "a");
+                awaitHealthy(relay);
+
+                Sql.execute(admin, "CREATE POLICY kept ON triad_outbox AS RESTRICTIVE FOR DELETE USING (false)");
+                awaitStatus(relay, "row-level security");
+            }
         }
     }
 

@@ -113,6 +113,9 @@ public final class OutboxMonitor {
     }
 
     private void measureBacklog(Connection connection) throws SQLException {
+        if (table.schema().hasOutbox()) {
+            RowSecurity.requireAllRowsVisible(connection, table.schema().dialect(), table.name());
+        }
         last = new Measurement(survey.backlog(connection, table.group()), ClientRuntime.monotonicMillis());
         hasTable = true;
     }
