@@ -266,6 +266,10 @@ public final class Cluster {
             }
         }
 
+        public void pause(Duration time) {
+            process.pause(time);
+        }
+
         @Override
         public String toString() {
             return name;

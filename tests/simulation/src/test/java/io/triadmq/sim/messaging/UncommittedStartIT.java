@@ -14,6 +14,7 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.protocol.body.ConsumeFromWhere;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.sim.kernel.SimProcess;
 import java.time.Duration;
@@ -58,6 +59,33 @@ final class UncommittedStartIT extends MessagingFixture {
                     /* orderly= */ true,
                     StartPosition.at(Environment.current().clock().instant()));
             send("last");
+            until("the last message", () -> received.contains("last"));
+            assertEquals(List.of("fetched", "last"), received);
+        });
+    }
+
+    @Test
+    void firstReadAtAFollower_besideAFrozenLeader_isServedUnderTheNextLeader_andRecorded() {
+        simulate(1, () -> {
+            start(3);
+            createAndSend("older", "fetched");
+            String follower = follower();
+            try (RawClient first = new RawClient()) {
+                RawClient.ok(first.ask(follower, RawClient.heartbeat("first", "billing", "Orders", "*")));
+                sim.sleep(Duration.ofSeconds(1));
+                brokers.leader().orElseThrow().pause(Duration.ofMinutes(5));
+
+                until(
+                        "the read",
+                        () -> first.ask(follower, RawClient.pull("billing", "Orders", 0, 1, 0))
+                                        .code()
+                                == ResponseCode.SUCCESS);
+            }
+            sim.sleep(Duration.ofSeconds(5));
+
+            consume(/* orderly= */ true, StartPosition.last());
+            send("last");
+
             until("the last message", () -> received.contains("last"));
             assertEquals(List.of("fetched", "last"), received);
         });
