@@ -10,6 +10,7 @@ import io.triadmq.client.MessageQueue;
 import io.triadmq.client.consume.AllocationStrategy;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.sim.Application.Member;
+import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.Consumers.Style;
 import io.triadmq.sim.kernel.SimProcess;
 import java.time.Duration;
@@ -227,6 +228,36 @@ final class RolloutOutcomesIT extends ClusterFixture {
 
             sim.sleep(Duration.ofSeconds(55));
             assertEquals(Set.of(), handled);
+            Cluster.Result status = cluster.triad("triad status");
+            assertTrue(!status.ok() && status.output().contains("rollout-stalled"), status.output());
+
+            assertHandledWithin(30, RolloutOutcomesIT::isPaid);
+            sim.sleep(Duration.ofSeconds(10));
+            assertFalse(cluster.triad("triad status").output().contains("rollout-stalled"));
+        });
+    }
+
+    @Test
+    void departureInTheLog_outlastsALeaderThatNeverKnewAllMembers() {
+        run(Style.CONCURRENT, List.of(3), () -> {
+            narrow(1, Duration.ZERO);
+            Member removed = wide(WIDE, number -> true);
+            sim.sleep(Duration.ofSeconds(5));
+            removed.close();
+            sim.sleep(Duration.ofSeconds(3));
+            cluster.nodes().forEach(Node::crash);
+            List<Node> majority = cluster.nodes().subList(0, 2);
+            majority.forEach(Node::start);
+            assertTrue(Run.await(
+                    sim,
+                    Duration.ofSeconds(30),
+                    () -> cluster.groups.get(0).leader().isPresent()));
+            sim.sleep(Duration.ofMillis(300));
+            majority.forEach(Node::crash);
+            cluster.nodes().forEach(Node::start);
+            sim.sleep(Duration.ofSeconds(10));
+
+            send("broker-a", ORDERS, REFUNDED, PAID);
 
             assertHandledWithin(30, RolloutOutcomesIT::isPaid);
         });

@@ -56,6 +56,7 @@ public final class RolloutConditions {
             }
             Optional.ofNullable(monitor.stallOf(group))
                     .flatMap(stall -> stalled(group, stall))
+                    .or(() -> heldForAbsentVersion(group))
                     .ifPresent(found::add);
             tracker.of(group).forEach((topic, rollout) -> {
                 if (rollout.passedOver().count() > 0) {
@@ -117,6 +118,19 @@ public final class RolloutConditions {
                 "in consumer group " + group + ", " + stall.problem()
                         + "; only the version with the wider subscription may take it: " + names,
                 advice + "; triad group members " + ShellWords.quote(group) + " lists the versions"));
+    }
+
+    private Optional<NodeCondition> heldForAbsentVersion(String group) {
+        List<String> topics = tracker.topicsHeldForAbsentVersion(group);
+        if (topics.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(ConditionKind.ROLLOUT_STALLED.of(
+                group,
+                "in consumer group " + group + ", messages of " + String.join(", ", topics)
+                        + " wait for a version with a wider subscription, of which the leader knows no member",
+                "if that version should run, check its members; otherwise wait, because a new leader gives it up"
+                        + " after 60 s and subscription.restartGrace"));
     }
 
     /** Without a member that wants the messages, a rollback looks like a tag that was removed on purpose. A crash loop does not. */

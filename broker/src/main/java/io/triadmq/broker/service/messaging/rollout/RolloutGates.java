@@ -157,6 +157,9 @@ public final class RolloutGates implements ReadGate.Source {
             if (holdsQueue) {
                 monitor.narrowerMemberWaits(group);
             }
+            if (holdsQueue || pops) {
+                tracker.readerStopped(group);
+            }
         }
 
         @Override

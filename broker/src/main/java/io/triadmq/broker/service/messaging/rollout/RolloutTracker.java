@@ -109,6 +109,7 @@ public final class RolloutTracker {
         Coverage before;
 
         final LostConnections lostConnections = new LostConnections();
+        final AbsentVersionWait absentVersion = new AbsentVersionWait();
         volatile Returns returns = Returns.NONE;
         long beforeMillis;
         long lastDeletion;
@@ -119,6 +120,21 @@ public final class RolloutTracker {
             this.topics = renewed;
             this.proposed = stored;
             this.lastDeletion = lastDeletion;
+        }
+
+        /** The row keeps a departure until the version is back. Otherwise the next leader would count it among the {@link AwaitedMembers}. */
+        Map<String, TopicRollout> row() {
+            Map<String, TopicRollout> last = proposed;
+            Coverage members = seen;
+            if (last == null || members == null) {
+                return topics;
+            }
+            Map<String, TopicRollout> row = new TreeMap<>(topics);
+            last.forEach((topic, stored) -> row.computeIfPresent(
+                    topic,
+                    (name, rollout) ->
+                            rollout.lacksCoveringMember(name, members) ? rollout.withDepartureIn(stored) : rollout));
+            return row;
         }
     }
 
@@ -185,6 +201,22 @@ public final class RolloutTracker {
     boolean looksLikeCrashLoop(String group, String topic, TopicFilter filter) {
         Tracked tracked = groups.get(group);
         return tracked != null && tracked.returns.looksLikeCrashLoop(topic, filter);
+    }
+
+    /** A reader of the consumer group has reached a reserved message. */
+    void readerStopped(String group) {
+        Tracked tracked = groups.get(group);
+        if (tracked != null) {
+            tracked.absentVersion.readerStopped(log.millis().getAsLong());
+        }
+    }
+
+    /** See {@link AbsentVersionWait}. */
+    List<String> topicsHeldForAbsentVersion(String group) {
+        Tracked tracked = groups.get(group);
+        return tracked == null
+                ? List.of()
+                : tracked.absentVersion.overdueTopics(grace, log.millis().getAsLong());
     }
 
     /** The consumer groups that the leader tracks; empty on a follower. */
@@ -262,6 +294,7 @@ public final class RolloutTracker {
             TopicRollout.View view = new TopicRollout.View(members, before, tracked.returns, complete, now, grace);
             tracked.topics = next(group, tracked.topics, view, position);
             tracked.seen = members;
+            tracked.absentVersion.look(tracked.topics, members);
         }
         if (hasMembers) {
             tracked.before = members;
@@ -331,14 +364,15 @@ public final class RolloutTracker {
     /** A row for a consumer group that does not exist would let any client fill the store. */
     private boolean needsWriting(String group, Tracked tracked, long now) {
         Map<String, TopicRollout> proposed = tracked.proposed;
-        if (tracked.topics.equals(proposed)
+        Map<String, TopicRollout> row = tracked.row();
+        if (row.equals(proposed)
                 || !isReplicated()
                 || (tables.groups().get(group) == null && !tracked.topics.isEmpty())) {
             return false;
         }
         return proposed == null
                 || Math.abs(now - tracked.proposedMillis) >= COUNTS_MILLIS
-                || !withoutCounts(proposed).equals(withoutCounts(tracked.topics));
+                || !withoutCounts(proposed).equals(withoutCounts(row));
     }
 
     private boolean isReplicated() {
@@ -357,9 +391,10 @@ public final class RolloutTracker {
     }
 
     private void write(String group, Tracked tracked, Consumer<Outcome<?>> done) {
-        tracked.proposed = tracked.topics;
+        Map<String, TopicRollout> row = tracked.row();
+        tracked.proposed = row;
         tracked.proposedMillis = log.millis().getAsLong();
-        proposer.propose(RolloutRows.put(group, tracked.topics), outcome -> {
+        proposer.propose(RolloutRows.put(group, row), outcome -> {
             if (!(outcome instanceof Outcome.Done)) {
                 tracked.proposed = null;
             }

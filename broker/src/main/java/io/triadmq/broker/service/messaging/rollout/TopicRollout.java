@@ -162,6 +162,28 @@ record TopicRollout(
         return new TopicRollout(topicId, start, covering, renewed, passedOver);
     }
 
+    boolean lacksCoveringMember(String topic, Coverage members) {
+        return covering != null && !members.hasFilterCovering(topic, covering);
+    }
+
+    /** Undoes {@link #inNewTerm} while the new grace has not begun. */
+    TopicRollout withDepartureIn(TopicRollout stored) {
+        List<Wanted> restored = wanted.stream()
+                .map(each -> each.filter().equals(covering) && each.leftAt() == PRESENT
+                        ? new Wanted(each.filter(), stored.leftAt(each.filter()), each.crashLoop())
+                        : each)
+                .toList();
+        return new TopicRollout(topicId, start, covering, restored, passedOver);
+    }
+
+    private long leftAt(TopicFilter filter) {
+        return wanted.stream()
+                .filter(each -> each.filter().equals(filter))
+                .mapToLong(Wanted::leftAt)
+                .findFirst()
+                .orElse(PRESENT);
+    }
+
     /** The state after a look at the members, without the marks of {@link #withCrashLoops}. */
     TopicRollout after(String topic, View view) {
         List<Wanted> stillWanted = wantedAfter(topic, view);
