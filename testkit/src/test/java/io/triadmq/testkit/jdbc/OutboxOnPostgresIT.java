@@ -129,6 +129,24 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
     }
 
     @Test
+    void run_underARoleThatMayOnlyInsertRows_sends() throws Exception {
+        try (JdbcProducer sender = builder(topic, pool).tablePrefix("roles_").build();
+                Connection owner = DriverManager.getConnection(url)) {
+            Sql.execute(owner, "CREATE ROLE web");
+            Sql.execute(owner, "GRANT SELECT ON roles_metadata TO web");
+            Sql.execute(owner, "GRANT INSERT ON roles_outbox TO web");
+            Sql.execute(owner, "ALTER TABLE roles_outbox ENABLE ROW LEVEL SECURITY");
+            Sql.execute(owner, "CREATE POLICY writers ON roles_outbox FOR INSERT WITH CHECK (true)");
+
+            sender.run(tx -> {
+                Sql.text(tx.connection(), "SELECT set_config('role', 'web', true)");
+                tx.send(message("a"));
+            });
+            awaitBodies("a");
+        }
+    }
+
+    @Test
     void keyThatIsNotUtf8_holdsOnlyItsRow() throws Exception {
         server.execute("CREATE DATABASE ascii ENCODING 'SQL_ASCII' LOCALE 'C' TEMPLATE template0");
         try (HikariDataSource ascii = pool(server.url().replace("/postgres?", "/ascii?"), 5);

@@ -25,13 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Inserts a transaction's messages into the outbox table, without a broker. Thread-safe. */
 final class OutboxWriter {
-    /**
-     * Names the PostgreSQL table that got a row: its database, its OID and its server's start. It is NULL while commits are not
-     * durable. The INSERT runs under the transaction's row locks, where a whole {@link ServerInfo} would cost too much.
-     */
-    private static final String TARGET = "CASE WHEN current_setting('synchronous_commit') <> 'off'"
-            + " THEN concat_ws(' ', current_database(), tableoid, pg_postmaster_start_time()) END";
-
     private final OutboxTable table;
     private final RowFormat format;
     private final UniqueKeys ids;
@@ -42,7 +35,7 @@ final class OutboxWriter {
     private final String insertReturningTarget;
     private final String selectServer;
 
-    /** The last {@link #TARGET} that has proved to be the producer's table. */
+    /** The last {@link #targetOf target} that has proved to be the producer's table. */
     private volatile @Nullable String checkedTarget;
 
     OutboxWriter(
@@ -64,8 +57,21 @@ final class OutboxWriter {
         this.insert = "INSERT INTO " + table.name() + format.insertedValues();
         String columns = serverInfo.columns()
                 + (table.schema().dialect() == SqlDialect.POSTGRESQL ? ", " + PostgresSql.DURABLE_COMMIT : "");
-        this.insertReturningTarget = insert + " RETURNING " + TARGET;
+        this.insertReturningTarget = insert + " RETURNING " + targetOf(table);
         this.selectServer = "SELECT " + columns;
+    }
+
+    /**
+     * Returns an expression that names the PostgreSQL table that got a row: its database, its OID and its server's start. It is NULL
+     * while commits are not durable. The INSERT runs under the transaction's row locks, where a whole {@link ServerInfo} would cost
+     * too much.
+     *
+     * <p>The expression reads no column, not even {@code tableoid}, because the transaction's role may lack the right or the policy
+     * to select the row.
+     */
+    private static String targetOf(OutboxTable table) {
+        return "CASE WHEN current_setting('synchronous_commit') <> 'off' THEN concat_ws(' ', current_database(),"
+                + " CAST(CAST('" + table.name() + "' AS regclass) AS oid), pg_postmaster_start_time()) END";
     }
 
     /**
