@@ -1,5 +1,6 @@
 # The alert for an application in outbox mode, or for `triad outbox relay`. Copy the rule for each producer group, and replace "shop".
 # Add the label team to route the alert to the application's team.
+# If Prometheus scrapes several environments, add a label such as namespace="prod" to both selectors.
 groups:
   - name: triadmq-outbox
     rules:
