@@ -84,13 +84,16 @@ final class TotalBufferTest extends PushConsumerFixture {
         }
     }
 
-    @Test
-    void batchListener_getsFullBatches_whenOtherConsumersHaveUsedUpTheBudget() {
+    /** The budget holds one batch for each queue of the batch listeners. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void batchListener_getsFullBatches_whenOtherConsumersHaveUsedUpTheBudget(int otherBatchQueues) {
         storeLarge(40, 1);
         long budget = 10 * BUDGET;
-        List<ReadAheadBudget.Share> others = Stream.generate(
-                        () -> ReadAheadBudget.ofThisProcess().newShare(budget))
-                .limit(100)
+        List<ReadAheadBudget.Share> others = IntStream.range(0, 100)
+                .mapToObj(i -> i < otherBatchQueues
+                        ? ReadAheadBudget.ofThisProcess().newBatchShare(budget)
+                        : ReadAheadBudget.ofThisProcess().newShare(budget))
                 .toList();
         others.forEach(ReadAheadBudget.Share::open);
         others.get(0).update(budget);

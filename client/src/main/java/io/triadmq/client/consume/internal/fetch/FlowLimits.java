@@ -101,7 +101,7 @@ public final class FlowLimits {
 
     /** The size of a pull that reserves nothing. The budget can take such a response from all queues at once. */
     int longPollBytes(int wanted) {
-        return share == null ? wanted : shrink(wanted, share.guaranteedBytes());
+        return share == null ? wanted : shrink(wanted, share.guaranteedPullBytes());
     }
 
     /** Reserves the response of a pull for a known backlog. Returns its size, or 0 if a long poll may be as large. */

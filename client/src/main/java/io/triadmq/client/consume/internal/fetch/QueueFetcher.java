@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * rewinds.
  *
  * <p>The fetcher keeps the queue's {@link FlowLimits} in step with the {@link ReadAheadBudget}. A long poll reserves no memory, so it
- * asks only for the queue's guaranteed bytes. A larger pull needs a known backlog, reserves its size, and is not held by the broker.
+ * asks only for the queue's guaranteed size. A larger pull needs a known backlog, reserves its size, and is not held by the broker.
  *
  * <p>Thread-safe. The lock guards the state below; the sink gets messages without it, one call at a time, in order.
  */

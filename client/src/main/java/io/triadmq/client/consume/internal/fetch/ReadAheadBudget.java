@@ -96,6 +96,14 @@ public final class ReadAheadBudget {
             return Math.max(1, budgetBytes / GUARANTEED_PART / Math.max(1, forBatches ? openBatchShares : openShares));
         }
 
+        /**
+         * The size of a pull that the buffer may send whatever the others do; at least 1. A concurrent listener's batch comes from one
+         * response, so the pulls of batch listeners divide the whole budget. The buffer borrows the part beyond its guaranteed bytes.
+         */
+        long guaranteedPullBytes() {
+            return forBatches ? Math.max(1, budgetBytes / Math.max(1, openBatchShares)) : guaranteedBytes();
+        }
+
         /** Records the bytes that the buffer holds now, and returns its limit. A buffer at its limit must not fetch. */
         public long update(long heldBytes) {
             synchronized (ReadAheadBudget.this) {

@@ -1,5 +1,6 @@
 package io.triadmq.client.consume.internal.fetch;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.ReceivedMessage;
@@ -46,5 +47,19 @@ final class FlowLimitsTest {
                 .sum();
 
         assertTrue(reserved > BUDGET / 2 && reserved <= BUDGET, reserved + " bytes");
+    }
+
+    @Test
+    void pullsOfAllBatchListeners_addUpToTheBudget() {
+        ReadAheadBudget budget = new ReadAheadBudget();
+        List<FlowLimits> queues = Stream.generate(
+                        () -> new FlowLimits(1_000, 16 << 20, budget.newBatchShare(BUDGET), () -> false))
+                .limit(32)
+                .toList();
+        queues.forEach(FlowLimits::joinBudget);
+
+        assertEquals(
+                BUDGET,
+                queues.stream().mapToInt(queue -> queue.longPollBytes(1 << 20)).sum());
     }
 }
