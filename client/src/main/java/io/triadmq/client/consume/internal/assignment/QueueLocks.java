@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -67,6 +68,9 @@ public class QueueLocks {
 
     /** By broker group. */
     private volatile Map<String, StallReport> stalls = Map.of();
+
+    /** The broker groups that have granted a lock since the disconnect, but have accepted no heartbeat. */
+    private final Set<String> untrustedGrants = ConcurrentHashMap.newKeySet();
 
     /** Numbers the requests, so that brokers can detect a reordered lock and unlock. */
     private final AtomicLong requests = new AtomicLong();
@@ -164,6 +168,7 @@ public class QueueLocks {
         // Send a heartbeat first, because brokers release the locks of an unregistered client.
         return heartbeats
                 .whenTold(group.target())
+                .thenRun(() -> requireNoUntrustedGrant(group))
                 .thenCompose(told -> runtime.calls()
                         .call(
                                 group,
@@ -178,10 +183,24 @@ public class QueueLocks {
     /** The leader also grants locks to a client that it takes for gone, and may release them at any moment. */
     private Command requireRegistered(BrokerGroup group, Command answer) {
         if (answer.code() == ResponseCode.SUCCESS && heartbeats.isCutOff(group)) {
-            throw new RequestFailedException(
-                    ResponseCode.SYSTEM_BUSY, "no node has accepted a heartbeat since the disconnect");
+            untrustedGrants.add(group.name());
+            throw unregistered();
         }
         return answer;
+    }
+
+    /** One untrusted renewal protects a listener call in flight. Further renewals would keep the idle queues from other members. */
+    private void requireNoUntrustedGrant(BrokerGroup group) {
+        if (!heartbeats.isCutOff(group)) {
+            untrustedGrants.remove(group.name());
+        } else if (untrustedGrants.contains(group.name())) {
+            throw unregistered();
+        }
+    }
+
+    private static RequestFailedException unregistered() {
+        return new RequestFailedException(
+                ResponseCode.SYSTEM_BUSY, "no node has accepted a heartbeat since the disconnect");
     }
 
     private static void logFailure(String brokerName, Set<MessageQueue> queues, @Nullable Throwable failure) {
