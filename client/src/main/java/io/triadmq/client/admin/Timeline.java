@@ -37,9 +37,11 @@ final class Timeline {
         return List.copyOf(timeline);
     }
 
+    /** Only a send to the message's own broker group can have withdrawn it. */
     private static MessageState endOf(MessageRef named, List<MessageStory> later) {
         return later.stream()
                 .filter(next -> next.message().topic().equals(named.topic())
+                        && next.message().brokerName().equals(named.brokerName())
                         && Objects.equals(next.message().name(), named.name()))
                 .filter(next -> !WITHOUT_EFFECT.contains(next.state()))
                 .findFirst()

@@ -118,6 +118,26 @@ final class MovedNamesIT {
     }
 
     @Test
+    void explain_doesNotTakeTheCancelThatAMessageSentToItsFormerBrokerGroupForItsReplacement() {
+        Simulation.run(1, sim -> {
+            start(sim, 2, " -g broker-a");
+            triad("triad topic expand Orders -q 2 -g broker-b");
+            for (String name : NAMES) {
+                application.run(() -> producer.send(timeout(name, "new")));
+                application.run(() -> producer.cancel(TOPIC, name));
+
+                List<MessageState> states =
+                        cluster.ask(admin -> admin.stories().ofKey(name, TOPIC, null)).messages().stream()
+                                .map(MessageStory::state)
+                                .filter(state -> state != MessageState.CANCELLATION)
+                                .toList();
+
+                assertEquals(List.of(MessageState.REPLACED, MessageState.CANCELLED), states, name);
+            }
+        });
+    }
+
+    @Test
     void formerBrokerGroup_isNeededOnlyWhileItHoldsMovedNames() {
         Simulation.run(1, sim -> {
             start(sim, 2, " -g broker-a");
