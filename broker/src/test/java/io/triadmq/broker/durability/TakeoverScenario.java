@@ -169,6 +169,7 @@ final class TakeoverScenario {
         SealReport after = log(node).report();
         assertTrue(log(node).isSealed() && after.state().isHeldBy(runId), node.id + " has lost its seal");
         assertTrue(after.intact(), node.id + " no longer counts in a proof");
+        assertEquals(before.identity().lineage(), after.identity().lineage(), "the lineage of the sealed " + node.id);
         assertEquals(
                 List.of(before.term(), before.lastTerm(), before.lastIndex()),
                 List.of(after.term(), after.lastTerm(), after.lastIndex()),

@@ -378,6 +378,10 @@ final class Replica<R> {
         server.close();
         inFlight.endAllUnknown("the node was sealed for a site takeover");
         log.force();
+        // A sealed node applies no entry, so after a power cut only this file has the founding time.
+        if (!identity.save(true)) {
+            throw new IOException("the identity file cannot be written");
+        }
         store.unmarkBoot();
     }
 
