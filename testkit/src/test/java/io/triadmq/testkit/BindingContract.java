@@ -177,9 +177,13 @@ abstract class BindingContract extends BindingFixture {
             assertEquals(1, number(bindings));
 
             Sql.update(connection, "DROP TABLE triad_metadata");
-            await("a transaction to create the table", () -> trySend(test, "3"));
+            await("a transaction to commit", () -> trySend(test, "3"));
             awaitBodies(laptop, "1", "2", "3");
             assertEquals(1, number(bindings));
+
+            Sql.update(connection, "DROP TABLE triad_outcomes");
+            await("a transaction to commit", () -> trySend(test, "4"));
+            awaitBodies(laptop, "1", "2", "3", "4");
         }
     }
 

@@ -40,7 +40,7 @@ public final class Outbox {
                 new Relay(table, format, transactions, destinations, permit, RowQueue.Kind.READY),
                 new Relay(table, format, transactions, destinations, permit, RowQueue.Kind.HELD),
                 destinations,
-                permit,
+                transactions,
                 monitor,
                 pollInterval);
         this.local = new LocalRelay(

@@ -1,6 +1,7 @@
 package io.triadmq.client.jdbc.internal.outbox;
 
 import io.triadmq.client.jdbc.internal.binding.RelayPermit;
+import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.DaemonThreads;
 import java.sql.Connection;
@@ -44,6 +45,7 @@ final class RelayThreads {
     private final Relay held;
     private final Destinations destinations;
     private final Standby standby;
+    private final RelayTransactions transactions;
     private final RelayPermit permit;
     private final OutboxMonitor monitor;
     private final long shortestPollMillis;
@@ -70,11 +72,12 @@ final class RelayThreads {
             Relay ready,
             Relay held,
             Destinations destinations,
-            RelayPermit permit,
+            RelayTransactions transactions,
             OutboxMonitor monitor,
             Duration pollInterval) {
         this.table = monitor.table();
-        this.permit = permit;
+        this.transactions = transactions;
+        this.permit = transactions.permit();
         this.shortestPollMillis = pollInterval.toMillis();
         this.pollMillis = shortestPollMillis;
         this.database = database;
@@ -104,12 +107,33 @@ final class RelayThreads {
                 } catch (SQLException | RuntimeException | Error e) {
                     monitor.reportRelay(describe(e));
                     pause(RETRY_MILLIS);
+                    if (e instanceof SQLException failure && Schema.isMissingTable(failure)) {
+                        recreateTablesIfRowsWait(connection);
+                    }
                 }
             }
             drain(connection);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * A transaction can commit a row while another of the producer's tables is missing, and no further transaction may come to
+     * create that table. Without rows the relay creates nothing, because a tool that has cleaned the schema needs it empty.
+     */
+    private void recreateTablesIfRowsWait(RelayConnection connection) {
+        try {
+            if (connection.call(this::hasRows)) {
+                transactions.recreateMissingTables();
+            }
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("cannot look for rows in {}", table.name(), e);
+        }
+    }
+
+    private boolean hasRows(Connection connection) throws SQLException {
+        return poll(connection) || table.firstId(connection, RowQueue.Kind.HELD) != null;
     }
 
     private void step(RelayConnection connection) throws SQLException, InterruptedException {

@@ -67,6 +67,12 @@ public final class RelayTransactions {
         return unresolvedBytes.get() < MAX_UNRESOLVED_BYTES;
     }
 
+    /** Creates the missing tables if the producer may, and waits for that. */
+    void recreateMissingTables() {
+        outcomes.heartbeats().expectMissingTables();
+        reader.recreateMissingTables();
+    }
+
     Open begin(Connection connection) {
         return new Open(connection);
     }
