@@ -41,12 +41,19 @@ final class OwnReceiver implements MessageReceiver {
         this.consumer = switch (spec.style()) {
             case CONCURRENT -> builder.startConcurrent(this::consume);
             case BROADCAST -> builder.broadcasting(scratch.resolve(spec.name())).startConcurrent(this::consume);
-            case ORDERLY ->
-                builder.startOrderly(inOrder(message ->
-                        message.queue().brokerName() + ":" + message.queue().queueId()));
-            case KEYS_IN_PARALLEL ->
-                builder.keysInParallel().startOrderly(inOrder(message -> String.valueOf(message.shardingKey())));
+            case ORDERLY -> builder.startOrderly(inOrder(OwnReceiver::queueOf));
+            case KEYS_IN_PARALLEL -> builder.keysInParallel().startOrderly(inOrder(OwnReceiver::keyOf));
         };
+    }
+
+    private static String queueOf(ReceivedMessage message) {
+        return message.queue().brokerName() + ":" + message.queue().queueId();
+    }
+
+    /** Messages without a key, such as the workload's probes, are ordered only within their queue. */
+    private static String keyOf(ReceivedMessage message) {
+        String key = message.shardingKey();
+        return key != null ? key : queueOf(message);
     }
 
     private ConcurrentListener.Result consume(List<ReceivedMessage> messages) {
