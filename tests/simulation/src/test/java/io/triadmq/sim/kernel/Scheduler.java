@@ -1,6 +1,7 @@
 package io.triadmq.sim.kernel;
 
 import io.triadmq.protocol.env.Environment;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.PriorityQueue;
 import java.util.concurrent.CountDownLatch;
@@ -248,11 +249,34 @@ final class Scheduler {
     void drain() throws InterruptedException {
         idleCarrier().giveBaton();
         for (long seen = -1; !drained.await(HANG_SECONDS, TimeUnit.SECONDS); seen = steps) {
-            if (seen == steps) {
+            if (seen == steps && !awaitSlowStep(seen)) {
                 AssertionError hang = new AssertionError("a task blocks or spins here, outside the Environment");
                 hang.setStackTrace(running.getStackTrace());
                 throw hang;
             }
         }
+    }
+
+    /**
+     * Waits for a step that only lacks CPU time, as on a busy machine. Returns false if its thread blocks, or uses {@link
+     * #HANG_SECONDS} of CPU time.
+     */
+    private boolean awaitSlowStep(long step) throws InterruptedException {
+        Thread thread = running;
+        long first = cpuNanosOf(thread);
+        long last = first;
+        while (!drained.await(HANG_SECONDS, TimeUnit.SECONDS) && steps == step) {
+            long used = cpuNanosOf(thread);
+            boolean blocks = used == last || thread.getState() != Thread.State.RUNNABLE;
+            if (blocks || used - first >= TimeUnit.SECONDS.toNanos(HANG_SECONDS)) {
+                return false;
+            }
+            last = used;
+        }
+        return true;
+    }
+
+    private static long cpuNanosOf(Thread thread) {
+        return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
     }
 }
