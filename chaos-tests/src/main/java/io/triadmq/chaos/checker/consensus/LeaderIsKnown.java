@@ -11,6 +11,7 @@ import io.triadmq.chaos.history.Keyword;
 import io.triadmq.chaos.history.OpType;
 import io.triadmq.chaos.history.Operation;
 import io.triadmq.chaos.nemesis.base.FaultKind;
+import io.triadmq.chaos.nemesis.disk.PowerWithLaggingFollower;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -98,8 +99,12 @@ public final class LeaderIsKnown implements Checker {
     private void follow(Operation operation) {
         if (FaultWindows.BEGIN.equals(operation.text(FaultWindows.PHASE))) {
             String target = String.valueOf(operation.value());
-            connected &=
-                    !OF_LINKS.contains(operation.f()) && nameServers.stream().noneMatch(target::contains);
+            // This fault also pauses the leader, although its target is a follower.
+            boolean pausesLeader =
+                    String.valueOf(operation.text(FaultWindows.FAULT)).startsWith(PowerWithLaggingFollower.PREFIX);
+            connected &= !pausesLeader
+                    && !OF_LINKS.contains(operation.f())
+                    && nameServers.stream().noneMatch(target::contains);
         } else if (operation.f().equals(Recovers.RECOVERED) && !connected) {
             connected = true;
             connectedSince = operation.time();

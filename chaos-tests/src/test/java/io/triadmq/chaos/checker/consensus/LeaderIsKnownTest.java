@@ -92,6 +92,22 @@ final class LeaderIsKnownTest {
     }
 
     @Test
+    void leaderThatAPowerFaultPauses_needNotBeNamed_untilTheRecovery() {
+        serves(0, "n0", 3);
+        Map<String, Object> extras =
+                Map.of(FaultWindows.PHASE, FaultWindows.BEGIN, FaultWindows.FAULT, "power-with-isolated-follower");
+        checker.see(new Operation(0, nanos(1), Operation.NEMESIS, OpType.INFO, "power-cut", "n1", null, extras));
+        told(9, "n1");
+        serves(13, "n0", 3);
+        assertEquals(Status.NOT_JUDGED, checker.result().status());
+
+        fault(14, Recovers.RECOVERED, "", "");
+        told(18, "n1");
+        serves(22, "n0", 3);
+        assertEquals(Status.BROKEN, checker.result().status());
+    }
+
+    @Test
     void successorOfAPausedLeader_mustBeNamed() {
         serves(0, "n0", 3);
         fault(5, "pause", "n0", FaultWindows.BEGIN);
