@@ -215,8 +215,8 @@ public final class OutcomeReader implements AutoCloseable {
 
     /**
      * Creates the tables again if they may have been dropped, and waits for that. The producer calls this method before
-     * each transaction. The reader never creates the tables by itself, because Flyway needs an empty schema between its
-     * clean and its migration.
+     * each transaction, and the relay when rows wait. The reader never creates the tables by itself, because Flyway
+     * needs an empty schema between its clean and its migration.
      */
     public void recreateMissingTables() {
         if (createsTables && !closed && table.heartbeats().tablesMayBeMissing()) {
