@@ -15,6 +15,7 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.protocol.body.LockBatchRequest;
+import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -147,6 +148,22 @@ final class ReadingWithoutMajorityIT {
     @Test
     void newConsumerGroup_readsEverythingThatTheSurvivorHas() throws Exception {
         assertEquals(Set.of(0L, 1L, 2L, 3L, 4L), consume("new", 5));
+    }
+
+    @Test
+    void newBroadcastingConsumerOfRocketMq_readsBeyondItsFirstPull() throws Exception {
+        try (WireClient consumer = new WireClient();
+                WireClient withOldFile = new WireClient()) {
+            ok(consumer.ask(survivor, WireClient.heartbeat("new", "all", TOPIC, "*", MessageModel.BROADCASTING)));
+            for (int offset = 0; offset < 5; offset++) {
+                Command pull = WireClient.pull("all", TOPIC, 0, offset, 0).with("maxMsgNums", 1);
+                assertEquals(List.of("m" + offset), WireClient.bodies(ok(consumer.ask(survivor, pull))));
+            }
+
+            ok(withOldFile.ask(survivor, WireClient.heartbeat("old", "all", TOPIC, "*", MessageModel.BROADCASTING)));
+            Command fromUnknownOffset = withOldFile.ask(survivor, WireClient.pull("all", TOPIC, 0, 3, 0));
+            assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, fromUnknownOffset.code());
+        }
     }
 
     @Test

@@ -129,10 +129,14 @@ final class WireClient implements AutoCloseable {
     }
 
     static Command heartbeat(String clientId, String group, String topic, String tags) {
+        return heartbeat(clientId, group, topic, tags, MessageModel.CLUSTERING);
+    }
+
+    static Command heartbeat(String clientId, String group, String topic, String tags, MessageModel model) {
         ConsumerData consumer = new ConsumerData(
                 group,
                 ConsumeType.CONSUME_PASSIVELY,
-                MessageModel.CLUSTERING,
+                model,
                 ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET,
                 Set.of(SubscriptionData.ofTags(topic, TagExpression.parse(tags), 1)),
                 false);

@@ -210,6 +210,10 @@ final class BroadcastGuard {
             // then checked in the same way.
             proposer.propose(new GroupCommand.Together(records), outcome -> answer.run());
         } else if (!stale && view.leaderAddress() == null) {
+            // Only this connection can show that the next pull follows a safe start. Forwarded pulls share theirs.
+            if (safeStart && !request.forwarded()) {
+                connectionReads.admitBroadcaster(session, request.group(), queue, UNRECORDED);
+            }
             serve.run();
         } else {
             done.accept(new Outcome.NotLeader<>(view.leaderAddress()));
