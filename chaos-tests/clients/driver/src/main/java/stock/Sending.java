@@ -120,9 +120,7 @@ final class Sending {
                 break;
             case "selector":
                 for (int i = 0; i < count; i++) {
-                    report(
-                            message(i),
-                            producer.send(message(i), new SelectMessageQueueByHash(), i));
+                    report(message(i), producer.send(message(i), new SelectMessageQueueByHash(), i));
                 }
                 break;
             case "priority":
@@ -154,10 +152,20 @@ final class Sending {
         }
     }
 
+    /**
+     * The first send opens the connection alone. If two threads of client 4.3.2 connect at once, the later one can close the other's
+     * connection, and so fail its send.
+     */
     private void sendAsync() throws Exception {
-        CountDownLatch open = new CountDownLatch(count);
+        int alone = Math.min(1, count);
+        sendAsync(0, alone);
+        sendAsync(alone, count);
+    }
+
+    private void sendAsync(int from, int to) throws Exception {
+        CountDownLatch open = new CountDownLatch(to - from);
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        for (int i = 0; i < count; i++) {
+        for (int i = from; i < to; i++) {
             Message message = message(i);
             producer.send(message, new SendCallback() {
                 @Override
