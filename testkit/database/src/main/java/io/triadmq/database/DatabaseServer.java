@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -289,6 +290,17 @@ public final class DatabaseServer implements AutoCloseable {
             IllegalStateException failure = sandbox.failure(List.of(statements) + " failed: " + e.getMessage());
             failure.addSuppressed(e);
             throw failure;
+        }
+    }
+
+    /** Repeats the query until its first value is the expected one. The error of a timeout quotes the server's log. */
+    public void awaitResult(String query, String expected) {
+        long deadline = System.nanoTime() + Sandbox.TIMEOUT.toNanos();
+        while (!execute(query).equals(expected)) {
+            if (System.nanoTime() - deadline > 0) {
+                throw sandbox.failure("timed out waiting for " + query + " to return " + expected);
+            }
+            LockSupport.parkNanos(50_000_000);
         }
     }
 

@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +65,7 @@ public final class ReplicatedDatabase implements AutoCloseable {
         servers.add(copy);
         replica = copy;
         if (kind == Kind.POSTGRESQL) {
-            await(() -> copy.execute("SELECT status FROM pg_stat_wal_receiver").equals("streaming"), "streaming");
+            copy.awaitResult("SELECT status FROM pg_stat_wal_receiver", "streaming");
         } else {
             copy.execute("SET GLOBAL read_only = 1");
             follow(copy, port, primary);
@@ -103,7 +101,7 @@ public final class ReplicatedDatabase implements AutoCloseable {
         }
         String online =
                 "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE member_state = 'ONLINE'";
-        await(() -> replica().execute(online).equals("2"), "two members online");
+        replica().awaitResult(online, "2");
     }
 
     /** Makes the group's other member the primary. The old primary stays in the group, and the address closes its connections. */
@@ -167,7 +165,7 @@ public final class ReplicatedDatabase implements AutoCloseable {
                     case MYSQL ->
                         "SELECT GTID_SUBSET('%s', @@gtid_executed)".formatted(source.execute("SELECT @@gtid_executed"));
                 };
-        await(() -> follower.execute(query).equals("1"), query);
+        follower.awaitResult(query, "1");
     }
 
     /**
@@ -214,16 +212,6 @@ public final class ReplicatedDatabase implements AutoCloseable {
     /** Sends new connections to this server. Existing connections stay. */
     public void routeTo(DatabaseServer server) {
         address.forwardTo(server.port());
-    }
-
-    private void await(BooleanSupplier condition, String what) {
-        long deadline = System.nanoTime() + Sandbox.TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException(kind + ": timed out waiting for replication: " + what);
-            }
-            LockSupport.parkNanos(50_000_000);
-        }
     }
 
     @Override

@@ -200,6 +200,11 @@ class SuccessionIT {
         database.replicateBothWays();
         HikariDataSource pool = pool(database.url());
         JdbcProducer sender = producer(pool);
+        if (outbox()) {
+            // The relay writes its binding in the background, and must not move to a server that lacks its writes.
+            String bindings = "SELECT COUNT(*) FROM triad_metadata WHERE name = 'cluster:" + topic + "'";
+            database.primary().awaitResult(bindings, "1");
+        }
         database.awaitReplica();
         database.lag(Duration.ofSeconds(1));
         database.routeTo(database.replica());
