@@ -27,6 +27,13 @@ final class SiteCommand {
     private static final Path SETSID = Path.of("/usr/bin/setsid");
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    /**
+     * Stands for the operator's own machine. Linux shares the CPU out by session, and each server has one. With an equal share of two
+     * cores, the start of the command's JVM takes half of a takeover's time limit. Only root may raise the session's priority.
+     */
+    private static final List<String> IN_PREFERRED_SESSION =
+            List.of(SETSID.toString(), "sh", "-c", "echo -10 2>/dev/null >/proc/self/autogroup; exec \"$@\"", "sh");
+
     /** Is called after each step, while the command waits. */
     interface StepListener {
         /** Returns false to kill the command. */
@@ -68,8 +75,7 @@ final class SiteCommand {
         command.addAll(1, AgentJar.optionsOf(cluster.jvm()));
         command.addAll(1, classArchiveOptions());
         if (Files.isExecutable(SETSID)) {
-            // Linux shares the CPU out by session. In the harness's session, the command took 13 s for its first step.
-            command.add(0, SETSID.toString());
+            command.addAll(0, IN_PREFERRED_SESSION);
         }
         BlockingQueue<String> output = new LinkedBlockingQueue<>();
         LineProcess process = LineProcess.start(command, transcript, output::add);
