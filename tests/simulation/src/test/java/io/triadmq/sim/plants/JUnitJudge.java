@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,9 +72,16 @@ final class JUnitJudge implements BugJudge {
                 .orElse(0);
     }
 
+    /** This judge's tests, beginning with those that the bug names. */
+    List<String> testsFor(PlantedBug bug) {
+        return tests.stream()
+                .sorted(Comparator.comparing(test -> !bug.tests().contains(test)))
+                .toList();
+    }
+
     @Override
     public Optional<Find> search(PlantedBug bug, Path classes) throws IOException, InterruptedException {
-        JvmRun run = run(List.of(classes), bug.options(), tests);
+        JvmRun run = run(List.of(classes), bug.options(), testsFor(bug));
         Matcher failure = FAILURE.matcher(run.output());
         if (!failure.find()) {
             if (!run.output().contains(JUnitMain.PASSED)) {

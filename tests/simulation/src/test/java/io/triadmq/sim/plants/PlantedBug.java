@@ -21,8 +21,16 @@ import javax.tools.ToolProvider;
  *
  * @param options the system properties under which the bug is sought; each is a line that starts with {@code with -D}
  * @param judges each is a line {@code judge NAME}; with none, all judges try
+ * @param seeds each is a line {@code seed N}, and names a seed of the simulation that has found the bug before
+ * @param tests each is a line {@code test NAME}, and names the test of a {@link JUnitJudge} that runs first
  */
-record PlantedBug(String name, List<Edit> edits, List<String> options, List<String> judges) {
+record PlantedBug(
+        String name,
+        List<Edit> edits,
+        List<String> options,
+        List<String> judges,
+        List<Long> seeds,
+        List<String> tests) {
     static final Path CATALOGUE = Path.of(".ci", "planted-bugs");
 
     private static final String SUFFIX = ".bug";
@@ -63,7 +71,15 @@ record PlantedBug(String name, List<Edit> edits, List<String> options, List<Stri
             throw new IllegalArgumentException(
                     name + ": expected a line \"@ PATH\", and after it the old text behind \"-\"");
         }
-        return new PlantedBug(name, edits, Directives.options(text), Directives.values("judge", text));
+        List<Long> seeds =
+                Directives.values("seed", text).stream().map(Long::valueOf).toList();
+        return new PlantedBug(
+                name,
+                edits,
+                Directives.options(text),
+                Directives.values("judge", text),
+                seeds,
+                Directives.values("test", text));
     }
 
     boolean editsBelow(Path path) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.sim.plants.SimulationJudge.SeedRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,48 @@ final class PlantedBugTest {
             for (Map.Entry<Path, String> source : bug.sources(ROOT).entrySet()) {
                 assertNotEquals(Files.readString(ROOT.resolve(source.getKey())), source.getValue(), bug.name());
             }
+        }
+    }
+
+    /** Otherwise {@code .ci/plants --of JUDGE} would leave a bug out, or run it for two judges. */
+    @Test
+    void everyBugOfTheCatalogue_namesExactlyOneJudge() throws IOException {
+        for (PlantedBug bug : PlantedBug.readAll(ROOT.resolve(PlantedBug.CATALOGUE))) {
+            assertEquals(1, bug.judges().size(), bug.name() + " needs exactly one line \"judge NAME\"");
+        }
+    }
+
+    @Test
+    void bugsOfAJudge_areThoseThatNameIt_andAnUnknownJudgeIsRefused() {
+        BugJudge other = new JUnitJudge(ROOT, "other", "module broker\ntest A");
+        Plants plants = new Plants(ROOT, List.of(new SimulationJudge(), other), System.out);
+        PlantedBug named = PlantedBug.parse("named", "judge other\n@ A.java\n- c();");
+        List<PlantedBug> bugs = List.of(named, PlantedBug.parse("unnamed", "@ A.java\n- c();"));
+        assertEquals(List.of(named), plants.bugsOf("other", bugs));
+        assertEquals(List.of(), plants.bugsOf("simulation", bugs));
+        assertThrows(IllegalArgumentException.class, () -> plants.bugsOf("misspelt", bugs));
+    }
+
+    @Test
+    void namedSeed_comesFirst_andTheSearchFollows() {
+        assertEquals(
+                List.of(new SeedRange(700, 701), new SeedRange(1, 201)),
+                new SimulationJudge().rangesFor(PlantedBug.parse("bug", "seed 700\n@ A.java\n- c();")));
+    }
+
+    @Test
+    void namedTest_comesFirst_andTheOthersKeepTheirOrder() {
+        JUnitJudge judge = new JUnitJudge(ROOT, "judge", "module broker\ntest C\ntest A\ntest B#b");
+        assertEquals(List.of("B#b", "C", "A"), judge.testsFor(PlantedBug.parse("bug", "test B#b\n@ A.java\n- c();")));
+    }
+
+    @Test
+    void everyTestThatABugNames_belongsToItsJudge() throws IOException {
+        Plants plants = Plants.withAllJudges(ROOT);
+        for (PlantedBug bug : PlantedBug.readAll(ROOT.resolve(PlantedBug.CATALOGUE))) {
+            List<String> tests =
+                    plants.judgesOf(bug).get(0) instanceof JUnitJudge judge ? judge.testsFor(bug) : List.of();
+            assertTrue(tests.containsAll(bug.tests()), bug.name() + " names a test that its judge does not run");
         }
     }
 

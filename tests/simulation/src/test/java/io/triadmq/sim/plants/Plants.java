@@ -39,6 +39,10 @@ public final class Plants {
                 bugs.addAll(PlantedBug.readAll(Path.of(path)));
             }
             plants = withAllJudges(Path.of(""));
+            String judge = System.getProperty("plants.of");
+            if (judge != null) {
+                bugs = plants.bugsOf(judge, bugs);
+            }
         } catch (IOException | IllegalArgumentException e) {
             System.err.println("cannot read the bugs and judges: " + e);
             System.exit(2);
@@ -50,6 +54,12 @@ public final class Plants {
         }
         System.out.printf("%d of %d planted bugs found%n", found, bugs.size());
         System.exit(found == bugs.size() ? 0 : 1);
+    }
+
+    /** Returns the bugs whose {@code judge} line names a judge. Refuses an unknown name, which would otherwise pass with no bug run. */
+    List<PlantedBug> bugsOf(String judgeName, List<PlantedBug> bugs) {
+        String name = judge(judgeName).name();
+        return bugs.stream().filter(bug -> bug.judges().contains(name)).toList();
     }
 
     List<BugJudge> judgesOf(PlantedBug bug) {

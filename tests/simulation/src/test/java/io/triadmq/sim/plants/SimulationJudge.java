@@ -20,7 +20,22 @@ final class SimulationJudge implements BugJudge {
     private final long first = Long.getLong("plants.first", 1);
     private final int seeds = Integer.getInteger("plants.seeds", 200);
 
-    private record Control(List<String> options, long seed) {}
+    /** A user who chooses the first seed measures the search, which a named seed would cut short. */
+    private final boolean triesNamedSeeds = System.getProperty("plants.first") == null;
+
+    /** @param end exclusive */
+    record SeedRange(long first, long end) {}
+
+    private record Control(List<String> options, long seed) {
+        /** The families select seeds and change no history, so bugs with different families share a control run. */
+        static Control of(PlantedBug bug, long seed) {
+            return new Control(
+                    bug.options().stream()
+                            .filter(option -> !option.startsWith("-Dsim.families="))
+                            .toList(),
+                    seed);
+        }
+    }
 
     /** Whether a seed passes without a planted bug. */
     private final Map<Control, Boolean> controls = new HashMap<>();
@@ -38,24 +53,40 @@ final class SimulationJudge implements BugJudge {
 
     @Override
     public Optional<Find> search(PlantedBug bug, Path classes) throws IOException, InterruptedException {
-        long end = first + seeds;
         Duration time = Duration.ZERO;
-        for (long from = first; from < end; ) {
-            JvmRun run = simulate(List.of(classes), bug.options(), from, end - from);
-            time = time.plus(run.time());
-            List<MatchResult> failures = failures(run);
-            if (failures.isEmpty()) {
-                break;
+        for (SeedRange range : rangesFor(bug)) {
+            for (long from = range.first(); from < range.end(); ) {
+                JvmRun run = simulate(List.of(classes), bug.options(), from, range.end() - from);
+                time = time.plus(run.time());
+                List<MatchResult> failures = failures(run);
+                if (failures.isEmpty()) {
+                    break;
+                }
+                long seed = Long.parseLong(failures.get(0).group(1));
+                if (passes(Control.of(bug, seed))) {
+                    String kinds = failures.stream().map(it -> it.group(2)).collect(Collectors.joining(", "));
+                    String note = namedSeeds(bug).isEmpty() || bug.seeds().contains(seed)
+                            ? ""
+                            : "; update the line \"seed\" in its file";
+                    return Optional.of(new Find(kinds + " in seed " + seed + note, time, run.output()));
+                }
+                System.out.println("seed " + seed + " also fails without a planted bug, and does not count");
+                from = seed + 1;
             }
-            long seed = Long.parseLong(failures.get(0).group(1));
-            if (passes(new Control(bug.options(), seed))) {
-                String kinds = failures.stream().map(it -> it.group(2)).collect(Collectors.joining(", "));
-                return Optional.of(new Find(kinds + " after " + (seed - first + 1) + " seeds", time, run.output()));
-            }
-            System.out.println("seed " + seed + " also fails without a planted bug, and does not count");
-            from = seed + 1;
         }
         return Optional.empty();
+    }
+
+    /** The seeds to try, in their order. A change of the steps gives a named seed another history, so the search still follows. */
+    List<SeedRange> rangesFor(PlantedBug bug) {
+        List<SeedRange> ranges = new ArrayList<>();
+        namedSeeds(bug).forEach(seed -> ranges.add(new SeedRange(seed, seed + 1)));
+        ranges.add(new SeedRange(first, first + seeds));
+        return ranges;
+    }
+
+    private List<Long> namedSeeds(PlantedBug bug) {
+        return triesNamedSeeds ? bug.seeds() : List.of();
     }
 
     private boolean passes(Control control) throws IOException, InterruptedException {
