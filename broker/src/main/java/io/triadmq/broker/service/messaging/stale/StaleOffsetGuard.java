@@ -139,7 +139,7 @@ public final class StaleOffsetGuard {
         long lastLoss = losses.last();
         long lastReset = offsets.lastReset(request.group(), queue);
         OptionalLong pendingReset = offsets.resetTo(request.group(), queue);
-        Consumer<Outcome<PullResult>> answer = unlessLostSince(lastLoss, request, queue, done);
+        Consumer<Outcome<PullResult>> answer = unlessMovedSince(lastLoss, lastReset, request, queue, done);
         if (NumberedOffsetGuard.missedLoss(request, lastLoss, lastReset)) {
             done.accept(ifLeading(numberedGuard.moveAfterLoss(session, request, queue, lastLoss)));
         } else if (NumberedOffsetGuard.missedReset(request, lastReset, pendingReset)) {
@@ -192,11 +192,16 @@ public final class StaleOffsetGuard {
                 : done;
     }
 
-    /** Drops the result of a long poll that has outlasted a loss, because its offset was not checked against that loss. */
-    private Consumer<Outcome<PullResult>> unlessLostSince(
-            long loss, PullRequest request, QueueId queue, Consumer<Outcome<PullResult>> done) {
-        return outcome -> done.accept(
-                losses.last() == loss ? outcome : withoutMoving(PullResult.Status.NO_NEW_MESSAGE, request, queue, 0));
+    /**
+     * Drops the result of a long poll that has outlasted a loss or a reset, because its offset was not checked against that event.
+     * The consumer's next pull gets the new offset, from which it would read the same messages again.
+     */
+    private Consumer<Outcome<PullResult>> unlessMovedSince(
+            long loss, long reset, PullRequest request, QueueId queue, Consumer<Outcome<PullResult>> done) {
+        return outcome -> {
+            boolean current = losses.last() == loss && offsets.lastReset(request.group(), queue) == reset;
+            done.accept(current ? outcome : withoutMoving(PullResult.Status.NO_NEW_MESSAGE, request, queue, 0));
+        };
     }
 
     private Outcome<PullResult> withoutMoving(

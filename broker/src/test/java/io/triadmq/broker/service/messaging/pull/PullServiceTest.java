@@ -380,6 +380,20 @@ final class PullServiceTest {
     }
 
     @Test
+    void longPollFromBeforeAReset_getsNoLaterMessage() throws Exception {
+        CompletableFuture<Outcome<PullResult>> waiting = longPoll(5, "*");
+        Outcome<Map<Integer, Long>> reset =
+                call(done -> resets.reset(new OffsetResetService.Reset("G", "T", -1, 1, -1, true), done));
+        valueOf(reset);
+
+        replica.send(new SendRequest(queue, List.of(message), null));
+
+        PullResult result = valueOf(waiting.get(30, TimeUnit.SECONDS));
+        assertEquals(PullResult.Status.NO_NEW_MESSAGE, result.status());
+        assertEquals(5, result.nextOffset());
+    }
+
+    @Test
     void stockBroadcastingConsumer_isMovedToTheStartOfARecreatedTopic() throws Exception {
         replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         registerBroadcaster("c1");
