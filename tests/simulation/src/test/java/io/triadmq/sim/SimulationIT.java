@@ -9,8 +9,6 @@ import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs fixed seeds. The output has a shrunk history for each seed that fails, and {@code .ci/sim SEED} replays it. */
 final class SimulationIT {
@@ -49,28 +47,6 @@ final class SimulationIT {
                 start a transactional producer of Events
                 triad topic delete Orders
                 """);
-    }
-
-    /**
-     * Explain meets the retry of an expired transaction, a second search, and a broadcasting consumer group after a failover. A change of
-     * the steps that seeds draw gives these seeds other histories.
-     */
-    @ParameterizedTest
-    @Tag("system")
-    @ValueSource(longs = {9_200_059, 9_200_361, 9_200_911, 9_401_290})
-    void explain_isRightInRareHistories(long seed) {
-        Run run = Run.random(seed);
-        assertEquals(
-                List.of(), run.findings().keySet().stream().map(run::describe).toList());
-    }
-
-    /** In this seed, a member reconnects and renews its lock while the leader refuses its heartbeats. */
-    @Test
-    @Tag("system")
-    void memberThatTheLeaderTakesForGone_trustsNoLock() {
-        Run run = Run.random(9_400_298);
-        assertEquals(
-                List.of(), run.findings().keySet().stream().map(run::describe).toList());
     }
 
     private static void assertBreaksNoPromise(String history) {

@@ -1,9 +1,11 @@
 package io.triadmq.sim.kernel;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,10 @@ public final class RequestFailures {
 
     private final Random random;
     private final Map<Integer, Double> ratesByCode = new HashMap<>();
+    private final Set<Refused> refused = new HashSet<>();
     private Predicate<String> senders = host -> false;
+
+    private record Refused(String host, int code) {}
 
     RequestFailures(Random random) {
         this.random = random;
@@ -40,7 +45,13 @@ public final class RequestFailures {
         ratesByCode.clear();
     }
 
+    /** Refuses every request of this code from the host, until {@link #stop}. All other requests run as usual. */
+    public void refuse(String host, int code) {
+        refused.add(new Refused(host, code));
+    }
+
     public void stop() {
+        refused.clear();
         senders = host -> false;
     }
 
@@ -51,6 +62,9 @@ public final class RequestFailures {
     /** Returns null if the request runs as usual. */
     @Nullable
     Kind draw(String sender, int code) {
+        if (!refused.isEmpty() && refused.contains(new Refused(sender, code))) {
+            return Kind.BUSY;
+        }
         if (!affects(sender)) {
             return null;
         }

@@ -14,16 +14,19 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.explain.GroupState;
 import io.triadmq.protocol.explain.MessageStory;
 import io.triadmq.protocol.message.BodyCompression;
 import io.triadmq.protocol.message.PropertyName;
+import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.sim.Cluster.Node;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +37,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 final class ExplainSearchIT extends MessagingFixture {
     private static final String BODY = "order line ".repeat(600);
+    private static final String[] EXPIRE_AFTER_AN_HOUR = {
+        "fileReservedTime=1", "deleteWhen=0;1;2;3;4;5;6;7;8;9;10;11;12;13;14;15;16;17;18;19;20;21;22;23"
+    };
 
     @Test
     void completeSearch_saysThatNoMessageWasStored() {
@@ -97,15 +103,10 @@ final class ExplainSearchIT extends MessagingFixture {
     @Test
     void messageThatRetentionHasDeleted_isNotReportedAsAMiss() {
         simulate(1, () -> {
-            startWithOrders(
-                    1,
-                    "fileReservedTime=1",
-                    "deleteWhen=0;1;2;3;4;5;6;7;8;9;10;11;12;13;14;15;16;17;18;19;20;21;22;23");
+            startWithOrders(1, EXPIRE_AFTER_AN_HOUR);
             send("order-1");
             try (RawClient client = new RawClient()) {
-                for (int i = 0; i < 40; i++) {
-                    RawClient.ok(client.ask(leader(), RawClient.send("Orders", 0, BODY, "")));
-                }
+                fillSegments(client);
             }
             sim.sleep(Duration.ofMinutes(65));
             awaitOutput("triad explain order-1", 1, "Retention has deleted");
@@ -113,6 +114,73 @@ final class ExplainSearchIT extends MessagingFixture {
             assertContains(output(), "retention has deleted older messages");
             assertLacks("found no message");
             assertIncomplete("order-1", "EXPIRED");
+        });
+    }
+
+    /** Apply refuses the retry as a duplicate. Its record stays in a later segment, where no commit refers to it. */
+    @Test
+    void retryOfACommittedMessageThatHasExpired_isNotCalledRolledBack() {
+        simulate(1, () -> {
+            sim.setTimerSlack(Duration.ofMillis(500));
+            startWithOrders(1, EXPIRE_AFTER_AN_HOUR);
+            String properties = RawClient.property(PropertyName.UNIQ_KEY, "id-1")
+                    + RawClient.property(PropertyName.KEYS, "order-1")
+                    + RawClient.property("TRAN_MSG", "true")
+                    + RawClient.property(PropertyName.PRODUCER_GROUP, "PG");
+            Command half = RawClient.send("Orders", 0, "order", properties)
+                    .with("f", SysFlag.TRANSACTION_PREPARED)
+                    .with("pid", 1)
+                    .with("pep", 0)
+                    .with("psq", 0);
+            try (RawClient client = new RawClient()) {
+                Command stored = RawClient.ok(client.ask(leader(), half.copy()));
+                RawClient.ok(client.ask(
+                        leader(),
+                        Command.request(RequestCode.END_TRANSACTION)
+                                .with("producerGroup", "PG")
+                                .with("commitLogOffset", stored.fields().requiredLong("queueOffset"))
+                                .with("commitOrRollback", SysFlag.TRANSACTION_COMMIT)
+                                .with("msgId", "id-1")));
+                fillSegments(client);
+                RawClient.ok(client.ask(leader(), half.copy()));
+            }
+            assertPrints("triad explain order-1", 0, "in queue broker-a:0");
+
+            sim.sleep(Duration.ofMinutes(65));
+            until("the message to expire", () -> {
+                exitCode("triad explain order-1");
+                return !output().contains("in queue broker-a:0");
+            });
+
+            assertLacks("rolled back");
+            assertIncomplete("order-1", "EXPIRED");
+        });
+    }
+
+    /** A query keeps its turn for 10 ms after its response. Explain must wait for that turn in virtual time, or the simulation stops. */
+    @Test
+    void searchThatMeetsAnother_waitsForItsTurn() {
+        simulate(1, () -> {
+            startWithOrders(1);
+            send("order-1");
+            try (RawClient client = new RawClient();
+                    Admin admin = new Admin(cluster.addresses(), TIMEOUT)) {
+                Command query = Command.request(RequestCode.QUERY_MESSAGE)
+                        .with("topic", "Orders")
+                        .with("key", "order-1")
+                        .with("beginTimestamp", 0)
+                        .with("endTimestamp", Long.MAX_VALUE)
+                        .with("maxNum", 1);
+                List<CompletableFuture<Command>> queries = Stream.generate(() -> client.call(leader(), query.copy()))
+                        .limit(10)
+                        .toList();
+
+                assertEquals(
+                        1,
+                        admin.stories().ofKey("order-1", null, null).messages().size());
+
+                queries.forEach(sim::join);
+            }
         });
     }
 
@@ -180,6 +248,12 @@ final class ExplainSearchIT extends MessagingFixture {
     private void startWithOrders(int nodes, String... lines) throws Exception {
         start(nodes, lines);
         awaitOutput("triad topic create Orders --queues 1", 0, "");
+    }
+
+    private void fillSegments(RawClient client) {
+        for (int i = 0; i < 40; i++) {
+            RawClient.ok(client.ask(leader(), RawClient.send("Orders", 0, BODY, "")));
+        }
     }
 
     private Optional<String> stall() {

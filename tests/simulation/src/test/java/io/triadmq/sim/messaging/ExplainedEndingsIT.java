@@ -24,6 +24,7 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.TriadCode.OffsetField;
 import io.triadmq.protocol.explain.GroupState;
 import io.triadmq.protocol.explain.MessageStory;
 import io.triadmq.protocol.internal.explain.ExplainCode;
@@ -508,6 +509,30 @@ final class ExplainedEndingsIT extends MessagingFixture {
             }
 
             awaitOutput("triad explain order-2", 0, "billing: unknown");
+        });
+    }
+
+    /**
+     * After a failover, a broadcasting member pulls before its heartbeat, and the leader takes that offset for the consumer group's
+     * start. Until that heartbeat, the leader cannot list the members, and so cannot tell that they broadcast.
+     */
+    @Test
+    void broadcastingMemberThatPullsBeforeItsHeartbeat_leavesNoMessageBeforeTheStart() {
+        withOrder(1, () -> {
+            send(1);
+            try (RawClient unregistered = new RawClient()) {
+                RawClient.ok(unregistered.ask(leader(), pullFrom(1).with(OffsetField.LAST_RESET, 0)));
+                try (var other = push().broadcasting(sim.directory().resolve("offsets"))
+                        .startConcurrent(all -> {
+                            calls += all.size();
+                            return ConcurrentListener.Result.SUCCESS;
+                        })) {
+                    until("both deliveries", () -> calls == 2);
+
+                    assertPrints("triad explain order-1", 0, "billing: unknown");
+                    assertFalse(output().contains("triad group reset"), output());
+                }
+            }
         });
     }
 

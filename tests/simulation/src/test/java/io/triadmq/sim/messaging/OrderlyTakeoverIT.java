@@ -17,6 +17,7 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.sim.kernel.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -263,6 +264,41 @@ final class OrderlyTakeoverIT extends MessagingFixture {
                             sim.await(Duration.ofSeconds(50), () -> consumed.size() == 2),
                             "a takeover before the leases end");
                 }
+            }
+        });
+    }
+
+    /**
+     * The leader grants a renewal also to a member whose heartbeats it refuses, and releases that lock 1 s after the connection has
+     * closed. A member that trusted the renewal would go on through its buffer, beside the next owner.
+     */
+    @Test
+    void memberThatTheLeaderTakesForGone_trustsNoLock() {
+        run(() -> {
+            String host = "127.1.7.2";
+            fill("gone", 1, 200);
+            List<Long> atFormerOwner = new ArrayList<>();
+            var former = sim.newProcess("former owner", host)
+                    .call(() -> member("gone").startOrderly(messages -> {
+                        atFormerOwner.add(messages.get(0).queueOffset());
+                        sim.sleep(Duration.ofMillis(200));
+                        return Result.SUCCESS;
+                    }));
+            until("the first call", () -> !atFormerOwner.isEmpty());
+
+            sim.network().failures().refuse(host, RequestCode.HEART_BEAT);
+            sim.network().resetConnections(host);
+            sim.sleep(Duration.ofMillis(700)); // The member reconnects and renews its lock at once.
+            sim.network().resetConnections(host);
+            sim.sleep(Duration.ofMillis(5)); // The leader sees the connection close.
+            sim.network().isolate(host);
+
+            try (PushConsumer unused = member("gone").start(failingOn(""))) {
+                until("the next owner's first call", () -> !consumed.isEmpty());
+                int calls = atFormerOwner.size();
+                sim.sleep(Duration.ofSeconds(2));
+                assertEquals(
+                        calls, atFormerOwner.size(), former.clientId() + " calls its listener beside the next owner");
             }
         });
     }
