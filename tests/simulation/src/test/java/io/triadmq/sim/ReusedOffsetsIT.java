@@ -2,20 +2,31 @@ package io.triadmq.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.protocol.body.ConsumeFromWhere;
+import io.triadmq.protocol.body.ConsumeType;
+import io.triadmq.protocol.body.ConsumerData;
+import io.triadmq.protocol.body.HeartbeatData;
+import io.triadmq.protocol.body.MessageModel;
+import io.triadmq.protocol.body.SubscriptionData;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.message.SysFlag;
+import io.triadmq.protocol.message.TagExpression;
+import io.triadmq.protocol.transport.RpcClient;
 import io.triadmq.sim.kernel.SimProcess;
 import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 final class ReusedOffsetsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final long SUBSCRIPTION_VERSION = 1;
 
     private Cluster cluster;
 
@@ -54,6 +66,43 @@ final class ReusedOffsetsIT {
 
             assertEquals(0, nextOffset(node, 50));
             assertEquals(32, nextOffset(node, 0));
+        });
+    }
+
+    /** A wipe of the whole cluster leaves no record. The consumer's offset is from before it, unless the consumer has asked for it. */
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 5"})
+    void pushConsumerInAYoungQueue_isMovedBack_unlessItHasAskedForItsOffset(boolean asks, long expected) {
+        Simulation.run(1, sim -> {
+            start(sim, List.of(1));
+            Cluster.Node node = cluster.nodes().get(0);
+            createAndSend(node.group, 5);
+            Function<Command, Command> consumer = connectPushConsumer(node, MessageModel.CLUSTERING);
+            if (asks) {
+                var unused = consumer.apply(about(RequestCode.QUERY_CONSUMER_OFFSET));
+            }
+
+            // The first response only keeps the messages back. The second one moves the consumer.
+            var unused = consumer.apply(pushPull(3));
+
+            assertEquals(expected, nextOffset(consumer.apply(pushPull(3))));
+        });
+    }
+
+    @Test
+    void broadcastingConsumer_isMovedToTheStartOfARecreatedTopic() {
+        Simulation.run(1, sim -> {
+            start(sim, List.of(1));
+            Cluster.Node node = cluster.nodes().get(0);
+            createAndSend(node.group, 20);
+            Function<Command, Command> consumer = connectPushConsumer(node, MessageModel.BROADCASTING);
+            assertEquals(20, nextOffset(consumer.apply(pushPull(0))));
+
+            assertTrue(cluster.triad("triad topic delete Orders").ok());
+            createAndSend(node.group, 30);
+
+            assertEquals(0, nextOffset(consumer.apply(pushPull(20))));
+            assertEquals(30, nextOffset(consumer.apply(pushPull(0))));
         });
     }
 
@@ -139,6 +188,27 @@ final class ReusedOffsetsIT {
         });
     }
 
+    @Test
+    void followerThatHasMissedADeletionAndTheCreation_servesNoOldMessage() {
+        Simulation.run(1, sim -> {
+            start(sim, List.of(3));
+            Cluster.Group group = cluster.groups.get(0);
+            createAndSend(group, 50);
+            Cluster.Node leader = group.leader().orElseThrow();
+            Cluster.Node behind = group.nodes.get((group.nodes.indexOf(leader) + 1) % 3);
+            ask(leader, about(RequestCode.UPDATE_CONSUMER_OFFSET).with("commitOffset", 5));
+            sim.sleep(Duration.ofSeconds(2));
+            assertEquals(ResponseCode.SUCCESS, pull(behind, 5).code());
+
+            group.nodes.forEach(other -> sim.network().cut(behind.host, other.host));
+            assertTrue(cluster.triad("triad topic delete Orders").ok());
+            createAndSend(group, 5);
+            sim.sleep(Duration.ofSeconds(5));
+
+            assertNotEquals(ResponseCode.SUCCESS, pull(behind, 5).code());
+        });
+    }
+
     private void start(Simulation sim, List<Integer> sizes) {
         cluster = new Cluster(sim, new History.Setup(sizes, 1, false));
         cluster.start();
@@ -164,21 +234,50 @@ final class ReusedOffsetsIT {
     }
 
     private long nextOffset(Cluster.Node node, long offset) {
-        Command answer = pull(node, offset);
+        return nextOffset(pull(node, offset));
+    }
+
+    private static long nextOffset(Command answer) {
         return answer.fields().longOr("nextBeginOffset", -1);
     }
 
     private Command pull(Cluster.Node node, long offset) {
         return ask(
                 node,
-                about(RequestCode.PULL_MESSAGE)
-                        .with("queueOffset", offset)
-                        .with("maxMsgNums", 32)
-                        .with("sysFlag", 4)
-                        .with("commitOffset", 0)
-                        .with("suspendTimeoutMillis", 0)
-                        .with("subscription", "*")
-                        .with("subVersion", 0));
+                pullAt(offset).with("sysFlag", 4).with("subscription", "*").with("subVersion", 0));
+    }
+
+    /** A push consumer names only the version of the subscription that its heartbeat has registered. */
+    private static Command pushPull(long offset) {
+        return pullAt(offset).with("sysFlag", 0).with("subVersion", SUBSCRIPTION_VERSION);
+    }
+
+    private static Command pullAt(long offset) {
+        return about(RequestCode.PULL_MESSAGE)
+                .with("queueOffset", offset)
+                .with("maxMsgNums", 32)
+                .with("commitOffset", 0)
+                .with("suspendTimeoutMillis", 0);
+    }
+
+    /** Sends a heartbeat, and returns a function that sends further requests on the same connection. */
+    private Function<Command, Command> connectPushConsumer(Cluster.Node node, MessageModel model) {
+        SimProcess process = cluster.sim.newProcess("consumer", Cluster.CONSUMER_HOST);
+        RpcClient rpc = process.call(
+                () -> process.newRpcClient(TIMEOUT, (connection, push, responder) -> {}, address -> {}, null));
+        Function<Command, Command> consumer =
+                request -> process.call(() -> process.join(rpc.invoke(node.address(), request, TIMEOUT)));
+        ConsumerData data = new ConsumerData(
+                "readers",
+                ConsumeType.CONSUME_PASSIVELY,
+                model,
+                ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET,
+                Set.of(SubscriptionData.ofTags("Orders", TagExpression.parse("*"), SUBSCRIPTION_VERSION)),
+                /* unitMode= */ false);
+        Command heartbeat = Command.request(RequestCode.HEART_BEAT)
+                .withBody(new HeartbeatData("stock", List.of(), List.of(data)).toJson());
+        assertEquals(ResponseCode.SUCCESS, consumer.apply(heartbeat).code());
+        return consumer;
     }
 
     private static Command about(int code) {
