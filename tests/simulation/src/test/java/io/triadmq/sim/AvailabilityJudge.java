@@ -4,12 +4,18 @@ import static io.triadmq.sim.StepMenu.Family.CHECKS;
 
 import io.triadmq.broker.service.messaging.group.LockReleaser;
 import io.triadmq.sim.Cluster.Node;
+import io.triadmq.sim.Consumers.Style;
+import io.triadmq.sim.Oracle.Reader;
 import io.triadmq.sim.Violation.Kind;
 import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -55,30 +61,57 @@ final class AvailabilityJudge implements StepMenu.Source {
         Run.await(sim, SEND_TIMEOUT, () -> failing.get().isEmpty());
         failing.get().forEach(text -> oracle.report(Kind.STALLED, text));
 
-        long sent = sim.nanos();
-        Supplier<Optional<String>> late = () -> oracle.readers.stream()
-                .filter(consumers::hasMember)
-                .flatMap(reader -> oracle.missing(reader)
-                        .filter(it -> it.began > began && it.acknowledged < sent && it.due < sent)
-                        .filter(it -> it.transaction == null || it.transaction.inDoubtUntil == 0)
-                        .filter(it -> it.callsOf(reader).isEmpty())
-                        .map(it -> reader + " did not get " + it + " in time"))
-                .findFirst();
-        Run.await(sim, DELIVERY_TIMEOUT.plus(restOfUnseenLease()), () -> late.get()
-                .isEmpty());
-        late.get().ifPresent(text -> oracle.report(Kind.STALLED, text));
+        if (producers.failingSince(began, Set.copyOf(Operator.TOPICS)).size()
+                > failing.get().size()) {
+            oracle.allow(Allowance.KEY_BEHIND_TRANSACTION);
+        }
+        checkDeliveries(began, sim.nanos());
     }
 
-    /** A leader that has started after a member's crash has not seen that member leave, so the member's queue locks have to expire. */
-    private Duration restOfUnseenLease() {
-        long newestLeader = cluster.nodes().stream()
-                .filter(node -> cluster.logs.leadsMajority(node.host))
-                .mapToLong(node -> node.since)
-                .max()
-                .orElse(0);
-        return Duration.ofNanos(oracle.readers.stream()
-                .filter(reader -> reader.lastCrash >= 0 && reader.lastCrash <= newestLeader)
-                .mapToLong(reader -> reader.lastCrash + LockReleaser.LEASE.toNanos() - cluster.sim.nanos())
-                .reduce(0, Math::max));
+    /** Judges the messages that were sent and acknowledged between the two times. */
+    private void checkDeliveries(long began, long sent) {
+        Map<Reader, Duration> lockWaits = new LinkedHashMap<>();
+        oracle.readers.forEach(reader -> lockWaits.put(reader, restOfUnseenLease(reader)));
+        BooleanSupplier allArrived = () ->
+                lockWaits.keySet().stream().allMatch(it -> late(it, began, sent).isEmpty());
+        if (Run.await(cluster.sim, DELIVERY_TIMEOUT, allArrived)) {
+            return;
+        }
+        List<Reader> waitingForLocks = new ArrayList<>();
+        lockWaits.forEach((reader, wait) -> late(reader, began, sent).ifPresent(text -> {
+            if (oracle.allows(Allowance.LOCK_OF_UNSEEN_CRASH, !wait.isZero())) {
+                waitingForLocks.add(reader);
+            } else {
+                oracle.report(Kind.STALLED, text);
+            }
+        }));
+        for (Reader reader : waitingForLocks) {
+            Duration left = DELIVERY_TIMEOUT.plus(lockWaits.get(reader)).minusNanos(cluster.sim.nanos() - sent);
+            Run.await(cluster.sim, left, () -> late(reader, began, sent).isEmpty());
+            late(reader, began, sent).ifPresent(text -> oracle.report(Kind.STALLED, text));
+        }
+    }
+
+    private Optional<String> late(Reader reader, long began, long sent) {
+        return oracle.missing(reader)
+                .filter(it -> consumers.hasMember(reader))
+                .filter(it -> it.began > began && it.acknowledged < sent && it.due < sent)
+                .filter(it -> it.transaction == null || it.transaction.inDoubtUntil == 0)
+                .filter(it -> it.callsOf(reader).isEmpty())
+                .map(it -> reader + " did not get " + it + " in time")
+                .findFirst();
+    }
+
+    /**
+     * A leader that has started after a member's crash has not seen that member leave, so the member's queue locks have to expire. Only
+     * an orderly consumer group has locks.
+     */
+    private Duration restOfUnseenLease(Reader reader) {
+        boolean unseen = reader.style == Style.ORDERLY
+                && reader.lastCrash >= 0
+                && cluster.nodes().stream()
+                        .anyMatch(node -> cluster.logs.leadsMajority(node.host) && node.since >= reader.lastCrash);
+        long rest = reader.lastCrash + LockReleaser.LEASE.toNanos() - cluster.sim.nanos();
+        return Duration.ofNanos(unseen ? Math.max(0, rest) : 0);
     }
 }

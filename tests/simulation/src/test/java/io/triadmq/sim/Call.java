@@ -20,9 +20,13 @@ final class Call {
         REJECTED
     }
 
-    /** The lock under which a consumer has passed one or more messages to an orderly listener, and when it did so. */
-    record Grant(long fencingToken, long at) {
-        static final Grant NONE = new Grant(0, 0);
+    /**
+     * The lock under which a consumer has passed one or more messages to an orderly listener, and when it did so.
+     *
+     * @param firstOffset the offset of the first of those messages. Several listener calls can begin at the same virtual time
+     */
+    record Grant(long fencingToken, long at, long firstOffset) {
+        static final Grant NONE = new Grant(0, 0, 0);
     }
 
     final Reader reader;

@@ -233,6 +233,8 @@ final class Consumers implements StepMenu.Source {
             reader.offsetsMovedUntil = before;
         } else if (result.ok()) {
             reader.offsetsMovedUntil = Math.max(before, sim.nanos());
+        } else {
+            reader.firstFailedReset = Math.min(reader.firstFailedReset, sim.nanos());
         }
         return result;
     }

@@ -3,6 +3,7 @@ package io.triadmq.sim;
 import io.triadmq.sim.Consumers.Style;
 import io.triadmq.sim.Oracle.Reader;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Knows when at-least-once delivery allows a consumer group to get a message again. */
 final class Disturbances {
@@ -24,23 +25,40 @@ final class Disturbances {
 
     /** Whether something has happened since the call that may repeat it, or may start the count of its attempts again. */
     boolean mayRepeat(Call call) {
+        return causeOfRepeat(call).isPresent();
+    }
+
+    /** The first reason for which {@link #mayRepeat} holds. */
+    Optional<Allowance> causeOfRepeat(Call call) {
+        return resetOrFaultAfter(call).or(() -> failoverOrRebalanceAfter(call));
+    }
+
+    private Optional<Allowance> resetOrFaultAfter(Call call) {
         Reader reader = call.reader;
         long since = call.began - REBALANCE_NANOS;
-        if (hasFaultOrResetSince(reader, since)) {
-            return true;
+        // A reset moves no offset back over a message that enters its queue later.
+        long inQueue = Math.max(call.message.began, call.message.due);
+        if (inQueue <= Math.min(reader.offsetsMovedUntil, reader.firstFailedReset)) {
+            return Optional.of(Allowance.REPEAT_AFTER_RESET);
         }
-        boolean leaderChanged = leaders.changedSince(call.queue().brokerName(), since);
-        return switch (reader.style) {
+        return when(reader.memberFaultUntil >= since, Allowance.REPEAT_AFTER_MEMBER_FAULT)
+                .or(() -> when(leaders.failedRequestsSince(since), Allowance.REPEAT_AFTER_FAILED_REQUESTS))
+                .or(() -> when(inQueue <= reader.offsetsMovedUntil, Allowance.REPEAT_AFTER_FAILED_RESET));
+    }
+
+    private Optional<Allowance> failoverOrRebalanceAfter(Call call) {
+        boolean leaderChanged = leaders.changedSince(call.queue().brokerName(), call.began - REBALANCE_NANOS);
+        return switch (call.reader.style) {
             // A leaving member's last commit may find no leader.
-            case ORDERLY -> hasRebalanced(call) && leaderChanged;
+            case ORDERLY -> when(hasRebalanced(call) && leaderChanged, Allowance.REPEAT_AFTER_FAILOVER);
             // A lease may end while its acknowledgement finds no leader.
-            case SHARED -> leaderChanged;
-            case CONCURRENT, BROADCASTING -> hasRebalanced(call);
+            case SHARED -> when(leaderChanged, Allowance.REPEAT_AFTER_FAILOVER);
+            case CONCURRENT, BROADCASTING -> when(hasRebalanced(call), Allowance.REPEAT_IN_REBALANCE);
         };
     }
 
-    private boolean hasFaultOrResetSince(Reader reader, long since) {
-        return reader.offsetsMovedUntil >= 0 || reader.memberFaultUntil >= since || leaders.failedRequestsSince(since);
+    private static Optional<Allowance> when(boolean condition, Allowance allowance) {
+        return condition ? Optional.of(allowance) : Optional.empty();
     }
 
     /**
@@ -51,7 +69,7 @@ final class Disturbances {
         Reader reader = call.reader;
         long since = call.began - REBALANCE_NANOS;
         // The members ask any of the topic's broker groups for the member list.
-        boolean disturbed = hasFaultOrResetSince(reader, since)
+        boolean disturbed = resetOrFaultAfter(call).isPresent()
                 || reader.queuesChanged >= since
                 || leaders.anyChangedSince(call.began - REBALANCE_IN_FAILOVER_NANOS);
         return reader.style == Style.CONCURRENT
@@ -61,9 +79,9 @@ final class Disturbances {
                                 change -> change.ended >= since && change.began - SEND_BACK_NANOS <= call.batchEnded);
     }
 
-    /** A partition can delay a pop until its member has given it up. That pop still takes a lease, which no listener sees. */
-    boolean mayHaveLostLeaseSince(long time) {
-        return leaders.hadNetworkFaultSince(time);
+    /** Whether something has happened since that time that can keep a shared member from renewing a lease, or from ending it. */
+    boolean mayHaveLetLeaseExpire(Reader reader, long since) {
+        return reader.memberFaultUntil >= since || leaders.failedRequestsSince(since) || leaders.anyChangedSince(since);
     }
 
     /** An orderly member makes no dead letter while an outage keeps it from renewing its lock. It calls the listener again later. */

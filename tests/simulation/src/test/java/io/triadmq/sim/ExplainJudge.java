@@ -4,6 +4,7 @@ import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.KeyStory;
 import io.triadmq.protocol.explain.GroupStory;
+import io.triadmq.protocol.explain.MessageRef;
 import io.triadmq.protocol.explain.MessageState;
 import io.triadmq.protocol.explain.MessageStory;
 import io.triadmq.sim.Consumers.Style;
@@ -197,13 +198,13 @@ final class ExplainJudge implements Judge {
             oracle.readers.stream()
                     .filter(reader -> reader.name.equals(line.group()))
                     .findFirst()
-                    .ifPresent(reader -> judge(reader, message, line, span, said));
+                    .ifPresent(reader -> judge(reader, message, story.message(), line, span, said));
         }
     }
 
-    private void judge(Reader reader, Sent message, GroupStory line, Span span, String said) {
+    private void judge(Reader reader, Sent message, MessageRef found, GroupStory line, Span span, String said) {
         GroupTruth truth = new GroupTruth(oracle, leaders, reader, message, span);
-        truth.objectionTo(line)
+        truth.objectionTo(found, line)
                 .ifPresent(objection -> oracle.report(
                         objection.kind(),
                         said + line.state() + " in " + reader + ", with the next step " + line.next() + ", but "

@@ -2,6 +2,7 @@ package io.triadmq.sim;
 
 import io.triadmq.protocol.explain.GroupState;
 import io.triadmq.protocol.explain.GroupStory;
+import io.triadmq.protocol.explain.MessageRef;
 import io.triadmq.protocol.explain.NextStep;
 import io.triadmq.sim.Consumers.Style;
 import io.triadmq.sim.Oracle.Reader;
@@ -10,8 +11,10 @@ import io.triadmq.sim.Violation.Kind;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Compares what {@code explain} says about a message in one consumer group with the calls of that consumer group's listeners. */
 final class GroupTruth {
@@ -63,12 +66,16 @@ final class GroupTruth {
                 || (call.hasFailed() && call.reader.skippable.contains(call.message.id));
     }
 
-    /** Empty if the answer may be true, and its advice is safe. */
-    Optional<Objection> objectionTo(GroupStory line) {
-        return objectionToState(line).or(() -> objectionToAdvice(line));
+    /**
+     * Empty if the answer may be true, and its advice is safe.
+     *
+     * @param found where the answer has found the message
+     */
+    Optional<Objection> objectionTo(MessageRef found, GroupStory line) {
+        return objectionToState(found, line).or(() -> objectionToAdvice(line));
     }
 
-    private Optional<Objection> objectionToState(GroupStory line) {
+    private Optional<Objection> objectionToState(MessageRef found, GroupStory line) {
         return switch (line.state()) {
             case DONE -> unless(wasHandledBefore(span.ended() + 1), Kind.FALSE_DONE, "no listener has finished it");
             case FILTERED, PASSED_OVER ->
@@ -82,7 +89,7 @@ final class GroupTruth {
                         .or(() -> ifDelivered(line));
             case DEAD_LETTER, PURGED ->
                 unless(
-                                calls.stream().anyMatch(GroupTruth::givesUp) || mayHaveTimedOut(),
+                                calls.stream().anyMatch(GroupTruth::givesUp) || allowsTimeout(),
                                 Kind.FALSE_GIVEN_UP,
                                 "no listener has given it up")
                         .or(() -> ifHandledSince(line));
@@ -90,16 +97,75 @@ final class GroupTruth {
                 unless(reader.skippable.contains(message.id), Kind.FALSE_GIVEN_UP, "no operator has skipped it")
                         .or(() -> ifHandledSince(line));
             case FAILING, RETRYING ->
-                cause(calls.stream().anyMatch(Call::hasFailed) || mayHaveTimedOut(), "no call has failed");
+                cause(calls.stream().anyMatch(Call::hasFailed) || allowsTimeout(), "no call has failed");
             case BROADCAST -> cause(reader.style == Style.BROADCASTING, "no member broadcasts");
             case DROPPED -> cause(false, "no listener drops messages");
             case ACKNOWLEDGED -> cause(false, "no member is RocketMQ's");
             case COMMITTED -> cause(reader.pulls, "no member is a pull consumer");
             case PAUSED -> cause(false, "nobody has paused the consumer group");
-            // These say only that the message is not committed, or that the broker does not know.
-            case WAITING, NO_MEMBER, UNREADABLE, ROLLOUT, BARRIER, BLOCKED, IN_PROGRESS, PASSED, UNKNOWN ->
-                Optional.empty();
+            case BLOCKED -> objectionToBlocker(found, line.blocker());
+            // These say only that the message is not committed.
+            case WAITING, NO_MEMBER, UNREADABLE, ROLLOUT, BARRIER, IN_PROGRESS -> {
+                oracle.allow(Allowance.EXPLAIN_UNCHECKED_STATE);
+                yield Optional.empty();
+            }
+            // These claim nothing, and count as unsure.
+            case PASSED, UNKNOWN -> Optional.empty();
         };
+    }
+
+    /** The consumer group keeps an order, the blocker comes earlier in that order, and a listener has not finished the blocker. */
+    private Optional<Objection> objectionToBlocker(MessageRef found, @Nullable MessageRef named) {
+        oracle.exercised.add(Guarantee.EXPLAINED_BLOCKER);
+        if (reader.style != Style.ORDERLY && !reader.hasOrderPerKey) {
+            return cause(false, "the consumer group keeps no order");
+        }
+        if (named == null) {
+            return cause(oracle.messages.stream().anyMatch(it -> it.expired), "it names no blocker");
+        }
+        boolean sameQueue = named.topic().equals(found.topic())
+                && named.brokerName().equals(found.brokerName())
+                && named.queueId() == found.queueId();
+        if (!sameQueue || named.queueOffset() >= found.queueOffset()) {
+            return cause(false, "the blocker " + named + " is not before it in its queue");
+        }
+        if (reader.hasOrderPerKey && !Objects.equals(named.shardingKey(), found.shardingKey())) {
+            return cause(false, "the blocker " + named + " has another key");
+        }
+        Sent blocker = oracle.byMessageId.get(named.id());
+        List<Call> blockerCalls = blocker == null ? List.of() : blocker.callsOf(reader);
+        return cause(
+                blockerCalls.stream().anyMatch(this::blocksDuringQuestion)
+                        || oracle.allows(Allowance.EXPLAIN_ABANDONED_BLOCKER, mayBeAbandoned(blocker)),
+                "no listener holds the blocker " + named + ", with the calls " + blockerCalls);
+    }
+
+    /** An orderly listener's batch blocks as a whole, and an answer names the batch's first message. */
+    private boolean blocksDuringQuestion(Call call) {
+        if (call.grant.equals(Call.Grant.NONE)) {
+            return isUnfinished(call);
+        }
+        return oracle.messages.stream()
+                .flatMap(other -> other.calls.stream())
+                .filter(other -> other.member.equals(call.member) && other.grant.equals(call.grant))
+                .filter(other -> other.queue().equals(call.queue()))
+                .anyMatch(this::isUnfinished);
+    }
+
+    /** Whether the call ran during the question, or had failed and no later call had finished its message before the question. */
+    private boolean isUnfinished(Call call) {
+        return call.ended >= span.began()
+                || (call.hasFailed()
+                        && call.message.callsOf(reader).stream()
+                                .noneMatch(later -> later.began >= call.ended && isHandledBefore(later, span.began())));
+    }
+
+    /** A lease outlasts a lost response, a lost acknowledgement and its member. The last report of a member that is silent stands. */
+    private boolean mayBeAbandoned(@Nullable Sent blocker) {
+        long since = blocker == null ? 0 : blocker.began;
+        return reader.memberFaultUntil >= since
+                || leaders.hadNetworkFaultSince(since)
+                || (reader.style == Style.SHARED && leaders.anyChangedSince(since));
     }
 
     private Optional<Objection> objectionToAdvice(GroupStory line) {
@@ -119,7 +185,9 @@ final class GroupTruth {
                 .filter(call -> isHandledBefore(call, span.began()))
                 .allMatch(call -> leaders.hadNoneAt(call.queue().brokerName(), call.began));
         return unless(
-                !wasHandledLast() || line.mayBeProcessed() || unrecorded,
+                !wasHandledLast()
+                        || line.mayBeProcessed()
+                        || oracle.allows(Allowance.EXPLAIN_UNRECORDED_READ, unrecorded),
                 Kind.FALSE_GIVEN_UP,
                 "a listener has handled it since");
     }
@@ -152,12 +220,21 @@ final class GroupTruth {
                 && oracle.readers.stream().anyMatch(other -> isOwn(other) && other.hasFiltered);
     }
 
+    private boolean allowsTimeout() {
+        return oracle.allows(Allowance.EXPLAIN_TIMED_OUT_ATTEMPT, mayHaveTimedOut());
+    }
+
     /** An attempt also fails without a listener's failure: if its lease runs out, or if its process is suspended in a call. */
     private boolean mayHaveTimedOut() {
         if (reader.style == Style.SHARED) {
-            return Math.max(reader.memberFaultUntil, reader.membersChanged) >= message.began
-                    || leaders.anyChangedSince(message.began)
+            boolean disturbed = Math.max(reader.memberFaultUntil, reader.membersChanged) >= message.began
                     || leaders.hadNetworkFaultSince(message.began);
+            List<PopResponses.Counts> responses = oracle.readers.stream()
+                    .filter(this::isOwn)
+                    .map(own -> oracle.popResponses.of(own, message))
+                    .toList();
+            return responses.stream().anyMatch(it -> it.lost > 0 || (it.received > 0 && disturbed))
+                    || leaders.anyChangedSince(message.began);
         }
         return reader.style == Style.CONCURRENT && calls.stream().anyMatch(GroupTruth::isOverdue);
     }

@@ -61,6 +61,8 @@ enum Guarantee {
     AVAILABILITY,
     /** {@code explain} was asked about a message on which a listener had failed. */
     EXPLAINED_FAILURE,
-    /** The same for a message that a listener had given up, and has handled later. */
+    /** {@code explain} has named the message that blocks a queue or a key. */
+    EXPLAINED_BLOCKER,
+    /** {@code explain} was asked about a message that a listener had given up, and has handled later. */
     EXPLAINED_SECOND_DELIVERY
 }

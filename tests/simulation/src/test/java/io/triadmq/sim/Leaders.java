@@ -51,6 +51,19 @@ final class Leaders {
         return cluster.groups.stream().anyMatch(group -> changedSince(group.name, time));
     }
 
+    /** How many leaders, of all broker groups, have lost their leadership or their majority between the two times. */
+    int failoversBetween(long from, long to) {
+        look();
+        int failovers = 0;
+        for (List<Term> past : terms.values()) {
+            for (int i = 1; i < past.size(); i++) {
+                long ended = past.get(i).began();
+                failovers += past.get(i - 1).process() != null && ended >= from && ended <= to ? 1 : 0;
+            }
+        }
+        return failovers;
+    }
+
     /** Whether the broker group had no leader with a majority at that time. */
     boolean hadNoneAt(String brokerGroup, long time) {
         return termsOf(brokerGroup).stream()

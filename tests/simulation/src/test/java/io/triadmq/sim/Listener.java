@@ -88,7 +88,8 @@ final class Listener {
 
             @Override
             public Result consume(List<ReceivedMessage> messages, OrderlyContext context) {
-                Call.Grant grant = new Call.Grant(context.fencingToken(), sim.nanos());
+                Call.Grant grant = new Call.Grant(
+                        context.fencingToken(), sim.nanos(), messages.get(0).queueOffset());
                 return Result.each(messages, message -> consumeInOrder(message, grant));
             }
         });

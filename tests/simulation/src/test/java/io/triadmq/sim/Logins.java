@@ -76,7 +76,8 @@ final class Logins implements StepMenu.Source {
         for (Node node : cluster.nodes().stream().filter(Node::runs).toList()) {
             var unused = rpc.invoke(node.address(), Command.request(RequestCode.AUTH_LIST_USER), Duration.ofSeconds(30))
                     .thenAccept(answer -> {
-                        if (answer.code() == ResponseCode.SUCCESS && binds(revocation, node)) {
+                        if (answer.code() == ResponseCode.SUCCESS
+                                && !oracle.allows(Allowance.UNKNOWN_REVOCATION, !binds(revocation, node))) {
                             String role = cluster.logs.leadsMajority(node.host) ? "leader " : "follower ";
                             oracle.report(
                                     Violation.Kind.REVOKED_LOGIN,

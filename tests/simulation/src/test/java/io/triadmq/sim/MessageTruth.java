@@ -45,10 +45,17 @@ record MessageTruth(Cluster cluster, Oracle oracle, Sent message, ExplainJudge.S
                         .or(this::ifOwed);
             case WITHDRAWN -> unless(message.due > 0, "it has no delay").or(this::ifOwed);
             case CANCELLATION -> Optional.of("it cancels nothing");
-            case EXPIRED -> unless(message.expired || cluster.hadWrongClocks, "it is too young");
+            case EXPIRED -> unless(message.expired || allowsWrongClock(), "it is too young");
             case TOPIC_DELETED -> unless(!isIntact(), "nobody has deleted its topic");
-            case UNKNOWN -> Optional.empty();
+            case UNKNOWN -> {
+                oracle.allow(Allowance.EXPLAIN_UNCHECKED_STATE);
+                yield Optional.empty();
+            }
         };
+    }
+
+    private boolean allowsWrongClock() {
+        return oracle.allows(Allowance.WRONG_CLOCK, cluster.hadWrongClocks);
     }
 
     private Optional<String> objectionToQueue(MessageRef found) {
@@ -58,7 +65,7 @@ record MessageTruth(Cluster cluster, Oracle oracle, Sent message, ExplainJudge.S
         boolean comparable =
                 message.position != null && isIntact() && found.topic().equals(message.topic);
         return unless(message.mayArrive, "it was refused, or its transaction has not committed")
-                .or(() -> unless(message.due <= span.ended() || cluster.hadWrongClocks, "it is not due"))
+                .or(() -> unless(message.due <= span.ended() || allowsWrongClock(), "it is not due"))
                 .or(this::ifRecalled)
                 .or(() -> unless(!comparable || position.equals(message.position), "it is not at " + position));
     }

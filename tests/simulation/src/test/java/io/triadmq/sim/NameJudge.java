@@ -196,9 +196,11 @@ final class NameJudge implements Judge {
         for (Change other : set.ofName) {
             boolean later = other.number > set.number;
             boolean inTime = later && other.effect == Effect.CERTAIN && other.stored < message.due;
-            if (inTime && set.isIntact() && other.isIntact() && !cluster.hadWrongClocks) {
-                noteRemoval(set, other, message);
-                if (!message.calls.isEmpty()) {
+            if (inTime && set.isIntact() && other.isIntact()) {
+                if (!cluster.hadWrongClocks) {
+                    noteRemoval(set, other, message);
+                }
+                if (!message.calls.isEmpty() && !oracle.allows(Allowance.WRONG_CLOCK, cluster.hadWrongClocks)) {
                     oracle.report(
                             Kind.NAME_IGNORED,
                             message.calls.get(0),

@@ -238,7 +238,7 @@ final class OffsetJudge implements Judge {
                 .limit(2)
                 .forEach(this::commitLate);
         unlessDead.forEach((violation, isDead) -> {
-            if (!isDead.getAsBoolean()) {
+            if (!oracle.allows(Allowance.OFFSET_PASSES_DEAD_LETTER, isDead.getAsBoolean())) {
                 oracle.violations.add(violation);
             }
         });

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -217,6 +218,9 @@ final class Oracle {
         /** Until when an operator may have moved its offsets. */
         long offsetsMovedUntil = -1;
 
+        /** When a command that moves its offsets first failed with an unknown outcome. */
+        long firstFailedReset = NEVER;
+
         /** Null unless the operator's last change of its offsets was a successful reset. */
         @Nullable
         Reset reset;
@@ -331,6 +335,11 @@ final class Oracle {
     final List<Judge> judges = new ArrayList<>();
     final Set<Guarantee> exercised = EnumSet.noneOf(Guarantee.class);
 
+    /** The allowances that the run has needed. */
+    final Set<Allowance> allowances = EnumSet.noneOf(Allowance.class);
+
+    final PopResponses popResponses;
+
     /** By topic: a consumer group that starts after the faults, and reads everything that is stored. */
     final Map<String, Reader> auditors = new TreeMap<>();
 
@@ -355,6 +364,7 @@ final class Oracle {
 
     Oracle(Simulation sim) {
         this.sim = sim;
+        this.popResponses = new PopResponses(sim);
     }
 
     static String seconds(long nanos) {
@@ -552,6 +562,25 @@ final class Oracle {
 
     Stream<Sent> missing(Reader reader) {
         return messages.stream().filter(it -> !reader.got(it) && isOwed(reader, it));
+    }
+
+    /** Counts an allowance. A judge calls this when it accepts something that it would report without the allowance. */
+    void allow(Allowance allowance) {
+        allowances.add(allowance);
+    }
+
+    /** Returns whether the condition holds, and counts the allowance if it does. Call it only when a violation depends on the result. */
+    boolean allows(Allowance allowance, boolean condition) {
+        if (condition) {
+            allow(allowance);
+        }
+        return condition;
+    }
+
+    /** As {@link #allows(Allowance, boolean)}, for the first of several allowances that applies. */
+    boolean allows(Optional<Allowance> allowance) {
+        allowance.ifPresent(this::allow);
+        return allowance.isPresent();
     }
 
     Violation violation(Kind kind, String text) {

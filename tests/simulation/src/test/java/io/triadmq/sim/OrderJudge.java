@@ -40,7 +40,8 @@ final class OrderJudge implements Judge {
             }
             oracle.exercised.add(Guarantee.KEY_ORDER);
             // After a deletion or a loss, the missing message may still come out of the trash.
-            boolean skipped = !reader.got(first) && oracle.isIntact() && !reader.wasDeleted;
+            boolean skipped = !reader.got(first)
+                    && !oracle.allows(Allowance.GAP_AFTER_LOSS, !oracle.isIntact() || reader.wasDeleted);
             if (skipped || reader.rankOf(next) < reader.rankOf(first)) {
                 oracle.report(Kind.REORDERED, reader + " got " + next + " before " + first);
                 return;

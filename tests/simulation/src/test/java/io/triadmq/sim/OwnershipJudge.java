@@ -38,14 +38,21 @@ final class OwnershipJudge implements Judge {
     public void callBegan(Call call) {
         // A listener that froze goes on with the other messages of its call.
         boolean froze = call.grant.at() < call.began && call.member.wasPausedAfter(call.grant.at());
-        if (!appliesTo(call) || froze) {
+        if (!appliesTo(call)) {
             return;
         }
         Lock lock = new Lock(call.reader, call.queue());
+        if (froze) {
+            if (!newest.getOrDefault(lock, call).member.equals(call.member)) {
+                oracle.allow(Allowance.FROZEN_OWNER);
+            }
+            return;
+        }
         List<Call> others = running.computeIfAbsent(lock, unused -> new ArrayList<>());
         others.removeIf(other -> other.outcome != Call.Outcome.RUNNING || !other.member.isAlive());
         for (Call other : others) {
-            if (!other.member.equals(call.member) && !other.member.wasPausedAfter(other.began)) {
+            if (!other.member.equals(call.member)
+                    && !oracle.allows(Allowance.FROZEN_OWNER, other.member.wasPausedAfter(other.began))) {
                 oracle.report(Kind.TWO_OWNERS, call, "during " + other);
             } else if (other.member.equals(call.member) && hasSameKey(call, other)) {
                 oracle.report(Kind.TWO_OWNERS, call, "during " + other + " with the same key");

@@ -126,14 +126,15 @@ final class Progress implements StepMenu.Source {
             this.topic = topic;
             recent(topic).forEach(message -> {
                 groups.add(message.queue.brokerName());
-                if (Producers.isPlainKey(message.key) && !operator.mayChangeQueues()) {
+                if (Producers.isPlainKey(message.key)
+                        && !oracle.allows(Allowance.KEYS_WAIT_FOR_LAYOUT, operator.mayChangeQueues())) {
                     newKeys.add(message.key);
                 }
             });
             if (producers.sendsPlainKeys(topic)) {
                 runningKeys.addAll(newKeys);
             }
-            if (mayNotLearnLayout()) {
+            if (!newKeys.isEmpty() && oracle.allows(Allowance.KEYS_WAIT_FOR_LAYOUT, mayNotLearnLayout())) {
                 newKeys.clear();
             }
         }
@@ -172,7 +173,9 @@ final class Progress implements StepMenu.Source {
 
         /** After keys have moved, their older messages may lie in the broker group that is down. */
         private boolean mayWaitForOrder(Reader reader) {
-            return reader.style == Style.ORDERLY && operator.changes.mayHaveMovedKeys && isAnyGroupDown();
+            return oracle.allows(
+                    Allowance.ORDER_WAITS_FOR_BROKER_GROUP,
+                    reader.style == Style.ORDERLY && operator.changes.mayHaveMovedKeys && isAnyGroupDown());
         }
 
         private void sendMissing(Producer producer) {

@@ -31,7 +31,8 @@ final class RecallJudge implements Judge {
                 String detail = "although it was recalled at " + Oracle.seconds(message.recalled);
                 oracle.report(Kind.RECALL_BROKEN, message.calls.get(0), detail);
             }
-        } else if (message.recallTooLate < message.due && !cluster.hadWrongClocks) {
+        } else if (message.recallTooLate < message.due
+                && !oracle.allows(Allowance.WRONG_CLOCK, cluster.hadWrongClocks)) {
             oracle.report(
                     Kind.RECALL_BROKEN, "the recall of " + message + " was refused as too late before it was due");
         }

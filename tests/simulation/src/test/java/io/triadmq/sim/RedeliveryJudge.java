@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A consumer group whose members stay alive gets each message once, also across failovers. When an orderly member leaves in good
  * order, the next owner continues exactly where it stopped. The next owner of a concurrent member's queue repeats only the calls that
- * ran during the handover. It judges only everyday life.
+ * ran during the handover. A reset repeats only the messages that were sent before it. It judges only everyday life.
  */
 final class RedeliveryJudge implements Judge {
     private final Oracle oracle;
@@ -20,18 +20,16 @@ final class RedeliveryJudge implements Judge {
     @Override
     public void callBegan(Call call) {
         List<Call> earlier = call.message.callsOf(call.reader);
-        if (earlier.isEmpty() || mayRepeat(earlier)) {
-            return;
-        }
         earlier.stream()
                 .filter(it -> !it.hasFailed())
                 .findFirst()
+                .filter(first -> !allowsRepeat(earlier))
                 .ifPresent(first -> oracle.report(Kind.REDELIVERED, call, "again after " + first));
     }
 
-    private boolean mayRepeat(List<Call> earlier) {
-        return disturbances.mayRepeat(earlier.get(0))
-                && !earlier.stream().allMatch(disturbances::wasHandedOverAsFinished);
+    private boolean allowsRepeat(List<Call> earlier) {
+        return !earlier.stream().allMatch(disturbances::wasHandedOverAsFinished)
+                && oracle.allows(disturbances.causeOfRepeat(earlier.get(0)));
     }
 
     @Override

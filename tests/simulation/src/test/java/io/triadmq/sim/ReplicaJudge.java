@@ -87,7 +87,9 @@ final class ReplicaJudge implements Judge {
     }
 
     private boolean mayHaveExpired() {
-        return cluster.hadWrongClocks || oracle.messages.stream().anyMatch(it -> it.expired);
+        return oracle.allows(
+                Allowance.TRIMMED_REPLICA,
+                cluster.hadWrongClocks || oracle.messages.stream().anyMatch(it -> it.expired));
     }
 
     /** The end is -1 if the node does not serve the queue. */

@@ -32,10 +32,10 @@ final class ResetJudge implements Judge {
         oracle.exercised.add(Guarantee.RESET_TO_NOW);
         boolean mayBeBuffered = reset.hadMembers()
                 && call.began - BUFFERED_NANOS < Math.max(reset.ended(), call.reader.memberFaultUntil);
-        if (!mayBeBuffered
-                && reset.covers(call.queue())
+        if (reset.covers(call.queue())
                 && wasInQueueBefore(
-                        call.message, reset.began() - Duration.ofSeconds(1).toNanos())) {
+                        call.message, reset.began() - Duration.ofSeconds(1).toNanos())
+                && !oracle.allows(Allowance.BUFFERED_AFTER_RESET, mayBeBuffered)) {
             oracle.report(Kind.RESET_IGNORED, call, "although it was reset to now at " + Oracle.seconds(reset.began()));
         }
     }
@@ -50,21 +50,35 @@ final class ResetJudge implements Judge {
 
     @Override
     public Stream<Violation> outstanding() {
-        return oracle.readers.stream()
-                .filter(it -> it.reset != null && it.reset.toBegin())
-                .flatMap(this::notAgain);
+        return resetToBegin().flatMap(reader -> notAgain(reader)
+                .filter(it -> !isSharedDeadLetter(reader, it))
+                .map(it -> oracle.violation(
+                        Kind.RESET_IGNORED,
+                        reader + " did not get " + it + " after its reset at "
+                                + Oracle.seconds(reader.reset.began()))));
     }
 
-    private Stream<Violation> notAgain(Reader reader) {
+    @Override
+    public void conclude() {
+        if (resetToBegin().anyMatch(reader -> notAgain(reader).anyMatch(it -> isSharedDeadLetter(reader, it)))) {
+            oracle.allow(Allowance.DEAD_LETTER_AFTER_RESET);
+        }
+    }
+
+    private Stream<Reader> resetToBegin() {
+        return oracle.readers.stream().filter(it -> it.reset != null && it.reset.toBegin());
+    }
+
+    private static boolean isSharedDeadLetter(Reader reader, Sent message) {
+        return reader.style == Style.SHARED && reader.deadLetters.contains(message.id);
+    }
+
+    private Stream<Sent> notAgain(Reader reader) {
         long began = reader.reset.began();
         oracle.exercised.add(Guarantee.RESET_TO_BEGIN);
         return oracle.messages.stream()
                 .filter(it -> reader.subscribesTo(it) && !it.expired && wasInQueueBefore(it, began))
                 .filter(it -> reader.reset.covers(it.position.queue()))
-                .filter(it -> it.callsOf(reader).stream().noneMatch(call -> call.began > began))
-                .filter(it -> !(reader.style == Style.SHARED && reader.deadLetters.contains(it.id)))
-                .map(it -> oracle.violation(
-                        Kind.RESET_IGNORED,
-                        reader + " did not get " + it + " after its reset at " + Oracle.seconds(began)));
+                .filter(it -> it.callsOf(reader).stream().noneMatch(call -> call.began > began));
     }
 }

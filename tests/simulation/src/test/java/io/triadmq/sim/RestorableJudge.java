@@ -105,6 +105,7 @@ final class RestorableJudge implements StepMenu.Source {
         // A second fault puts the scrub off by a round, also an earlier fault that the leader has yet to repair.
         NodeStatus earlier = leaderOf(group);
         if (damage == Damage.ROT && earlier != null && momentOf(earlier).problem() != null) {
+            oracle.allow(Allowance.DELAYED_SCRUB);
             sim.sleep(ROUND);
         }
         int damaged = 0;
@@ -133,6 +134,7 @@ final class RestorableJudge implements StepMenu.Source {
         sim.sleep(ROUND);
         // A consumer can find one of several rotten files first. Its repair then puts the scrub off in the same way.
         if (damage == Damage.ROT && damaged > 1) {
+            oracle.allow(Allowance.DELAYED_SCRUB);
             sim.sleep(ROUND);
         }
         judge(group, before);
@@ -143,7 +145,7 @@ final class RestorableJudge implements StepMenu.Source {
             // connects.
             Run.await(sim, ROUND, () -> {
                 NodeStatus status = leaderOf(group);
-                return status != null && !failsOnArchive(status);
+                return !oracle.allows(Allowance.SLOW_ARCHIVE_REPAIR, status == null || failsOnArchive(status));
             });
         }
     }
@@ -182,6 +184,7 @@ final class RestorableJudge implements StepMenu.Source {
     private void judge(Cluster.Group group, @Nullable NodeStatus before) {
         NodeStatus status = leaderOf(group);
         if (before == null || status == null || status.term() != before.term()) {
+            oracle.allow(Allowance.ARCHIVE_WITHOUT_LEADER);
             return;
         }
         bucket.copyAll(group.archiveUrl(), COPY);
@@ -236,6 +239,8 @@ final class RestorableJudge implements StepMenu.Source {
                     && later.term() == status.term()
                     && momentOf(later).untilMillis() == until) {
                 report(reported + ", but a restore reaches " + Instant.ofEpochMilli(best));
+            } else {
+                oracle.allow(Allowance.LATE_RESTORABLE_MOMENT);
             }
         }
     }

@@ -12,8 +12,10 @@ import io.triadmq.sim.Violation.Kind;
 import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,9 @@ final class RetentionJudge implements StepMenu.Source, Judge {
 
     /** A position in the first segment, if nothing keeps that segment and it has not been seen to go. */
     private @Nullable Position mustExpire;
+
+    /** The expired messages that each consumer group with offsets had not read at the shutdown. */
+    private final Map<Reader, List<Sent>> unread = new HashMap<>();
 
     RetentionJudge(Cluster cluster, Oracle oracle, Probe probe, Producers producers, Consumers consumers) {
         this.cluster = cluster;
@@ -105,8 +110,18 @@ final class RetentionJudge implements StepMenu.Source, Judge {
         oracle.messages.stream().filter(it -> it.due < shutDown).forEach(it -> it.expired = true);
         Map<Reader, Set<String>> savedIn = new HashMap<>();
         oracle.readers.forEach(reader -> savedIn.put(reader, Set.copyOf(reader.savedIn)));
+        BiPredicate<Reader, Sent> awaited = (reader, message) -> cluster.groups.stream()
+                .allMatch(group -> !message.isOn(group.name)
+                        || savedIn.getOrDefault(reader, Set.of()).contains(group.name));
+        for (Reader reader : oracle.readers) {
+            unread.put(
+                    reader,
+                    oracle.missing(reader)
+                            .filter(it -> it.expired && awaited.test(reader, it))
+                            .toList());
+        }
         oracle.giveUp((reader, message) ->
-                message.expired && !staysFor(reader, message, savedIn.getOrDefault(reader, Set.of())));
+                message.expired && (!awaited.test(reader, message) || mayHaveLeftQueue(reader, message)));
         if (oracle.readers.stream()
                 .anyMatch(it ->
                         !consumers.hasMember(it) && oracle.missing(it).findAny().isPresent())) {
@@ -114,7 +129,7 @@ final class RetentionJudge implements StepMenu.Source, Judge {
         }
     }
 
-    private boolean staysFor(Reader reader, Sent message, Set<String> savedIn) {
+    private boolean mayHaveLeftQueue(Reader reader, Sent message) {
         boolean mayBeParked = message.transaction != null
                 && message.transaction.checks.stream().anyMatch(at -> at < shutDown)
                 && !message.transaction.ordered
@@ -122,9 +137,7 @@ final class RetentionJudge implements StepMenu.Source, Judge {
         boolean mayBeDeadLetter = reader.style == Style.SHARED
                 && reader.maxRetries >= 0
                 && !message.callsOf(reader).isEmpty();
-        boolean awaited =
-                cluster.groups.stream().allMatch(group -> !message.isOn(group.name) || savedIn.contains(group.name));
-        return awaited && !mayBeParked && !mayBeDeadLetter;
+        return mayBeParked || mayBeDeadLetter;
     }
 
     /** The first segment of broker-a is unneeded if it is sealed, and every message up to its end is finished or rolled back. */
@@ -182,14 +195,29 @@ final class RetentionJudge implements StepMenu.Source, Judge {
     }
 
     /** After a reset, a retry may point at the old segment again. */
-    @Override
-    public Stream<Violation> outstanding() {
-        boolean mayBeNeeded = oracle.messages.stream()
+    private boolean mayBeNeeded() {
+        return oracle.messages.stream()
                 .flatMap(message -> message.calls.stream())
                 .anyMatch(call -> call.ended > shutDown
                         && call.hasFailed()
                         && call.received.commitLogOffset() < Cluster.SEGMENT_BYTES);
-        return Stream.ofNullable(mayBeNeeded ? null : mustExpire)
+    }
+
+    @Override
+    public void conclude() {
+        if (mustExpire != null && mayBeNeeded()) {
+            oracle.allow(Allowance.SEGMENT_KEPT_FOR_RETRY);
+        }
+        unread.forEach((reader, messages) -> {
+            if (messages.stream().anyMatch(it -> !reader.got(it) && mayHaveLeftQueue(reader, it))) {
+                oracle.allow(Allowance.EXPIRED_UNREAD);
+            }
+        });
+    }
+
+    @Override
+    public Stream<Violation> outstanding() {
+        return Stream.ofNullable(mayBeNeeded() ? null : mustExpire)
                 .map(it -> oracle.violation(Kind.NEVER_EXPIRES, it + " has expired and is read, but stays"));
     }
 }

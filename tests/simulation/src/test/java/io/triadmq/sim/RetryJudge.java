@@ -8,6 +8,7 @@ import io.triadmq.sim.Violation.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -27,42 +28,60 @@ final class RetryJudge implements Judge {
     private final Oracle oracle;
     private final Probe probe;
     private final Disturbances disturbances;
+    private final SharedAttempts sharedAttempts;
 
-    RetryJudge(Oracle oracle, Probe probe, Disturbances disturbances) {
+    RetryJudge(Oracle oracle, Probe probe, Disturbances disturbances, SharedAttempts sharedAttempts) {
         this.oracle = oracle;
         this.probe = probe;
         this.disturbances = disturbances;
-    }
-
-    private boolean isUndisturbed(List<Call> calls) {
-        Call first = calls.get(0);
-        return !disturbances.mayRepeat(first) && !disturbances.hasRebalanced(first);
+        this.sharedAttempts = sharedAttempts;
     }
 
     @Override
     public void callBegan(Call call) {
+        if (call.reader.skippable.contains(call.message.id)) {
+            return;
+        }
+        if (call.reader.style == Style.SHARED) {
+            sharedAttempts
+                    .objectionTo(call)
+                    .ifPresent(objection -> oracle.report(Kind.WRONG_RETRY, call, "although " + objection));
+        }
         List<Call> earlier = call.message.callsOf(call.reader);
-        if (earlier.isEmpty() || !isUndisturbed(earlier) || call.reader.skippable.contains(call.message.id)) {
-            return;
+        if (!earlier.isEmpty() && earlier.get(earlier.size() - 1).hasFailed()) {
+            judgeRetry(call, earlier.get(0), earlier.get(earlier.size() - 1));
         }
-        Call last = earlier.get(earlier.size() - 1);
+    }
+
+    private void judgeRetry(Call call, Call first, Call last) {
         // A queue's new owner knows nothing of the former owner's attempts, however late the rebalance came.
-        boolean newOwner = call.grant.fencingToken() != last.grant.fencingToken();
-        if (!last.hasFailed() || newOwner) {
-            return;
+        boolean newOwner = call.grant.fencingToken() != last.grant.fencingToken()
+                || (call.reader.style != Style.SHARED && disturbances.hasRebalanced(first));
+        Optional<Allowance> allowance = newOwner ? Optional.of(Allowance.RETRY_AT_NEW_OWNER) : Optional.empty();
+        allowance = allowance.or(() -> disturbances.causeOfRepeat(first));
+        if (allowance.isEmpty()) {
+            oracle.exercised.add(Guarantee.RETRY);
+            if (endsInDeadLetter(last) && disturbances.mayHaveDeferredDeadLetter(last)) {
+                allowance = Optional.of(Allowance.DEFERRED_DEAD_LETTER);
+            }
         }
-        oracle.exercised.add(Guarantee.RETRY);
-        if (endsInDeadLetter(last) && disturbances.mayHaveDeferredDeadLetter(last)) {
-            return;
+        Optional<String> objection = objectionToRetry(call, last);
+        if (objection.isPresent() && !oracle.allows(allowance)) {
+            oracle.report(Kind.WRONG_RETRY, call, objection.get());
         }
+    }
+
+    private static Optional<String> objectionToRetry(Call call, Call last) {
         if (last.outcome != Call.Outcome.FAILED) {
-            oracle.report(Kind.WRONG_RETRY, call, "although " + last + " made it a dead letter");
-        } else if (call.began
-                < last.ended + call.reader.retryDelay.minus(ROUNDING).toNanos()) {
-            oracle.report(Kind.WRONG_RETRY, call, "too soon after " + last);
-        } else if (call.received.reconsumeTimes() != last.received.reconsumeTimes() + 1) {
-            oracle.report(Kind.WRONG_RETRY, call, "which does not count on from " + last);
+            return Optional.of("although " + last + " made it a dead letter");
         }
+        if (call.began < last.ended + call.reader.retryDelay.minus(ROUNDING).toNanos()) {
+            return Optional.of("too soon after " + last);
+        }
+        int added = call.received.reconsumeTimes() - last.received.reconsumeTimes();
+        // SharedAttempts judges the attempts that a shared consumer's listener has not seen.
+        boolean countsOn = call.reader.style == Style.SHARED ? added >= 1 : added == 1;
+        return countsOn ? Optional.empty() : Optional.of("which does not count on from " + last);
     }
 
     @Override
@@ -95,17 +114,16 @@ final class RetryJudge implements Judge {
                     Kind.ALTERED, letter + " is a dead letter with another body, or with " + received.properties());
         }
         List<Call> calls = letter.callsOf(reader);
-        // A lease that runs out uses an attempt too, perhaps before a listener is called.
-        boolean mayHaveLapsed = reader.style == Style.SHARED
-                && (reader.memberFaultUntil >= letter.began
-                        || disturbances.mayHaveLostLeaseSince(letter.began)
-                        || calls.isEmpty()
-                        || !isUndisturbed(calls));
-        if (!mayHaveLapsed
-                && !reader.skippable.contains(letter.id)
-                && calls.stream().noneMatch(RetryJudge::endsInDeadLetter)
-                && calls.stream().noneMatch(this::hasTimedOut)) {
-            oracle.report(Kind.WRONG_RETRY, letter + " is a dead letter of " + reader + " after only " + calls);
+        if (reader.skippable.contains(letter.id) || calls.stream().anyMatch(RetryJudge::endsInDeadLetter)) {
+            return;
+        }
+        String early = letter + " is a dead letter of " + reader + " after only " + calls;
+        if (reader.style == Style.SHARED) {
+            sharedAttempts
+                    .objectionToDeadLetter(reader, letter)
+                    .ifPresent(objection -> oracle.report(Kind.WRONG_RETRY, early + ", although " + objection));
+        } else if (!oracle.allows(Allowance.CONSUME_TIMEOUT, calls.stream().anyMatch(this::hasTimedOut))) {
+            oracle.report(Kind.WRONG_RETRY, early);
         }
     }
 

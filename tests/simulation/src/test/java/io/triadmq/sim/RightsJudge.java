@@ -171,7 +171,7 @@ final class RightsJudge implements StepMenu.Source, Judge {
 
     @Override
     public void conclude() {
-        if (!isCertainAt(cluster.sim.nanos())) {
+        if (probe == null || oracle.allows(Allowance.UNCONFIRMED_RIGHTS, !isCertainAt(cluster.sim.nanos()))) {
             return;
         }
         for (Attempt attempt : ATTEMPTS.stream().filter(this::isAllowed).toList()) {

@@ -55,7 +55,10 @@ final class Run {
     /** What {@code triad status} said if messages did not flow again; else empty. */
     String status = "";
 
-    /** Whether the run would have failed without a remedy from {@code triad status}, the trash, or an accepted limit of clocks. */
+    /** The allowances that the judges have granted. */
+    final Set<Allowance> allowances = EnumSet.noneOf(Allowance.class);
+
+    /** Whether the run has passed, and has needed an {@linkplain Allowance#isExcuse excuse}. */
     boolean excused;
 
     private interface Plan {
@@ -254,6 +257,7 @@ final class Run {
         sim.setResources(Greed.HEAP_BYTES, Greed.OPEN_FILES);
         Cluster cluster = new Cluster(sim, setup);
         Oracle oracle = new Oracle(sim);
+        sim.network().observeWith(oracle.popResponses);
         if (setup.archive() == History.Archive.SMALL_DISKS) {
             oracle.padding = Archives.PADDING;
         } else if (setup.limits().hours() > 0) {
@@ -309,7 +313,6 @@ final class Run {
             }
         });
         if (endsEarly()) {
-            excused = false;
             return;
         }
         take(cluster, END, text -> {
@@ -328,7 +331,7 @@ final class Run {
                 collectViolations(oracle, faults);
             }
         });
-        excused = violations.isEmpty() && (excused || !status.isEmpty());
+        excused = violations.isEmpty() && allowances.stream().anyMatch(Allowance::isExcuse);
         reached.addAll(oracle.exercised);
         nanos = sim.nanos();
         readArchive = sim.bucket().rangeReads > 0;
@@ -336,7 +339,8 @@ final class Run {
 
     /** Runs after each step, so that a later fault excuses nothing. */
     private void collectViolations(Oracle oracle, Faults faults) {
-        excused |= oracle.violations.removeIf(faults::excuses);
+        oracle.violations.removeIf(it -> oracle.allows(Allowance.EARLY_BY_WRONG_CLOCKS, faults.excuses(it)));
+        allowances.addAll(oracle.allowances);
         violations.addAll(oracle.violations);
         oracle.violations.clear();
     }
@@ -362,7 +366,7 @@ final class Run {
         if (cluster.setup.isEveryday()) {
             Disturbances disturbances = new Disturbances(leaders);
             judges.add(new RedeliveryJudge(oracle, disturbances));
-            judges.add(new RetryJudge(oracle, probe, disturbances));
+            judges.add(new RetryJudge(oracle, probe, disturbances, new SharedAttempts(oracle, leaders, disturbances)));
             judges.add(new TransactionJudge(cluster, oracle, probe, leaders));
         }
         return judges;

@@ -145,8 +145,8 @@ final class SickMemberJudge implements StepMenu.Source {
                         .formatted(changed.handled.size(), sent, sickness.text, equal.handled.size());
         cluster.output.append(result).append('\n');
         double healthyShare = sent * (MEMBERS - 1.0) / MEMBERS;
-        if (equal.handled.size() < healthyShare - sent * TOLERANCE
-                || changed.handled.size() < equal.handled.size() - sent * TOLERANCE) {
+        double shortfall = Math.max(healthyShare - equal.handled.size(), equal.handled.size() - changed.handled.size());
+        if (shortfall > 0 && !oracle.allows(Allowance.UNEVEN_SHARE, shortfall <= sent * TOLERANCE)) {
             oracle.report(Kind.HELD_UP, result);
         }
         oracle.exercised.add(Guarantee.SICK_MEMBER);

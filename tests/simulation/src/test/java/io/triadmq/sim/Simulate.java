@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * Runs seeds, and prints a shrunk history for each that fails. {@code .ci/sim} starts it; docs/design/simulation.md lists the system
@@ -19,16 +20,20 @@ import java.util.TreeMap;
 public final class Simulate {
     private Simulate() {}
 
+    /** @param arguments the first seed, or several with commas between them; and how many seeds to run from each */
     public static void main(String[] arguments) throws IOException {
         String file = System.getProperty("sim.replay");
         if (file != null) {
             System.exit(replay(Files.readString(Path.of(file))) ? 0 : 1);
         }
-        long first = Long.parseLong(arguments[0]);
         int count = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 1;
+        long[] seeds = Arrays.stream(arguments[0].split(","))
+                .mapToLong(Long::parseLong)
+                .flatMap(first -> LongStream.range(first, first + count))
+                .toArray();
         Duration limit = Duration.ofSeconds(Integer.getInteger("sim.seconds", Integer.MAX_VALUE));
         Coverage coverage = new Coverage();
-        boolean passed = failingSeeds(first, count, limit, coverage, System.out).isEmpty();
+        boolean passed = failingSeeds(seeds, limit, coverage, System.out).isEmpty();
         String counts = System.getProperty("sim.counts");
         if (counts == null) {
             passed &= coverage.report(System.out);
@@ -60,6 +65,10 @@ public final class Simulate {
 
     /** Runs the seeds that can start within the limit, and returns those with a violation. */
     static List<Long> failingSeeds(long first, int count, Duration limit, Coverage coverage, PrintStream out) {
+        return failingSeeds(LongStream.range(first, first + count).toArray(), limit, coverage, out);
+    }
+
+    private static List<Long> failingSeeds(long[] batch, Duration limit, Coverage coverage, PrintStream out) {
         long limitNanos = limit.toNanos();
 
         List<Long> failing = new ArrayList<>();
@@ -75,19 +84,23 @@ public final class Simulate {
         int readArchive = 0;
         long start = System.nanoTime();
         Duration cpuBefore = cpu();
-        long last = first;
-        for (long seed = first; seed < first + count && System.nanoTime() - start < limitNanos; seed++) {
+        long last = batch[0];
+        for (int i = 0; i < batch.length && System.nanoTime() - start < limitNanos; i++) {
+            long seed = batch[i];
             // By tens, so that each JVM gets as many seeds with exact timers.
-            if (seed / 10 % jvms != Integer.getInteger("sim.jvm", 0)
-                    || !Long.toString(seed).matches(System.getProperty("sim.only", ".*"))
-                    || !Run.enables(seed, required)) {
+            if (seed / 10 % jvms != Integer.getInteger("sim.jvm", 0)) {
+                continue;
+            }
+            if (!Long.toString(seed).matches(System.getProperty("sim.only", ".*")) || !Run.enables(seed, required)) {
+                coverage.addSkippedSeed();
                 continue;
             }
             runs++;
             last = seed;
             Run run = Run.random(seed);
             simulatedNanos += run.nanos;
-            coverage.addSeed(run.reached, run.excused);
+            // A seed that fails has passed by no allowance.
+            coverage.addSeed(histories(), run.reached, run.violations.isEmpty() ? run.allowances : Set.of());
             coverage.addAnswers(run.answers.all, run.answers.unsure);
             withArchive += run.setup.archive() == History.Archive.NONE ? 0 : 1;
             readArchive += run.readArchive ? 1 : 0;
@@ -95,14 +108,16 @@ public final class Simulate {
             List<String> causes = new ArrayList<>(run.findings().keySet());
             if (Boolean.getBoolean("sim.progress")) {
                 out.println("ran seed " + seed + " " + causes + ", "
-                        + cpu().minus(cpuBefore).toMillis() + " ms of CPU so far");
+                        + cpu().minus(cpuBefore).toMillis() + " ms of CPU so far, " + run.answers.unsure + " of "
+                        + run.answers.all + " answers unsure, allowances " + run.allowances);
             }
             causes.forEach(cause -> out.println(shrink(run, cause).describe(cause)));
             if (!causes.isEmpty()) {
                 failing.add(seed);
             }
             if (run.excused) {
-                causes.add("passed by an excuse");
+                causes.add("passed by the excuse "
+                        + run.allowances.stream().filter(Allowance::isExcuse).toList());
                 if (Boolean.getBoolean("sim.show")) {
                     out.println(run.describe(causes.get(0)));
                 }
@@ -126,6 +141,15 @@ public final class Simulate {
                 (System.nanoTime() - start) / 1_000_000_000,
                 cpu().minus(cpuBefore).toSeconds());
         return failing;
+    }
+
+    private static Coverage.Histories histories() {
+        if (Run.isArchiveDamage()) {
+            return Coverage.Histories.ARCHIVE_DAMAGE;
+        }
+        return System.getProperty("sim.producer") == null
+                ? Coverage.Histories.USUAL
+                : Coverage.Histories.ONE_PRODUCER_STYLE;
     }
 
     private static Duration cpu() {

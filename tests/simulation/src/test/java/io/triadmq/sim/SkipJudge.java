@@ -111,7 +111,7 @@ final class SkipJudge implements Judge, StepMenu.Source {
         }
         skips.add(new Skip(call.reader, call.message));
         oracle.exercised.add(Guarantee.SKIP);
-        if (cluster.triad(command).output().startsWith("moved") && !disturbances.mayRepeat(call)) {
+        if (cluster.triad(command).output().startsWith("moved") && !oracle.allows(disturbances.causeOfRepeat(call))) {
             oracle.report(Kind.WRONG_SKIP, "a repeat of " + command + " skips again");
         }
     }
@@ -130,7 +130,8 @@ final class SkipJudge implements Judge, StepMenu.Source {
             reader.blockedBy = message;
             reader.skippable.add(message.id);
             oracle.giveUp((other, sent) -> other.equals(reader) && sent.equals(message));
-        } else if (skips.contains(new Skip(reader, message)) && !disturbances.mayRepeat(earlier.get(0))) {
+        } else if (skips.contains(new Skip(reader, message))
+                && !oracle.allows(disturbances.causeOfRepeat(earlier.get(0)))) {
             oracle.report(Kind.WRONG_SKIP, call, "although it was skipped");
         }
     }

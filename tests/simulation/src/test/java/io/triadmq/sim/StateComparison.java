@@ -68,7 +68,8 @@ final class StateComparison implements SimLogs.Sampler {
         }
         Stream.concat(own.keySet().stream(), other.keySet().stream())
                 .filter(key -> !Objects.equals(own.get(key), other.get(key)))
-                .filter(key -> !mayLackKeys || (own.containsKey(key) && other.containsKey(key)))
+                .filter(key -> (own.containsKey(key) && other.containsKey(key))
+                        || !oracle.allows(Allowance.TRIMMED_REPLICA, mayLackKeys))
                 .min(Comparator.naturalOrder())
                 .ifPresent(key -> oracle.report(
                         Violation.Kind.REPLICAS_DIFFER,

@@ -30,7 +30,8 @@ final class StrictOrderJudge implements Judge {
 
     /** The auditors have read all that is stored. */
     private boolean isMissing(Sent message) {
-        return message.calls.isEmpty() && !message.expired && oracle.isIntact();
+        return message.calls.isEmpty()
+                && !oracle.allows(Allowance.GAP_AFTER_LOSS, message.expired || !oracle.isIntact());
     }
 
     private boolean overtakes(Sent message, Sent before) {

@@ -60,7 +60,8 @@ final class TransactionJudge implements Judge {
         // Retention parks the transactions that are in its way.
         boolean mayParkEarly = oracle.messages.stream().anyMatch(it -> it.expired);
         for (PendingMessage it : parked) {
-            if (it.untilResolved() || (it.checks() < maxChecks && !mayParkEarly)) {
+            if (it.untilResolved()
+                    || (it.checks() < maxChecks && !oracle.allows(Allowance.PARKED_BY_RETENTION, mayParkEarly))) {
                 oracle.report(Kind.WRONG_CHECKS, "parked too early: " + it);
             }
         }

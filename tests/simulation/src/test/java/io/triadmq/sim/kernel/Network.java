@@ -1,5 +1,6 @@
 package io.triadmq.sim.kernel;
 
+import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.transport.ConnectionListener;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.RpcServer;
@@ -19,6 +20,17 @@ public final class Network {
     private static final int MIN_LATENCY_NANOS = 100_000;
     private static final int MAX_LATENCY_NANOS = 1_000_000;
 
+    /** Watches the responses to all requests. An observer must not block, and must not change a command. */
+    public interface ResponseObserver {
+        /** A handler has responded. The response may still be lost. */
+        default void sent(Command request, Command response) {}
+
+        /** A process on the host has read the response before its request timed out. */
+        default void received(String host, Command request, Command response) {}
+    }
+
+    ResponseObserver observer = new ResponseObserver() {};
+
     final Map<String, Server> servers = new HashMap<>();
     final Set<SimConnection> connections = new LinkedHashSet<>();
 
@@ -34,6 +46,10 @@ public final class Network {
     Network(Simulation simulation) {
         this.random = simulation.random("network");
         this.failures = new RequestFailures(simulation.random("request failures"));
+    }
+
+    public void observeWith(ResponseObserver observer) {
+        this.observer = observer;
     }
 
     public RequestFailures failures() {

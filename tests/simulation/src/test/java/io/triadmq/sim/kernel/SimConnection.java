@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,10 @@ final class SimConnection implements Connection {
     private final RequestHandler handler;
     private final Consumer<SimConnection> onEnd;
     private final Map<Integer, CompletableFuture<Command>> calls = new LinkedHashMap<>();
+
+    /** The request of each of the {@link #calls}. */
+    private final Map<Integer, Command> requests = new HashMap<>();
+
     private final List<Runnable> unwritten = new ArrayList<>();
 
     /** What the peer does when our frames arrive. The first {@link #due} of them wait only for a partition. */
@@ -160,6 +165,7 @@ final class SimConnection implements Connection {
         if (!command.isResponse()) {
             dispatch(command);
         } else if (calls.containsKey(command.opaque())) {
+            network.observer.received(process.host(), requests.remove(command.opaque()), command);
             calls.remove(command.opaque()).complete(command);
         }
     }
@@ -174,6 +180,7 @@ final class SimConnection implements Connection {
             if (answered.getAndSet(true)) {
                 return;
             }
+            network.observer.sent(request, response);
             if (failure == RequestFailures.Kind.LOST_RESPONSE
                     && network.failures().affects(remote.getHostString())) {
                 close("Connection reset");
@@ -207,11 +214,13 @@ final class SimConnection implements Connection {
         calls.put(opaque, answer);
         Scheduler.Event expiry = simulation.scheduler.after(process, timeout.toNanos(), () -> timedOut(opaque, asked));
         var unused = answer.whenComplete((response, failure) -> expiry.cancel());
+        requests.put(opaque, request);
         write(request, opaque, 0, request.serializeType(), () -> calls.containsKey(opaque));
         return answer;
     }
 
     private void timedOut(int opaque, long asked) {
+        requests.remove(opaque);
         calls.remove(opaque)
                 .completeExceptionally(new RpcException(
                         wasOpen() ? Kind.TIMEOUT : Kind.NOT_SENT, "no answer from " + this + " in time"));
@@ -241,6 +250,7 @@ final class SimConnection implements Connection {
             Kind kind = wasOpen() ? Kind.CONNECTION_LOST : Kind.NOT_SENT;
             List.copyOf(calls.values()).forEach(call -> call.completeExceptionally(new RpcException(kind, reason)));
             calls.clear();
+            requests.clear();
             onEnd.accept(this);
         });
     }
