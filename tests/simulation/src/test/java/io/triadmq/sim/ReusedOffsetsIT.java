@@ -17,6 +17,7 @@ import io.triadmq.protocol.body.SubscriptionData;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.command.TriadCode.OffsetField;
 import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.message.TagExpression;
 import io.triadmq.protocol.transport.RpcClient;
@@ -66,6 +67,23 @@ final class ReusedOffsetsIT {
 
             assertEquals(0, nextOffset(node, 50));
             assertEquals(32, nextOffset(node, 0));
+        });
+    }
+
+    /** TriadMQ's client names the last loss or reset that it has followed. The number 0 is from before any of them. */
+    @Test
+    void pullThatHasNotFollowedTheLastReset_isMovedBack() {
+        Simulation.run(1, sim -> {
+            start(sim, List.of(1));
+            Cluster.Node node = cluster.nodes().get(0);
+            createAndSend(node.group, 50);
+            Function<Command, Command> consumer = connectPushConsumer(node, MessageModel.CLUSTERING);
+            assertEquals(32, nextOffset(consumer.apply(pushPull(0).with(OffsetField.LAST_RESET, 0))));
+
+            Cluster.Result reset = cluster.triad("triad group reset readers --topic Orders --to begin");
+            assertTrue(reset.ok(), reset.output());
+
+            assertEquals(0, nextOffset(consumer.apply(pushPull(32).with(OffsetField.LAST_RESET, 0))));
         });
     }
 

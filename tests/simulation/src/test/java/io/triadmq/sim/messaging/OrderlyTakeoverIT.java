@@ -2,6 +2,7 @@ package io.triadmq.sim.messaging;
 
 import static io.triadmq.sim.messaging.RawClient.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
@@ -264,6 +265,30 @@ final class OrderlyTakeoverIT extends MessagingFixture {
                             sim.await(Duration.ofSeconds(50), () -> consumed.size() == 2),
                             "a takeover before the leases end");
                 }
+            }
+        });
+    }
+
+    @Test
+    void memberThatReconnectsWithinTheGrace_keepsItsLock_untilItLeaves() {
+        run(() -> {
+            fill("back", 1, 1);
+            var queue = new io.triadmq.protocol.body.MessageQueue("back", BROKER_GROUP, 0);
+            try (RawClient first = new RawClient()) {
+                ok(first.ask(leader(), RawClient.heartbeat("owner", "back", "back", "*")));
+                assertTrue(first.lock(leader(), "back", "owner", queue));
+            }
+            sim.sleep(Duration.ofMillis(500));
+            try (RawClient other = new RawClient()) {
+                try (RawClient second = new RawClient()) {
+                    ok(second.ask(leader(), RawClient.heartbeat("owner", "back", "back", "*")));
+                    sim.sleep(Duration.ofSeconds(3));
+
+                    assertFalse(other.lock(leader(), "back", "other", queue), "the owner still trusts its lock");
+                }
+                sim.sleep(Duration.ofSeconds(3));
+
+                assertTrue(other.lock(leader(), "back", "other", queue), "the owner has left");
             }
         });
     }
