@@ -68,6 +68,8 @@ enum Allowance {
     ORDER_WAITS_FOR_BROKER_GROUP(7),
     /** Beside a sick member, the healthy members handled less than their share, but within the tolerance. */
     UNEVEN_SHARE(1),
+    /** A restarted leader waited for a version with a removed tag, because a failover may have kept its departure out of the log. */
+    ABSENT_VERSION(1),
 
     /** Retention parked a transaction before its last check. */
     PARKED_BY_RETENTION(1),

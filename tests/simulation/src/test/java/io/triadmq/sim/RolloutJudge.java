@@ -7,8 +7,10 @@ import io.triadmq.client.Message;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.sim.Application.Member;
+import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.Consumers.Style;
 import io.triadmq.sim.Violation.Kind;
+import io.triadmq.sim.kernel.SimProcess;
 import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +22,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Offers rolling deployments that add or remove a tag or a topic, and judges them. The application has its own topics, producer and
@@ -41,6 +45,15 @@ final class RolloutJudge implements StepMenu.Source, Judge {
 
     /** A filter that returns and leaves again sooner looks like a crash loop, and gets no second grace. */
     private static final Duration RENEWS_GRACE = Duration.ofSeconds(17);
+
+    /** A restarted leader awaits a version for 60 s and then grants a grace of 15 s. The audit allows only about 60 s. */
+    private static final Duration ABSENT_VERSION_WAIT = Duration.ofSeconds(17);
+
+    /** After a failover, the election and the followers' reports take up to this long. Only then can a leader see a departure. */
+    private static final Duration MEMBERS_UNKNOWN = Duration.ofSeconds(8);
+
+    /** A leader that knows all members has logged a departure after this time. */
+    private static final Duration LOGS_DEPARTURE = Duration.ofSeconds(3);
 
     /** A kind of message. Its name is its tag. */
     private enum Event {
@@ -95,10 +108,18 @@ final class RolloutJudge implements StepMenu.Source, Judge {
         }
     }
 
+    /**
+     * The last member that wanted the tag REFUNDED has closed.
+     *
+     * @param informedNodes the nodes that ran beside both versions. They know of the departure without the log
+     */
+    private record Departure(long nanos, Set<SimProcess> informedNodes) {}
+
     private final Cluster cluster;
     private final Simulation sim;
     private final Oracle oracle;
     private final Failovers failovers;
+    private final Leaders leaders;
     private final Random random;
     private final Style style;
     private final List<Sent> messages = new ArrayList<>();
@@ -112,13 +133,17 @@ final class RolloutJudge implements StepMenu.Source, Judge {
 
     private final Set<Event> removed = EnumSet.noneOf(Event.class);
 
+    /** Null until the tag is removed, and after it has been added again. */
+    private @Nullable Departure departure;
+
     private boolean sending = true;
 
-    RolloutJudge(Cluster cluster, Oracle oracle, Failovers failovers) {
+    RolloutJudge(Cluster cluster, Oracle oracle, Failovers failovers, Leaders leaders) {
         this.cluster = cluster;
         this.sim = cluster.sim;
         this.oracle = oracle;
         this.failovers = failovers;
+        this.leaders = leaders;
         this.random = sim.random("rollouts");
         this.style = List.of(Style.ORDERLY, Style.CONCURRENT, Style.SHARED).get(random.nextInt(3));
     }
@@ -164,6 +189,9 @@ final class RolloutJudge implements StepMenu.Source, Judge {
         version.add(event);
         Member next = start(version);
         wanted.add(event);
+        if (event == Event.REFUNDED) {
+            departure = null;
+        }
         if (incident == Incident.RESTART && removed.contains(event)) {
             sim.sleep(RENEWS_GRACE);
         }
@@ -178,6 +206,7 @@ final class RolloutJudge implements StepMenu.Source, Judge {
         removed.add(event);
         Member old = members.get(0);
         start(version);
+        Set<SimProcess> informedNodes = nodeProcesses();
         Member last = overlap(incident, old, before);
         wanted.remove(event);
         // A send that is still in flight may be acknowledged later.
@@ -188,6 +217,17 @@ final class RolloutJudge implements StepMenu.Source, Judge {
         Run.await(sim, CATCH_UP, () -> missing().noneMatch(message -> message.event == event));
         missing().filter(message -> message.event == event).findFirst().ifPresent(this::reportSkipped);
         close(last);
+        // A removed topic holds up no queue, because the remaining members do not read it.
+        if (event == Event.REFUNDED) {
+            departure = new Departure(sim.nanos(), informedNodes);
+        }
+    }
+
+    private Set<SimProcess> nodeProcesses() {
+        return cluster.nodes().stream()
+                .filter(Node::runs)
+                .map(node -> node.process)
+                .collect(Collectors.toSet());
     }
 
     /** Lets both versions run. Returns the member with the wider subscription, or its successor. */
@@ -301,11 +341,23 @@ final class RolloutJudge implements StepMenu.Source, Judge {
         if (!members.isEmpty()) {
             cluster.triad("triad group dismiss " + GROUP + " --topic " + Event.REFUNDED.topic);
         }
-        if (!removed.isEmpty()) {
-            // A restarted leader awaits the departed version for a minute, and then grants a grace. The audit allows
-            // only the minute.
-            Run.await(sim, RENEWS_GRACE, () -> missing().findAny().isEmpty());
+        if (departure != null
+                && mayBeUnknownToALeader(departure)
+                && !Run.await(
+                        sim, ABSENT_VERSION_WAIT, () -> missing().findAny().isEmpty())) {
+            oracle.allow(Allowance.ABSENT_VERSION);
         }
+    }
+
+    /** Whether a failover may have kept the departure out of the log, and a leader has restarted since it saw both versions. */
+    private boolean mayBeUnknownToALeader(Departure departure) {
+        boolean mayBeUnlogged = leaders.failoversBetween(
+                        departure.nanos() - MEMBERS_UNKNOWN.toNanos(), departure.nanos() + LOGS_DEPARTURE.toNanos())
+                > 0;
+        return mayBeUnlogged
+                && cluster.groups.stream()
+                        .flatMap(group -> group.leader().stream())
+                        .anyMatch(leader -> !departure.informedNodes().contains(leader.process));
     }
 
     @Override

@@ -274,8 +274,8 @@ final class Run {
         RightsJudge rights = new RightsJudge(cluster, oracle);
         RetentionJudge retention = new RetentionJudge(cluster, oracle, probe, producers, consumers);
         Failovers failovers = new Failovers(cluster, oracle);
-        RolloutJudge rollouts = new RolloutJudge(cluster, oracle, failovers);
         Leaders leaders = new Leaders(cluster, probe);
+        RolloutJudge rollouts = new RolloutJudge(cluster, oracle, failovers, leaders);
         SkipJudge skips = new SkipJudge(cluster, oracle, consumers, new Disturbances(leaders));
         oracle.judges.addAll(judges(cluster, oracle, probe, leaders));
         ExplainJudge explanations = new ExplainJudge(cluster, oracle, leaders, answers);
