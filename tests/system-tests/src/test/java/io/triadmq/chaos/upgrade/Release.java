@@ -18,18 +18,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A released version. Builds its commit from git history, once, into this module's {@code target}. */
+/** A released version. Builds its commit from git history, once. */
 public enum Release {
     V0_1_0("779bfe8f", 1),
     V0_2_0("871c7da0", 3),
     V0_3_0("390f2722", 4),
     V0_4_0("e0d672c6", 5),
     V0_5_0("52b526c4", 6),
-    V0_6_0("3353e37a", 7);
+    V0_6_0("3353e37a", 7),
+    V0_7_0("b11b6abc1", 8);
 
-    public static final Release LAST = V0_6_0;
+    public static final Release LAST = V0_7_0;
 
-    /** Names a directory with a built checkout for each commit, to be used instead. */
+    /** Names the directory that keeps the builds, so that checkouts can share them. The default is this module's {@code target}. */
     private static final String PROPERTY = "triad.releases";
 
     private static final long BUILD_MINUTES = 15;
@@ -54,27 +55,23 @@ public enum Release {
 
     /** Skips the calling test when git history does not have the commit. */
     public Path checkout() throws IOException, InterruptedException {
-        String given = System.getProperty(PROPERTY, "");
-        if (!given.isEmpty()) {
-            return Path.of(given, commit).toAbsolutePath();
-        }
         Path module =
                 Path.of(System.getProperty("basedir", ".")).toAbsolutePath().normalize();
-        Path target = Files.createDirectories(module.resolve("target"));
+        Path builds = Files.createDirectories(module.resolve(System.getProperty(PROPERTY, "target")));
         // Tests in other JVMs need the same build.
-        try (FileChannel file = FileChannel.open(target.resolve("released-" + commit + ".lock"), CREATE, WRITE);
+        try (FileChannel file = FileChannel.open(builds.resolve("released-" + commit + ".lock"), CREATE, WRITE);
                 FileLock unused = file.lock()) {
-            return build(module, target);
+            return build(module, builds);
         }
     }
 
-    private Path build(Path module, Path target) throws IOException, InterruptedException {
-        Path checkout = target.resolve("released-" + commit);
+    private Path build(Path module, Path builds) throws IOException, InterruptedException {
+        Path checkout = builds.resolve("released-" + commit);
         Path complete = checkout.resolve("build-complete");
         if (Files.exists(complete)) {
             return checkout;
         }
-        Path log = target.resolve("released-" + commit + ".log");
+        Path log = builds.resolve("released-" + commit + ".log");
         Files.deleteIfExists(log);
         Path root = module.resolve("../..").normalize();
         requireHistory(root, log);
@@ -107,7 +104,7 @@ public enum Release {
             missing = "git cannot be run: " + e.getMessage();
         }
         if (missing != null) {
-            String reason = missing + "; -D" + PROPERTY + "=DIR names ready builds";
+            String reason = missing + "; -D" + PROPERTY + "=DIR names a directory with earlier builds";
             System.out.println(reason);
             assumeTrue(false, reason);
         }

@@ -85,6 +85,12 @@ final class ReleasedStoresIT {
     }
 
     @Test
+    @Tag("release")
+    void backupOfTheSixthRelease_isRestoredWhole() throws Exception {
+        assertBackupIsRestoredWhole(Release.V0_6_0);
+    }
+
+    @Test
     void backupOfTheLastRelease_isRestoredWhole() throws Exception {
         assertBackupIsRestoredWhole(Release.LAST);
     }
@@ -108,6 +114,12 @@ final class ReleasedStoresIT {
     @Tag("long")
     void archiveOfTheFifthRelease_isRestoredWhole() throws Exception {
         assertArchiveIsRestoredWhole(Release.V0_5_0);
+    }
+
+    @Test
+    @Tag("release")
+    void archiveOfTheSixthRelease_isRestoredWhole() throws Exception {
+        assertArchiveIsRestoredWhole(Release.V0_6_0);
     }
 
     @Test

@@ -40,7 +40,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/operate/upgrading.md} from a release to this version, under load. */
+/**
+ * Follows {@code docs/operate/upgrading.md} from a release to this version, under load.
+ *
+ * <p>If the release knows a lower feature level, {@code finalize} must wait for every node, and ends the chance to roll
+ * back. If both versions know the same level, {@code finalize} changes nothing, and the whole cluster can still roll back.
+ */
 @Timeout(1_800) // the first run builds the release
 final class RollingUpgradeIT {
     private static final byte CONFIGURATION_ENTRY = 3;
@@ -60,6 +65,12 @@ final class RollingUpgradeIT {
     @Test
     void secureClusterOfTheLastRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
         upgradeArchivedCluster(Release.LAST);
+    }
+
+    @Test
+    @Tag("release")
+    void secureClusterOfTheSixthRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
+        upgradeArchivedCluster(Release.V0_6_0);
     }
 
     @Test
@@ -132,8 +143,9 @@ final class RollingUpgradeIT {
             data.fill();
             awaitArchive(RELEASED);
             try (SteadyLoad running = new SteadyLoad(producer, StoredData.LOAD);
-                    SharedDatabase database =
-                            release == Release.LAST ? new SharedDatabase(release, admin, group, directory) : null) {
+                    SharedDatabase database = release.compareTo(Release.V0_6_0) >= 0
+                            ? new SharedDatabase(release, admin, group, directory)
+                            : null) {
                 load = running;
                 if (database != null) {
                     database.start();
@@ -145,16 +157,27 @@ final class RollingUpgradeIT {
                     }
                     upgradeOtherGroup(other, data);
                 }
-                upgradeNameServer();
+                replaceNameServer(CURRENT);
                 if (database != null) {
                     step("crash the JDBC producers, after " + database.committed() + " commits");
                     database.finish();
+                }
+                data.finishOpenWork(group);
+                assertStatusShowsTheLevel();
+                if (!raisesTheLevel()) {
+                    rollBackCluster();
                 }
                 findEverything(data);
             }
             awaitArchive(CURRENT, "--rehearse", directory.toString());
         }
-        releasedVersion_refusesTheFinalizedStore();
+        if (raisesTheLevel()) {
+            releasedVersion_refusesTheFinalizedStore();
+        }
+    }
+
+    private boolean raisesTheLevel() {
+        return release.featureLevel < FeatureLevel.KNOWN;
     }
 
     private void upgradeFirstGroup(StoredData data) throws Exception {
@@ -167,7 +190,11 @@ final class RollingUpgradeIT {
         }
         step("upgrade one follower");
         replace(first, CURRENT);
-        assertFinalizeRefused(second, "knows only feature level " + release.featureLevel);
+        if (raisesTheLevel()) {
+            assertFinalizeRefused(second, "knows only feature level " + release.featureLevel);
+        } else {
+            assertFinalize(group, "unchanged");
+        }
         step("upgrade the other follower and the leader");
         replace(second, CURRENT);
         replace(oldLeader, CURRENT);
@@ -175,9 +202,13 @@ final class RollingUpgradeIT {
 
         step("roll one node back, and let it lead");
         group.stop(first);
-        assertLeaderRefuses(first, "does not answer");
+        if (raisesTheLevel()) {
+            assertLeaderRefuses(first, "does not answer");
+        }
         start(first, RELEASED);
-        assertLeaderRefuses(first, "knows only feature level " + release.featureLevel);
+        if (raisesTheLevel()) {
+            assertLeaderRefuses(first, "knows only feature level " + release.featureLevel);
+        }
         lead(first);
         data.assertPresent();
 
@@ -194,10 +225,12 @@ final class RollingUpgradeIT {
         step("upgrade that node again, and finalize");
         replace(first, CURRENT);
         assertLevel(release.featureLevel);
-        assertFinalize(group, "ready", "--dry-run");
-        assertLevel(release.featureLevel);
-        assertFinalize(group, "raised");
-        assertLevel(FeatureLevel.KNOWN);
+        if (raisesTheLevel()) {
+            assertFinalize(group, "ready", "--dry-run");
+            assertLevel(release.featureLevel);
+            assertFinalize(group, "raised");
+            assertLevel(FeatureLevel.KNOWN);
+        }
         assertFinalize(group, "unchanged");
         awaitLoad();
     }
@@ -205,31 +238,43 @@ final class RollingUpgradeIT {
     private void upgradeOtherGroup(MixedGroup other, StoredData data) throws Exception {
         step("upgrade " + other.name() + ", and finalize");
         data.assertPresent();
-        int oldLeader = other.leader();
-        for (int i = 1; i <= NODES; i++) {
-            other.stop((oldLeader + i) % NODES);
-            other.start((oldLeader + i) % NODES, CURRENT);
-            other.awaitLevel(release.featureLevel);
-            awaitLoad();
-        }
-        assertFinalize(other, "raised");
+        replaceAllNodes(other, CURRENT);
+        assertFinalize(other, raisesTheLevel() ? "raised" : "unchanged");
         other.awaitLevel(FeatureLevel.KNOWN);
         data.assertPresent();
     }
 
-    private void upgradeNameServer() throws Exception {
-        step("upgrade the NameServer");
-        group.replaceNameServer(CURRENT);
+    /** The followers go first. */
+    private void replaceAllNodes(MixedGroup target, Version version) throws Exception {
+        int oldLeader = target.leader();
+        for (int i = 1; i <= NODES; i++) {
+            target.stop((oldLeader + i) % NODES);
+            target.start((oldLeader + i) % NODES, version);
+            target.awaitLevel(release.featureLevel);
+            awaitLoad();
+        }
+    }
+
+    private void replaceNameServer(Version version) throws Exception {
+        step("replace the NameServer by the " + version + " version");
+        group.replaceNameServer(version);
         for (MixedGroup each : cluster) {
             each.awaitReachable();
         }
         awaitLoad();
     }
 
+    /** The release must then serve all that this version has written. */
+    private void rollBackCluster() throws Exception {
+        replaceNameServer(RELEASED);
+        for (MixedGroup each : cluster) {
+            step("roll " + each.name() + " back after finalizing");
+            replaceAllNodes(each, RELEASED);
+        }
+    }
+
     private void findEverything(StoredData data) throws Exception {
         step("find everything, on each node");
-        data.finishOpenWork(group);
-        assertStatusShowsTheLevel();
         load.stop();
         group.await("the outcomes of all sends", load::isDrained);
         assertEquals(List.of(), load.failures());
