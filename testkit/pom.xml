@@ -14,8 +14,8 @@
     <description>A JUnit 5 extension that runs a broker or a three-node broker group in the test's JVM.</description>
 
     <properties>
-        <!-- Too few tests to pay for the start of a second JVM. -->
-        <test.jvms>1</test.jvms>
+        <!-- More than elsewhere: the tests mostly wait for databases and timeouts, and later modules wait for them. -->
+        <test.jvms>3</test.jvms>
     </properties>
 
     <dependencies>

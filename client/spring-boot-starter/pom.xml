@@ -21,7 +21,6 @@
         <jackson3.version>3.1.9</jackson3.version>
         <spring-boot.version>3.5.16</spring-boot.version>
         <spring-boot4.version>4.1.4</spring-boot4.version>
-        <test.jvms>1</test.jvms>
     </properties>
 
     <dependencies>

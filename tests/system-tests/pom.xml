@@ -73,6 +73,14 @@
                 <includes><include>frames/**</include></includes>
             </testResource>
         </testResources>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <!-- The slowest classes are in the packages upgrade and stock. At the end, one of them would run on alone. -->
+                <configuration><runOrder>reversealphabetical</runOrder></configuration>
+            </plugin>
+        </plugins>
     </build>
 
     <profiles>

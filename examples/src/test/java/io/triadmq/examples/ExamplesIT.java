@@ -40,12 +40,13 @@ final class ExamplesIT {
     @TempDir
     Path directory;
 
-    /** The release gate runs all tests in both modes. */
+    /** The release gate runs the tests in both modes, except those with the tag {@code no-database}. */
     private boolean outbox = Setup.outboxMode();
 
     private record Run(int exitCode, List<String> out, String errors) {}
 
     @Test
+    @Tag("no-database")
     void quickStart_mailsEveryUser() throws Exception {
         once(
                 "quickstart",
@@ -62,6 +63,7 @@ final class ExamplesIT {
 
     @Test
     @Tag("release")
+    @Tag("no-database")
     void ordered_appliesTheChangesOfEachRowInOrder() throws Exception {
         String states = ": created -> paid -> shipped -> delivered";
         twice("ordered", out -> assertEquals(List.of("order-1" + states, "order-2" + states, "order-3" + states), out));
@@ -85,6 +87,7 @@ final class ExamplesIT {
 
     @Test
     @Tag("release")
+    @Tag("no-database")
     void delayed_cancelsOnlyTheUnpaidOrder() throws Exception {
         once(
                 "delayed",
@@ -112,6 +115,7 @@ final class ExamplesIT {
 
     @Test
     @Tag("release")
+    @Tag("no-database")
     void batch_indexesEveryLine() throws Exception {
         once(
                 "batch",
@@ -121,6 +125,7 @@ final class ExamplesIT {
 
     @Test
     @Tag("release")
+    @Tag("no-database")
     void filter_givesEachServiceOnlyItsEvents() throws Exception {
         once(
                 "filter",
@@ -131,6 +136,7 @@ final class ExamplesIT {
 
     @Test
     @Tag("release")
+    @Tag("no-database")
     void shared_handlesEveryPurchaseOnce() throws Exception {
         twice(
                 "shared",
@@ -145,6 +151,7 @@ final class ExamplesIT {
 
     @Test
     @Tag("release")
+    @Tag("no-database")
     void springBoot_consumesAndCounts() throws Exception {
         once(
                 "spring-boot",
@@ -158,6 +165,14 @@ final class ExamplesIT {
 
     @Tag("release")
     @ParameterizedTest
+    @CsvSource({"transactions.md, Checkout", "delayed-messages.md, Timeouts"})
+    void programOfAPageWithADatabase_printsWhatThePageSays(String page, String program) throws Exception {
+        assertPrintsWhatThePageSays(page, program);
+    }
+
+    @Tag("release")
+    @Tag("no-database")
+    @ParameterizedTest
     @CsvSource({
         "java-client.md, Hello",
         "sending.md, Sending",
@@ -165,9 +180,7 @@ final class ExamplesIT {
         "consuming.md, Consuming",
         "retries.md, Retries",
         "shared-consumers.md, Workers",
-        "request-reply.md, Quotes",
-        "transactions.md, Checkout",
-        "delayed-messages.md, Timeouts"
+        "request-reply.md, Quotes"
     })
     void programOfATaskPage_printsWhatThePageSays(String page, String program) throws Exception {
         assertPrintsWhatThePageSays(page, program);
@@ -233,6 +246,7 @@ final class ExamplesIT {
     }
 
     @Test
+    @Tag("no-database")
     void withoutACluster_saysHowToStartOne() throws Exception {
         // Bound but not listening: the port is ours, and refuses connections.
         try (Socket reserved = new Socket()) {
@@ -252,6 +266,7 @@ final class ExamplesIT {
     }
 
     @Test
+    @Tag("no-database")
     void unknownName_listsTheNames() throws Exception {
         Run run = run(MQ.nameServers(), "orderd");
 

@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,10 +29,19 @@ final class FileArgumentsIT extends OneBrokerFixture {
             "ID,AMOUNT\n7,12\n",
             "Orders\nPayments\n");
 
+    @Test
+    void fileThatIsNoEarlierOutput_isKept_andTheCommandDoesNothing(@TempDir Path directory) throws IOException {
+        assertKeepsEveryInput("message send Orders x", directory);
+    }
+
+    @Tag("release")
     @ParameterizedTest
-    @ValueSource(strings = {"doctor", "status", "topic list", "message send Orders x", "group list"})
-    void fileThatIsNoEarlierOutput_isKept_andTheCommandDoesNothing(String line, @TempDir Path directory)
-            throws IOException {
+    @ValueSource(strings = {"doctor", "status", "topic list", "group list"})
+    void fileThatIsNoEarlierOutput_isKeptByOtherCommandsToo(String line, @TempDir Path directory) throws IOException {
+        assertKeepsEveryInput(line, directory);
+    }
+
+    private void assertKeepsEveryInput(String line, Path directory) throws IOException {
         int messages = browse("Orders").size();
         Path file = directory.resolve("input");
         for (String format : List.of("table", "json", "yaml")) {

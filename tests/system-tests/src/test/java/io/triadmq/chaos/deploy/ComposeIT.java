@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The services that {@code docker compose config} renders form a monitored group. Relays play the published ports. */
+@Tag("release")
 final class ComposeIT {
     @TempDir
     static Path directory;
@@ -76,7 +77,6 @@ final class ComposeIT {
     }
 
     @Test
-    @Tag("release")
     void services_becomeHealthy_andServeTheHostTheConsoleAndPrometheus() throws Exception {
         Program.assumeInstalled("socat", "prometheus");
         try (Lan lan = Lan.create(directory, release)) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart renders, and its pods form a group. No Kubernetes runs, so the test starts and probes the pods itself. */
+@Tag("release")
 final class HelmIT {
     private static final String BROKER = "/spec/template/spec/containers/0";
     private static final String RESTORE = "/spec/template/spec/initContainers/0";
@@ -373,7 +374,6 @@ final class HelmIT {
     }
 
     @Test
-    @Tag("release")
     void pods_formAGroup_thatAPodRejoinsUnderANewAddress() throws Exception {
         Map<String, JsonNode> objects = render("--set", "broker.env.MAX_POSSIBLE_HEAP=256m,namesrv.replicas=1");
         JsonNode brokerSet = objects.get("StatefulSet/mq-triadmq-broker-a");
@@ -414,7 +414,6 @@ final class HelmIT {
 
     /** A directory that all pods see stands in for the bucket. */
     @Test
-    @Tag("release")
     void lostCluster_isRestoredOnce_andALaterLostVolumeIsRefilled(
             @TempDir(factory = SharedByMachines.class) Path bucket) throws Exception {
         Program.start(directory, "chown", "3000:3000", bucket.toString()).succeed();

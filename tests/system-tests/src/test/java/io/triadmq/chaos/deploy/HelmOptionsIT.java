@@ -16,10 +16,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Renders the chart's optional parts, with the values that the manual shows. */
+@Tag("release")
 final class HelmOptionsIT {
     private static final String POLICY = "NetworkPolicy/mq-triadmq";
 

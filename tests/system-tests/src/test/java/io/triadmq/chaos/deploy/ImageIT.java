@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The image's content, and its tools under a user id without an account. */
+@Tag("release")
 final class ImageIT {
     /** Runs the command of "kubectl OPTION OPTION exec POD OPTION -- COMMAND" here. */
     private static final String KUBECTL = "#!/bin/sh\n[ \"$3\" = exec ] && shift 6 && exec \"$@\"\n";

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of {@code triad init} install and boot unchanged. No systemd runs, so the test starts the units itself. */
+@Tag("release")
 final class SystemdIT {
     private static final List<String> HOSTS = List.of("mq1", "mq2", "mq3");
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
@@ -37,7 +38,6 @@ final class SystemdIT {
 
     /** The machine has neither a database nor brokers, and the user has no home directory. */
     @Test
-    @Tag("release")
     void outboxRelayUnit_isValid_andItsRelayWaitsUntilItIsStopped() throws Exception {
         try (Lan lan = Lan.create(directory, release)) {
             Machine server = lan.add("relay");
@@ -57,7 +57,6 @@ final class SystemdIT {
     }
 
     @Test
-    @Tag("release")
     void threeHosts_formAHealthyGroup_andTheLastNodeIsAliveButNotReady() throws Exception {
         try (Lan lan = Lan.create(directory, release)) {
             init("--groups", "1", "--hosts", String.join(",", HOSTS));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of RocketMQ's quick start and Docker tutorials work, on their usual ports and paths. */
+@Tag("release")
 final class TutorialIT {
     @TempDir
     static Path directory;
@@ -75,7 +76,6 @@ final class TutorialIT {
     }
 
     @Test
-    @Tag("release")
     void dockerTutorial_usesVolumesBelowRoot_onceTheyAreWritable() throws Exception {
         try (Machine namesrvMachine = lan.add("namesrv");
                 Machine brokerMachine = lan.add("broker")) {

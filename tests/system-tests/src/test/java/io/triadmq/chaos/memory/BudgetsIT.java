@@ -91,6 +91,7 @@ import org.junit.jupiter.api.io.TempDir;
  * when the other budgets are exhausted at once.
  * {@code -Dbudgets.only=REGEX} selects budgets.
  */
+@Tag("release")
 final class BudgetsIT {
     private static final String GROUP = "broker-a";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

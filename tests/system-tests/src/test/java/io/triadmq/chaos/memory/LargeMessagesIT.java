@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Brokers with the heap of a 512 MB machine survive messages of the largest size while a follower is away. The system
  * properties {@code large.heap} (MiB), {@code large.bytes}, {@code large.nodes} and {@code large.senders} try other limits.
  */
+@Tag("release")
 final class LargeMessagesIT {
     private static final String GROUP = "broker-a";
     private static final Duration PATIENCE = Duration.ofSeconds(90);

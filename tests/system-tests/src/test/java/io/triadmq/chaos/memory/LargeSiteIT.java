@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dsite.groups} makes the large site smaller. A busy machine needs a higher {@code -Dsite.electionTimeout}.
  * {@code -Dsite.measure=true} prints the leader's memory after each kind of consumer has started. {@code bench/site} times the sends.
  */
+@Tag("release")
 final class LargeSiteIT {
     private static final int MEMBERS = 2;
 

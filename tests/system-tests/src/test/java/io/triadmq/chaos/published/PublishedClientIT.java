@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The published client works beside other versions of Netty and Jackson, on class paths that Maven has resolved. */
+@Tag("release")
 final class PublishedClientIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -75,7 +76,6 @@ final class PublishedClientIT {
     }
 
     @Test
-    @Tag("release")
     void underSpringBootsManagedVersions_programsRun() throws Exception {
         programsRun("spring", "netty-handler-4.1.", "jackson-databind-2.");
     }

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The published starter works in a Maven project that is made from its manual page. */
+@Tag("release")
 final class PublishedStarterIT {
     private static final Path PAGE = CHECKOUT.resolve("docs/develop/spring.md");
     private static final String BOOT_3 = "3.5.16";
@@ -39,7 +40,6 @@ final class PublishedStarterIT {
         }
     }
 
-    @Tag("release")
     @ParameterizedTest
     @ValueSource(strings = {BOOT_3, BOOT_4})
     void applicationOfThePage_passesItsTest(String version) throws Exception {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The published testkit works with the dependencies that an application's Maven build resolves. */
+@Tag("release")
 final class PublishedTestkitIT {
     private static final Path PAGE = CHECKOUT.resolve("docs/develop/testkit.md");
 
@@ -70,7 +71,6 @@ final class PublishedTestkitIT {
     Path directory;
 
     @Test
-    @Tag("release")
     void failoverTestOfThePageAndTheGrpcSdk_passUnderSpringBootsManagedVersions() throws Exception {
         Files.writeString(
                 Files.createDirectories(directory.resolve("src/test/java")).resolve("FailoverTest.java"),

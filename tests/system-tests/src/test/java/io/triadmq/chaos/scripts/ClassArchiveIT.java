@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker's first start creates the class archive. Each case gets a copy, and must print what a start without one prints. */
-@Tag("system")
+@Tag("release")
 final class ClassArchiveIT {
     private static Installation installation;
     private static Path original;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every sample in conf/ boots with the scripts as it is, but for its port numbers, and takes and gives messages. */
+@Tag("release")
 final class SamplesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int MESSAGES = 20;
