@@ -2,19 +2,29 @@
 # Sourced by .ci/run, .ci/release and .ci/long. Runs and times steps, continues after a failed one, and ends with all failures.
 
 PATH=$PWD/target/ci-tools/bin:$PWD/target/ci-tools/gradle/bin:$PATH
-summary=
-result=0
+# The process of a function that runs in the background. Its children ignore Ctrl-C, so the script ends them.
+background=
+script_started=$(date +%s)
 scratch=$(mktemp -d) || exit 1
-trap 'rm -rf "$scratch"' EXIT
+trap '[ -z "$background" ] || end_tree "$background"; rm -rf "$scratch"' EXIT
 trap 'exit 130' INT TERM
-# Test reports that are older than "tests-start" or "step-start" belong to an earlier run or step.
-touch "$scratch/tests-start" "$scratch/slowest" "$scratch/failed"
+# Test reports that are older than "tests-start" belong to an earlier run.
+touch "$scratch/tests-start" "$scratch/slowest" "$scratch/failed" "$scratch/summary"
 
-# Maven continues after a failed test, and ./mvnw fails at the end. The last option keeps Maven from compiling the
-# classes of an earlier step again because a jar is newer.
+end_tree() { # process id
+    set -- "$1" "$(pgrep -P "$1")"
+    kill "$1" 2>/dev/null
+    for child in $2; do
+        end_tree "$child"
+    done
+}
+
+# Maven continues after a failed test, and ./mvnw fails at the end. The third option keeps Maven from compiling the
+# classes of an earlier step again because a jar is newer. The builds of released versions stay outside the checkout.
 run_tests() { # Maven options...
     touch "$scratch/tests-start"
-    ./mvnw verify --fail-at-end -Dmaven.test.failure.ignore -Dmaven.compiler.useIncrementalCompilation=false "$@"
+    ./mvnw verify --fail-at-end -Dmaven.test.failure.ignore -Dmaven.compiler.useIncrementalCompilation=false \
+        -Dtriad.releases="${XDG_CACHE_HOME:-$HOME/.cache}/triadmq/releases" "$@"
 }
 
 # Tests of chaos-tests start stock clients, which Maven may otherwise build after that module.
@@ -35,27 +45,9 @@ check_reports() { # class names in one argument
     [ -z "$missing" ] || { echo "no report of $(echo "$missing" | paste -sd, -)"; return 1; }
 }
 
-# A later step overwrites the report of a class that has cases in both steps.
-read_step_reports() { # awk program
-    find . -name node_modules -prune -o -path '*/target/*-reports/*.txt' ! -name '*-output.txt' \
-        -newer "$scratch/step-start" -exec awk "$1" {} +
-}
-
-# shellcheck disable=SC2016 # an awk program
-list_slowest_classes() {
-    read_step_reports '/^Tests run:.*Time elapsed: / {
-            class = $NF
-            sub(/.*\./, "", class)
-            sub(/.*Time elapsed: /, "")
-            gsub(/,/, "")
-            printf "%.0f %s\n", $1, class
-        }' | sort -rn | head -n 40 | awk '{ print $2 "=" $1 }' | paste -sd' ' - | fold -s -w 160 | grep .
-}
-
 # Prints each failed test with the start of its message, its first frames in this project, and its causes.
-# shellcheck disable=SC2016 # an awk program
 list_failed_tests() {
-    read_step_reports '
+    find . -name node_modules -prune -o -path '*/target/*-reports/*.txt' ! -name '*-output.txt' -newer "$step_start" -exec awk '
         function show() { print "    " substr($0, 1, 300) }
         FNR == 1 { inside = 0 }
         /^Tests run:/ { next }
@@ -64,7 +56,12 @@ list_failed_tests() {
         /^Caused by: / { if (++causes <= 2) show(); next }
         /^\tat / { lines = 3; if (/io\.triadmq/ && ++frames <= 3) { sub(/^\t/, ""); show() } next }
         ++lines <= 3 { show() }
-        '
+        ' {} +
+}
+
+# Adds a line to the summary. The summary is a file, so that steps in the background can add theirs.
+note() { # verdict, title
+    printf '%-20s %s\n' "$1" "$2" >>"$scratch/summary"
 }
 
 step() { # title, command...
@@ -73,23 +70,19 @@ step() { # title, command...
     printf '\n== %s (%s)\n' "$title" "$(date '+%H:%M:%S')"
     started=$(date +%s)
     verdict=ok
-    touch "$scratch/step-start"
-    "$@" || verdict=FAILED result=1
+    step_start=$(mktemp "$scratch/step-XXXXXX")
+    "$@" || verdict=FAILED
     seconds=$(($(date +%s) - started))
-    line=$(printf '%-6s %3d min %02d s  %s' "$verdict" $((seconds / 60)) $((seconds % 60)) "$title")
-    printf '== %s\n' "$line"
-    summary="$summary$line
-"
-    if slowest=$(list_slowest_classes); then
-        printf '\n== slowest classes, in seconds: %s\n%s\n' "$title" "$slowest" >>"$scratch/slowest"
-    fi
-    [ "$verdict" = ok ] || list_failed_tests >>"$scratch/failed"
+    outcome=$(printf '%-6s %3d min %02d s' "$verdict" $((seconds / 60)) $((seconds % 60)))
+    printf '== %s  %s\n' "$outcome" "$title"
+    note "$outcome" "$title"
+    [ "$verdict" = ok ] || { list_failed_tests >>"$scratch/failed"; return 1; }
 }
 
 # A CI service often shows only the end of the output, so a failed run ends with the reasons.
 finish() {
     cat "$scratch/slowest"
-    printf '\n== summary\n%s' "$summary"
-    cat "$scratch/failed"
-    return "$result"
+    printf '\n== summary, after %d min\n' $((($(date +%s) - script_started + 30) / 60))
+    cat "$scratch/summary" "$scratch/failed"
+    ! grep -q '^FAILED' "$scratch/summary"
 }
