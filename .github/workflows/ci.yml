@@ -13,7 +13,7 @@ on:
       script:
         description: The script in .ci to run
         type: choice
-        options: [release, long]
+        options: [release, release patch, long]
         default: release
   workflow_call:
     inputs:
@@ -31,7 +31,7 @@ jobs:
       fail-fast: false
       matrix:
         script: >-
-          ${{ fromJSON(inputs.script == 'release' && '["release"]'
+          ${{ fromJSON(startsWith(inputs.script, 'release') && format('["{0}"]', inputs.script)
           || (github.event_name == 'push' || github.event_name == 'pull_request')
           && '["run checks", "run default", "run system", "run demo"]'
           || '["long 1/6", "long 2/6", "long 3/6", "long 4/6", "long 5/6", "long 6/6"]') }}

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.OS;
 /** Compares the release gate and the scheduled workflow with the harness's profiles and scenarios. */
 @DisabledOnOs(OS.WINDOWS)
 final class ScheduledRunsTest {
-    private static final Path GATE = Path.of("../.ci/release");
+    private static final Path GATE = Path.of("../.ci/gate-chaos");
 
     @Test
     void gateAndOneWeek_runEveryProfileAndScenarioOnce() throws Exception {
@@ -35,7 +35,7 @@ final class ScheduledRunsTest {
 
         assertEquals(
                 Profiles.all().stream().map(Profile::name).sorted().toList(),
-                matches("(?m)(?:^run --profile|^ *step .* chaos_run) (\\S+)", week + Files.readString(GATE)));
+                matches("(?m)^run --profile (\\S+)", week + Files.readString(GATE)));
         assertEquals(
                 Scenarios.all().stream().map(Scenario::name).sorted().toList(),
                 matches("replay (\\S+)", week.toString()));
@@ -43,7 +43,7 @@ final class ScheduledRunsTest {
 
     @Test
     void gate_cutsAMinoritysPower_underTheDefaultFlushMode() throws IOException {
-        List<String> options = matches("chaos_run minority-power(.*)", Files.readString(GATE));
+        List<String> options = matches("--profile minority-power(.*)", Files.readString(GATE));
 
         assertTrue(options.stream().anyMatch(line -> !line.contains("--flush")), options::toString);
         assertEquals("ASYNC", ProfileDefaults.flush("minority-power").name());
