@@ -1,7 +1,6 @@
 """The files of a checkout, sorted by what they can affect."""
 
 import hashlib
-import re
 import subprocess
 from collections.abc import Callable, Iterable
 from pathlib import Path
