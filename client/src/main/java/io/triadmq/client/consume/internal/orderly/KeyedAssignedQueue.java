@@ -240,12 +240,12 @@ public final class KeyedAssignedQueue extends LockedQueue {
         public void suspend(int failed, long until) {
             synchronized (KeyedAssignedQueue.this) {
                 stopWorking();
-                if (batchRemaining > 0) {
+                if (batchRemaining > 0) { // otherwise a reset has dropped the batch, and no retry is left to wait for
                     attemptsOfFirst++;
                     failedTogether = Math.min(failed, batchRemaining);
+                    suspendedUntil = until;
                 }
                 batchRemaining = 0;
-                suspendedUntil = until;
                 removeIfEmpty();
             }
         }

@@ -162,12 +162,12 @@ public final class OrderlyAssignedQueue extends LockedQueue implements OrderlyLi
     @Override
     public synchronized void suspend(int failed, long until) {
         running = false;
-        if (batchRemaining > 0) {
+        if (batchRemaining > 0) { // otherwise a reset has dropped the batch, and no retry is left to wait for
             attemptsOfFirst++;
             failedTogether = Math.min(failed, batchRemaining);
+            suspendedUntil = until;
         }
         batchRemaining = 0;
-        suspendedUntil = until;
     }
 
     @Override
@@ -189,6 +189,7 @@ public final class OrderlyAssignedQueue extends LockedQueue implements OrderlyLi
         bytes = 0;
         batchRemaining = 0; // the running batch's result must not settle newly fetched messages
         attemptsOfFirst = 0;
+        suspendedUntil = now();
     }
 
     @Override

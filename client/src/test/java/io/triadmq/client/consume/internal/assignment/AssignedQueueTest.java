@@ -276,6 +276,37 @@ class AssignedQueueTest {
         assertEquals(List.of(), lines.get(0).nextBatch());
     }
 
+    @Test
+    void reset_endsThePauseAfterAFailure() {
+        OrderlyAssignedQueue queue = orderly();
+        queue.accept(messages(200, 1), 201);
+        assertEquals(200, first(queue.nextBatch()));
+        queue.suspend(1, 5_000);
+        queue.reset(201);
+        queue.accept(messages(201, 1), 202);
+        assertEquals(1, queue.nextBatch().size());
+    }
+
+    @Test
+    void failureOfACallFromBeforeAReset_pausesNoQueue() {
+        failAfterAReset(orderly());
+    }
+
+    @Test
+    void failureOfACallFromBeforeAReset_pausesNoKey() {
+        failAfterAReset(keyed());
+    }
+
+    private void failAfterAReset(AssignedQueue queue) {
+        queue.accept(messages(200, 1), 201);
+        OrderlyLine line = lines.get(0);
+        assertEquals(200, first(line.nextBatch()));
+        queue.reset(200);
+        queue.accept(messages(200, 1), 201);
+        line.suspend(1, 5_000);
+        assertEquals(1, line.nextBatch().size());
+    }
+
     /** Otherwise the hung call would block both the revocation of the queue and its next assignment. */
     @Test
     void callThatHangs_isGivenUp_alsoAfterAReset() {
