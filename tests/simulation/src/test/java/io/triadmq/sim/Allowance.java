@@ -56,6 +56,8 @@ enum Allowance {
     FROZEN_OWNER(12),
     /** After a reset to now, a running member worked through older messages that it had fetched. */
     BUFFERED_AFTER_RESET(3),
+    /** A skip stored no dead letter and said that there was nothing to skip, because a reset to now had passed the message. */
+    SKIP_AFTER_RESET(1),
     /** After a reset to the beginning, a shared consumer group did not get one of its dead letters again. */
     DEAD_LETTER_AFTER_RESET(1),
     /** An orderly consumer group waited for a crashed member's locks to expire, because the leader had started after the crash. */

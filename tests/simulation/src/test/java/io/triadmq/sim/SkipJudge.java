@@ -26,8 +26,12 @@ final class SkipJudge implements Judge, StepMenu.Source {
     /** Longer than a frozen member keeps its queues, plus an election. */
     private static final Duration SKIP_TIMEOUT = Duration.ofSeconds(60);
 
-    /** A skip that the command has confirmed. */
-    private record Skip(Reader reader, Sent message) {}
+    /**
+     * A skip that the command has confirmed.
+     *
+     * @param moved false if the command has said that there is nothing to skip
+     */
+    private record Skip(Reader reader, Sent message, boolean moved) {}
 
     private final Cluster cluster;
     private final Simulation sim;
@@ -102,14 +106,19 @@ final class SkipJudge implements Judge, StepMenu.Source {
         String command = "triad group skip " + call.reader + " --topic " + call.reader.topic + " --queue "
                 + call.queue().queueId() + " --offset " + call.received.queueOffset() + " --broker "
                 + call.queue().brokerName();
-        boolean skipped =
-                Run.await(sim, SKIP_TIMEOUT, () -> cluster.triad(command).ok());
+        List<Cluster.Result> results = new ArrayList<>();
+        boolean skipped = Run.await(sim, SKIP_TIMEOUT, () -> {
+            Cluster.Result result = cluster.triad(command);
+            results.add(result);
+            return result.ok();
+        });
         call.reader.blockedBy = null;
         if (!skipped) {
             oracle.report(Kind.WRONG_SKIP, command + " fails");
             return;
         }
-        skips.add(new Skip(call.reader, call.message));
+        boolean moved = results.stream().anyMatch(result -> result.output().startsWith("moved"));
+        skips.add(new Skip(call.reader, call.message, moved));
         oracle.exercised.add(Guarantee.SKIP);
         if (cluster.triad(command).output().startsWith("moved") && !oracle.allows(disturbances.causeOfRepeat(call))) {
             oracle.report(Kind.WRONG_SKIP, "a repeat of " + command + " skips again");
@@ -130,7 +139,7 @@ final class SkipJudge implements Judge, StepMenu.Source {
             reader.blockedBy = message;
             reader.skippable.add(message.id);
             oracle.giveUp((other, sent) -> other.equals(reader) && sent.equals(message));
-        } else if (skips.contains(new Skip(reader, message))
+        } else if (skips.stream().anyMatch(skip -> skip.reader().equals(reader) && skip.message().equals(message))
                 && !oracle.allows(disturbances.causeOfRepeat(earlier.get(0)))) {
             oracle.report(Kind.WRONG_SKIP, call, "although it was skipped");
         }
@@ -138,10 +147,27 @@ final class SkipJudge implements Judge, StepMenu.Source {
 
     @Override
     public Stream<Violation> outstanding() {
-        return skips.stream()
-                .filter(skip ->
-                        !skip.message().expired && !skip.reader().deadLetters.contains(skip.message().id))
+        return withoutDeadLetter()
+                .filter(skip -> !wasResetPast(skip))
                 .map(skip -> oracle.violation(
                         Kind.WRONG_SKIP, skip.message() + " was skipped, and is no dead letter of " + skip.reader()));
+    }
+
+    @Override
+    public void conclude() {
+        if (withoutDeadLetter().anyMatch(SkipJudge::wasResetPast)) {
+            oracle.allow(Allowance.SKIP_AFTER_RESET);
+        }
+    }
+
+    private Stream<Skip> withoutDeadLetter() {
+        return skips.stream()
+                .filter(skip ->
+                        !skip.message().expired && !skip.reader().deadLetters.contains(skip.message().id));
+    }
+
+    /** A call from before a reset to now can fail on a message that the reset has passed. Nothing is then left to skip. */
+    private static boolean wasResetPast(Skip skip) {
+        return !skip.moved() && skip.message().id < skip.reader().skipsBelow;
     }
 }
