@@ -139,7 +139,9 @@ final class SkipJudge implements Judge, StepMenu.Source {
             reader.blockedBy = message;
             reader.skippable.add(message.id);
             oracle.giveUp((other, sent) -> other.equals(reader) && sent.equals(message));
-        } else if (skips.stream().anyMatch(skip -> skip.reader().equals(reader) && skip.message().equals(message))
+        } else if (skips.stream()
+                        .anyMatch(skip ->
+                                skip.reader().equals(reader) && skip.message().equals(message))
                 && !oracle.allows(disturbances.causeOfRepeat(earlier.get(0)))) {
             oracle.report(Kind.WRONG_SKIP, call, "although it was skipped");
         }
