@@ -80,6 +80,7 @@ plant() { # file
     else
         inputs=".ci/judges/$judge.judge $(sed -n 's/^test \([^#]*\).*/\1/p' ".ci/judges/$judge.judge")"
     fi
+    inputs="$inputs .ci/plants io.triadmq.sim.plants.Plants"
     part "planted bug $(basename "$1" .bug)" "$inputs" find_planted_bug "$1" "$(git hash-object "$1")"
 }
 
