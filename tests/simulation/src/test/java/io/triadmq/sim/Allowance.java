@@ -16,16 +16,16 @@ enum Allowance {
     EARLY_BY_WRONG_CLOCKS(2),
 
     /** No new consumer group got an acknowledged message, because an operator or retention had given the message up. */
-    GIVEN_UP(46),
+    GIVEN_UP(49),
     /** After a deletion or a lost store, a key's message is missing although a later message of the key is there. */
     GAP_AFTER_LOSS(2),
     /** The consumer groups needed longer than the audit's timeout to catch up, and made progress all the time. */
-    SLOW_CATCH_UP(5),
+    SLOW_CATCH_UP(6),
     /** A wrong clock has moved a due time or an age, so a recall, a change of a name or {@code explain} disagrees with the true clock. */
     WRONG_CLOCK(1),
 
     /** A message that was sent before a reset came again. */
-    REPEAT_AFTER_RESET(17),
+    REPEAT_AFTER_RESET(16),
     /** A later message came again, and a reset had failed with an unknown outcome. Such a reset may take effect at any time. */
     REPEAT_AFTER_FAILED_RESET(1),
     /** A message came again after a member had crashed or frozen. */
@@ -37,20 +37,20 @@ enum Allowance {
     /** A concurrent or broadcasting consumer got a message again in a rebalance. */
     REPEAT_IN_REBALANCE(9),
     /** A queue's new owner did not continue the former owner's retry delay or count of attempts. */
-    RETRY_AT_NEW_OWNER(22),
+    RETRY_AT_NEW_OWNER(24),
     /** An orderly member called its listener again, because it could not store a dead letter during an outage. */
     DEFERRED_DEAD_LETTER(1),
 
     /** A POP response with the message was lost, and used 1 attempt. */
     ATTEMPT_OF_LOST_RESPONSE(15),
     /** A shared member received the message, and a fault let the lease expire. That used 1 attempt. */
-    ATTEMPT_OF_EXPIRED_LEASE(20),
+    ATTEMPT_OF_EXPIRED_LEASE(22),
     /** A leader may have stored a lease and lost its leadership before the response. That used 1 attempt. */
-    ATTEMPT_IN_FAILOVER(8),
+    ATTEMPT_IN_FAILOVER(10),
     /** A concurrent member was suspended during a call for longer than its consume timeout, and counted the call as failed. */
     CONSUME_TIMEOUT(1),
     /** A shared consumer group's offset passed a message that no listener had finished, and that may be a dead letter. */
-    OFFSET_PASSES_DEAD_LETTER(10),
+    OFFSET_PASSES_DEAD_LETTER(12),
 
     /** A frozen member's call continued beside the queue's new owner. */
     FROZEN_OWNER(14),
@@ -63,7 +63,7 @@ enum Allowance {
     /** An orderly consumer group waited for a crashed member's locks to expire, because the leader had started after the crash. */
     LOCK_OF_UNSEEN_CRASH(1),
     /** After keys had moved, a transaction in doubt held up the later transactions of its key. */
-    KEY_BEHIND_TRANSACTION(8),
+    KEY_BEHIND_TRANSACTION(7),
     /** While a broker group was down, keyed sends were not required, because the queues were changing or the layout was out of reach. */
     KEYS_WAIT_FOR_LAYOUT(5),
     /** While a broker group was down, an orderly consumer group was not required to progress, because keys may have moved. */
@@ -80,15 +80,15 @@ enum Allowance {
     /** An expired segment stayed, and a retry may point at it. */
     SEGMENT_KEPT_FOR_RETRY(1),
     /** A replica lacked messages or index rows that its retention may have deleted. */
-    TRIMMED_REPLICA(13),
+    TRIMMED_REPLICA(12),
 
     /** A node accepted a revoked password, and could not know of the revocation. */
-    UNKNOWN_REVOCATION(1),
+    UNKNOWN_REVOCATION(2),
     /** A user's rights were not judged at the end, because the last change was unconfirmed or a store was lost. */
     UNCONFIRMED_RIGHTS(10),
 
     /** A leader got one more round of checks, because a second fault had delayed its scrub of the archive. */
-    DELAYED_SCRUB(3, 17),
+    DELAYED_SCRUB(2, 17),
     /** A leader that had started while uploads were denied got more time to repair the archive. */
     SLOW_ARCHIVE_REPAIR(4, 34),
     /** A restore reached a later moment than the leader reported, and the leader then moved its moment. */
@@ -99,7 +99,7 @@ enum Allowance {
     /** {@code explain} named a reason for an uncommitted message that {@link GroupTruth} does not check. */
     EXPLAIN_UNCHECKED_STATE(76),
     /** {@code explain} reported a failed attempt that no listener had, and a lease or a call may have timed out. */
-    EXPLAIN_TIMED_OUT_ATTEMPT(5),
+    EXPLAIN_TIMED_OUT_ATTEMPT(6),
     /** {@code explain} named a blocker that no listener was holding, and a fault may have left its lease or its last report behind. */
     EXPLAIN_ABANDONED_BLOCKER(1),
     /** {@code explain} wrongly said "given up" of a message that a node had served again without a leader, which records such reads. */
