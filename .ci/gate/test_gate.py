@@ -18,12 +18,12 @@ FILES = {
     ".gitignore": "target/\n",
     "pom.xml": "<version>1.0.0</version>",
     "broker/pom.xml": "<version>1.0.0</version>",
-    "docs/page.md": "# A page\n",
+    "docs/README.md": "# A page\n",
     BROKER_CLASS: "class Broker {}",
     BROKER_TESTS + "Fixture.java": "final class Fixture {}",
-    BROKER_TESTS + "GroupIT.java": 'class GroupIT { /* "docs/page.md" */ String error = "see docs/page.md"; }',
+    BROKER_TESTS + "GroupIT.java": 'class GroupIT { /* "docs/README.md" */ String error = "see docs/README.md"; }',
     BROKER_TESTS + "SecureGroupIT.java": "final class SecureGroupIT extends GroupIT {}",
-    "client/src/test/java/io/triadmq/client/Page.java": 'class Page { Path file = Path.of("../docs/page.md"); }',
+    "client/src/test/java/io/triadmq/client/Page.java": 'class Page { Path file = Path.of("../docs/README.md"); }',
     "client/src/test/java/io/triadmq/client/PageTest.java": "class PageTest { Page page; }",
     "client/src/test/java/io/triadmq/client/SendTest.java": "class SendTest {}",
 }
@@ -112,7 +112,7 @@ class RecordTest(RepositoryTest):
         self.assertEqual(["SendTest"], self.gate())
 
     def test_changed_page_repeats_only_its_readers(self) -> None:
-        self.assertEqual(["PageTest"], self.gate_after_change("docs/page.md"))
+        self.assertEqual(["PageTest"], self.gate_after_change("docs/README.md"))
 
     def test_changed_broker_class_repeats_everything(self) -> None:
         self.assertEqual(["chaos", *ALL_CLASSES], self.gate_after_change(BROKER_CLASS))
@@ -201,7 +201,7 @@ class SelectionTest(RepositoryTest):
     def test_new_version_and_a_changed_page_select_nothing(self) -> None:
         self.write("pom.xml", "<version>1.0.1</version>")
         self.write("broker/pom.xml", "<version>1.0.1</version>")
-        self.change("docs/page.md")
+        self.change("docs/README.md")
 
         self.assertEqual([], self.selected())
 
