@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Takes the steps of the {@link HealthyConsumerJudge}. */
-@Tag("system")
+@Tag("release")
 final class HealthyConsumerIT {
     private static final long SEED = 5;
 

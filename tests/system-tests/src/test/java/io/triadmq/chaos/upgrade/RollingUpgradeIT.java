@@ -63,6 +63,12 @@ final class RollingUpgradeIT {
     private Path archive;
 
     @Test
+    void groupOfTheLastRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
+        upgradeOneGroup(Release.LAST, false);
+    }
+
+    @Test
+    @Tag("release")
     void secureClusterOfTheLastRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
         upgradeArchivedCluster(Release.LAST);
     }
@@ -143,7 +149,7 @@ final class RollingUpgradeIT {
             data.fill();
             awaitArchive(RELEASED);
             try (SteadyLoad running = new SteadyLoad(producer, StoredData.LOAD);
-                    SharedDatabase database = release.compareTo(Release.V0_6_0) >= 0
+                    SharedDatabase database = !others.isEmpty() && release.compareTo(Release.V0_6_0) >= 0
                             ? new SharedDatabase(release, admin, group, directory)
                             : null) {
                 load = running;
