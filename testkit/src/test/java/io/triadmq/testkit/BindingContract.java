@@ -2,6 +2,7 @@ package io.triadmq.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.MessageQueue;
@@ -93,14 +94,15 @@ abstract class BindingContract extends BindingFixture {
         update("INSERT INTO triad_outbox (producer_group, topic, body) VALUES ('other', ?, ?)", topic, new byte[1]);
         insertRow("copied 1");
         insertRow("copied 2");
+        update("UPDATE triad_outbox SET created_at = 1000");
+        insertRow("own");
         try (JdbcProducer copy = instanceOf(staging)) {
-            String error = awaitError(copy, "A move would send 2 waiting rows");
+            String error = awaitError(copy, "A move would send 3 waiting rows");
             assertTrue(error.contains(" --dry-run`"), error);
-            assertTrue(error.contains("also deletes the rows that were committed here since the copy"), error);
-            send(copy, "own");
             Matcher delete = Pattern.compile("`(DELETE [^`]+)`").matcher(error);
             assertTrue(delete.find(), error);
-            assertEquals(2, update(delete.group(1)));
+            assertThrows(SQLException.class, () -> update(delete.group(1)));
+            assertEquals(2, update(delete.group(1).replace("RESTORE_TIME", "2000")));
             assertEquals(1, update("DELETE FROM triad_outbox WHERE producer_group = 'other'"));
             runStatementIn(error);
             awaitBodies(staging, "own");

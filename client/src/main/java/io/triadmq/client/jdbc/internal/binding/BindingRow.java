@@ -48,17 +48,16 @@ public record BindingRow(Schema schema, String group) {
     }
 
     /**
-     * Returns the sentences that tell an operator how to keep a copy's rows from moving; null if the outbox table is empty. The
-     * statement names the last id, so it spares later rows if the operator runs it late or twice.
+     * Returns the sentences that tell an operator how to keep a copy's rows from moving; null if the outbox table is empty. No row
+     * says where it was committed, so the statement fails until the operator has filled in the time of the restore.
      */
     public @Nullable String adviceForCopy(Connection connection) throws SQLException {
         String table = schema.outboxTable();
-        Long lastId = Statements.number(connection, "SELECT id FROM " + table + " ORDER BY id DESC LIMIT 1");
-        return lastId == null
+        return Statements.number(connection, "SELECT id FROM " + table + " ORDER BY id DESC LIMIT 1") == null
                 ? null
                 : "If this database is a copy of another environment's, delete the copied rows first: `DELETE FROM "
-                        + table + " WHERE producer_group = " + literal(group) + " AND id <= " + lastId
-                        + "`. That also deletes the rows that were committed here since the copy; lower the id to keep those.";
+                        + table + " WHERE producer_group = " + literal(group) + " AND created_at < RESTORE_TIME`."
+                        + " Replace RESTORE_TIME with the time at which the restore began, in milliseconds since 1970.";
     }
 
     /** Returns the statement with which an operator replaces a binding. */
