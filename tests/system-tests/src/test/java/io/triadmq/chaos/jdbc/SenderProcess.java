@@ -45,6 +45,8 @@ final class SenderProcess {
             } else if (line.startsWith("commit ")) {
                 prepared.get(word).commit(); // The producer does not learn of it.
                 System.out.println("ok " + word);
+            } else if (line.startsWith("clean ")) {
+                System.out.println("ok " + producer.cleanUp());
             } else {
                 System.out.println("ok " + producer.call(tx -> tx.markOnce("billing", word)));
             }

@@ -275,6 +275,31 @@ class SuccessionIT {
         expectResolved("committed", "committed");
     }
 
+    /** Release 0.7.0 knows no fence rows. */
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "MYSQL"})
+    @Tag("release")
+    void producersOfThisReleaseAndOfVersion070_resolveAndCleanUpForEachOther(Kind kind) throws Exception {
+        DatabaseServer server = use(kind).primary();
+        String ofGroup = " WHERE producer_group = '" + topic + "'";
+        new Sender(Release.V0_7_0.classPath()).crashWithTwoTransactions();
+        try (JdbcProducer current = producer(database.url())) {
+            expectResolved("committed");
+        }
+
+        new Sender().crashWithTwoTransactions();
+        String rows = "SELECT COUNT(*) FROM triad_outcomes" + ofGroup;
+        assertEquals("1", server.execute(rows + " AND LENGTH(transaction_id) < 50"), "fence rows");
+        Sender old = new Sender(Release.V0_7_0.classPath());
+        expectResolved("committed", "committed");
+
+        // An id starts with its time.
+        server.execute("UPDATE triad_outcomes SET created_at = 1000000000000,"
+                + " transaction_id = CONCAT('1000000000000', SUBSTRING(transaction_id, 14))" + ofGroup);
+        old.ask("clean up");
+        assertEquals("0", server.execute(rows));
+    }
+
     private void expectResolved(String... delivered) throws Exception {
         if (outbox()) {
             Waiter.within(TIMEOUT).until("the relay", () -> messages.delivered().size() >= delivered.length);
