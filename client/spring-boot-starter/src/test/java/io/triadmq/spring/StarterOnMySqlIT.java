@@ -136,6 +136,30 @@ final class StarterOnMySqlIT {
         });
     }
 
+    @Test
+    void transactionThatHasNotSent_mayCommitItsConnectionAfterNested() throws Exception {
+        JdbcTemplate database = new JdbcTemplate(context.getBean(DataSource.class));
+        for (String ending : List.of("no send", "rollback", "commit")) {
+            in(Propagation.REQUIRED, outer -> {
+                database.update("INSERT INTO item VALUES (?)", "before " + ending);
+                in(Propagation.NESTED, nested -> database.queryForList("SELECT name FROM item"));
+                database.execute((Connection connection) -> {
+                    connection.commit();
+                    return null;
+                });
+                if (!ending.equals("no send")) {
+                    send(ending);
+                }
+                if (ending.equals("rollback")) {
+                    outer.setRollbackOnly();
+                }
+            });
+        }
+
+        assertEquals(3, database.queryForObject("SELECT COUNT(*) FROM item WHERE name LIKE 'before %'", Integer.class));
+        assertEquals("commit", context.getBean(TestApplication.Listeners.class).next());
+    }
+
     private void send(String name) {
         context.getBean(TriadTemplate.class).send("Events", "key", new Event(name));
     }

@@ -3,14 +3,13 @@ package io.triadmq.spring.transaction;
 import io.triadmq.client.Message;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.dedup.MarkBatch;
-import io.triadmq.client.internal.sql.DriverStatus;
-import io.triadmq.client.internal.sql.SqlDialect;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
@@ -28,7 +27,8 @@ final class JoinedConnection {
     private final JdbcTransaction transaction;
     private final HolderGuard guard;
 
-    JoinedConnection(JdbcProducer producer, DataSource dataSource) {
+    /** @param reserved the row that was written before a savepoint, if any */
+    JoinedConnection(JdbcProducer producer, DataSource dataSource, @Nullable ReservedRow reserved) {
         if (!(TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder bound)) {
             throw new IllegalStateException(
                     "TriadMQ cannot join the transaction: its transaction manager exposes no JDBC connection."
@@ -37,22 +37,11 @@ final class JoinedConnection {
         holder = bound;
         connection = holder.getConnection();
         try {
-            transaction = producer.joinManaged(connection);
+            transaction = reserved != null ? reserved.transaction() : producer.joinManaged(connection);
         } catch (SQLException e) {
             throw translate("joining the transaction", e);
         }
         guard = new HolderGuard(holder, connection, transaction.connection());
-    }
-
-    /** Whether the thread's transaction on the data source runs on MySQL, and may have read or written a table. */
-    static boolean hasWorkOnMySql(DataSource dataSource) {
-        try {
-            return TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder bound
-                    && SqlDialect.of(bound.getConnection()) == SqlDialect.MYSQL
-                    && !DriverStatus.isIdleOnMySql(bound.getConnection());
-        } catch (SQLException e) {
-            throw translate("reading the database's product name", e);
-        }
     }
 
     /** Whether a transaction that begins now on this data source would find this connection. */

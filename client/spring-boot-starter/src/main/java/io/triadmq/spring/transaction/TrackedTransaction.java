@@ -48,6 +48,10 @@ final class TrackedTransaction implements TransactionSynchronization, PriorityOr
     private boolean registered = true;
 
     private @Nullable JoinedConnection joined;
+
+    /** Null from the first send on. */
+    private @Nullable ReservedRow reserved;
+
     private @Nullable RuntimeException prepareFailure;
 
     private boolean suspensionForbidden;
@@ -149,24 +153,27 @@ final class TrackedTransaction implements TransactionSynchronization, PriorityOr
                 throw cannotJoin("transaction manager '" + managerName + "' has no JDBC data source");
             }
             joined = new JoinedConnection(
-                    producers.apply(managerName, database != null ? database : routing.current()), routing.source());
+                    producers.apply(managerName, database != null ? database : routing.current()),
+                    routing.source(),
+                    reserved);
+            reserved = null;
         }
         return joined;
     }
 
     /**
-     * On MySQL, joins before the savepoint of a nested transaction, so that the outcome row precedes that savepoint. The transaction
-     * may never send, so this neither waits for a producer nor fails without one.
+     * Writes a {@link ReservedRow} if the transaction needs one. The transaction may never send, so this neither waits for a producer
+     * nor fails without one.
      *
      * @param running as for {@link #join}, but returns null for a database without a running producer
      */
     void beforeSavepoint(BiFunction<String, @Nullable DataSource, @Nullable JdbcProducer> running) {
-        if (joined != null || phase != Phase.OPEN || status.isReadOnly() || routing == null) {
+        if (joined != null || reserved != null || phase != Phase.OPEN || status.isReadOnly() || routing == null) {
             return;
         }
         JdbcProducer producer = running.apply(managerName, database != null ? database : routing.current());
-        if (producer != null && JoinedConnection.hasWorkOnMySql(routing.source())) {
-            joined = new JoinedConnection(producer, routing.source());
+        if (producer != null) {
+            reserved = ReservedRow.ifNeeded(producer, routing.source());
         }
     }
 
@@ -296,6 +303,10 @@ final class TrackedTransaction implements TransactionSynchronization, PriorityOr
     public void afterCompletion(int completion) {
         beforeRelease.run();
         registered = false;
+        if (reserved != null) {
+            reserved.transaction().close();
+            reserved = null;
+        }
         if (completion == STATUS_COMMITTED) {
             afterCommit();
         } else if (joined != null) {
