@@ -246,7 +246,7 @@ public final class JdbcTransaction implements AutoCloseable {
                 .isNew(0);
     }
 
-    /** As {@link #markOnce(String, ReceivedMessage)}, for several messages with one statement. */
+    /** As {@link #markOnce(String, ReceivedMessage)}, for several messages. PostgreSQL and MariaDB need only one statement. */
     public MarkBatch markAll(String consumerGroup, List<ReceivedMessage> messages) throws SQLException {
         return markKeys(
                 consumerGroup, messages.stream().map(context::dedupKeyOf).toList());

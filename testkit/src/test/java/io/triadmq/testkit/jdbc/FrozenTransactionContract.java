@@ -11,6 +11,7 @@ import io.triadmq.client.Message;
 import io.triadmq.client.consume.dedup.BatchDedupStore;
 import io.triadmq.client.consume.dedup.DedupKey;
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
+import io.triadmq.client.consume.dedup.MarkBatch;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
 import io.triadmq.database.ConnectionPool;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -132,6 +134,22 @@ abstract class FrozenTransactionContract extends JdbcFixture {
                     assertTrue(freezes >= 3, "the path has run only " + freezes + " statements");
                 }
             }
+        }
+    }
+
+    /** The table has one page, so only an undone insert could lock a gap. */
+    @Test
+    void joinedBatchWithADuplicate_blocksNoNeighbouringKey() throws Exception {
+        JdbcDedupStore store = new JdbcDedupStore(pool, "narrow_marks", CONSUMER_GROUP);
+        store.createTable();
+        assertTrue(store.runOnce("z", connection -> {}));
+        List<String> keys = List.of("a", "z");
+        try (Connection open = begin()) {
+            MarkBatch marks = store.markAll(open, keys, keys, /* mayPostpone= */ false);
+
+            assertEquals(List.of(true, false), List.of(marks.isNew(0), marks.isNew(1)));
+            assertTrue(store.runOnce("b", connection -> {}));
+            open.rollback();
         }
     }
 

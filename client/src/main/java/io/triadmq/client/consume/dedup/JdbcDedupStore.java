@@ -251,7 +251,7 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
     }
 
     /**
-     * Marks several keys in the caller's transaction, with one statement on PostgreSQL, MySQL and MariaDB.
+     * Marks several keys in the caller's transaction, with one statement on PostgreSQL and MariaDB.
      *
      * @param keys the keys to which the result's indexes refer
      * @param candidates the keys without those that the caller knows to be marked
@@ -290,12 +290,13 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
                 connection,
                 rows,
                 keys,
-                isBatch ? rows.insertAll(candidates, this::insertBatch) : rows.insertAll(candidates));
+                rows.insertAll(candidates, isBatch ? this::insertBatch : MarkRows::insertExpectingDuplicates));
     }
 
     /**
      * As {@link #markAllOf}, for a caller that has just begun the transaction: it has no savepoint, and no {@code SET TRANSACTION} has
-     * run. On MySQL and MariaDB, a duplicate then locks no gap. If the driver reports that the transaction holds no work, this method
+     * run. On MySQL and MariaDB, one statement then marks all keys, and a duplicate locks no gap.
+     * If the driver reports that the transaction holds no work, this method
      * rolls it back and reads the existing marks in a transaction of its own.
      */
     public OpenMarks markAllFirst(Connection connection, List<DedupKey> keys, boolean mayPostpone) throws SQLException {
@@ -309,7 +310,7 @@ public final class JdbcDedupStore implements BatchDedupStore<Connection> {
         if (inserted == null) {
             inserted = needsReadCommitted(connection)
                     ? rows.insertUnmarked(lookUp(connection, keys))
-                    : rows.insertAll(keys);
+                    : rows.insertAll(keys, MarkRows::insertExpectingDuplicates);
         }
         return OpenMarks.written(connection, rows, keys, inserted);
     }

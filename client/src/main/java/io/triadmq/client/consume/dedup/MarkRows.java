@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,21 @@ final class MarkRows {
                     rowKeys.put(key, rowKey);
                 }
             }
+        }
+        return rowKeys;
+    }
+
+    /**
+     * As {@link #insertAll}, for keys that may well be marked. A duplicate makes MySQL undo the statement's other rows and lock the gaps
+     * in their place, where new keys go. So each key gets its own statement there.
+     */
+    Map<String, String> insertExpectingDuplicates(List<String> keys) throws SQLException {
+        if (dialect != SqlDialect.MYSQL) {
+            return insertAll(keys);
+        }
+        Map<String, String> rowKeys = new HashMap<>();
+        for (String key : new TreeSet<>(keys)) {
+            rowKeys.putAll(insertAll(List.of(key)));
         }
         return rowKeys;
     }
