@@ -174,7 +174,9 @@ final class OutboxCopiesIT {
         assumeTrue(Kind.POSTGRESQL.isInstalled(), "PostgreSQL is not installed");
         try (DatabaseServer staging = DatabaseServer.start(Kind.POSTGRESQL)) {
             OutboxScripts.createTables(staging);
-            restore(staging.url(), dumpOfProduction(staging));
+            String dump = dumpOfProduction(staging);
+            String restoreTime = Long.toString(System.currentTimeMillis());
+            restore(staging.url(), dump);
             staging.execute("CREATE USER operator", "GRANT SELECT, UPDATE ON triad_metadata TO operator");
             Result blind =
                     assertSucceeds(outbox("bind", staging.url().replace("user=test", "user=operator"), "--dry-run"));
@@ -185,7 +187,7 @@ final class OutboxCopiesIT {
             Matcher delete = Pattern.compile("would send 20 waiting rows .*`(DELETE [^`]+)`")
                     .matcher(advice);
             assertTrue(delete.find(), advice);
-            staging.execute(insert(1), delete.group(1));
+            staging.execute(insert(1), delete.group(1).replace("RESTORE_TIME", restoreTime));
 
             Result moved = assertSucceeds(outbox("bind", staging.url()));
             assertTrue(moved.err().contains("sends 1 waiting row "), moved::toString);
