@@ -15,6 +15,7 @@ import io.triadmq.ops.cli.InProcessTriad;
 import io.triadmq.ops.cluster.LocalCluster;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -218,10 +219,13 @@ final class InboxJudge {
             case "effect" -> onEffect(member);
             case "ack" -> onAcknowledgement(member);
             // Drivers print warnings too.
-            default ->
-                assertFalse(
-                        line.equals(LineProcess.ENDED) && member.state != State.GONE,
-                        "a consumer has exited; see " + errors());
+            default -> {
+                if (line.equals(LineProcess.ENDED) && member.state != State.GONE) {
+                    String log = new String(Files.readAllBytes(errors()), UTF_8);
+                    fail("a consumer has exited; the log ends with:\n"
+                            + log.substring(Math.max(0, log.length() - 4_000)));
+                }
+            }
         }
     }
 
