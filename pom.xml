@@ -7,7 +7,7 @@
 
     <groupId>io.triadmq</groupId>
     <artifactId>triadmq</artifactId>
-    <version>0.7.1</version>
+    <version>0.8.0</version>
     <packaging>pom</packaging>
     <name>TriadMQ</name>
     <description>A message queue in which every broker group is a Raft group and the Raft log is the CommitLog.</description>

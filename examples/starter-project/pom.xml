@@ -19,7 +19,7 @@
     </properties>
 
     <repositories>
-        <!-- The repository in the unpacked archive. If you move this project, write file:///PATH/triadmq-0.7.1/repository. -->
+        <!-- The repository in the unpacked archive. If you move this project, write file:///PATH/triadmq-0.8.0/repository. -->
         <repository>
             <id>triadmq</id>
             <url>${project.baseUri}../../repository</url>
@@ -31,7 +31,7 @@
             <dependency>
                 <groupId>io.triadmq</groupId>
                 <artifactId>triadmq-bom</artifactId>
-                <version>0.7.1</version>
+                <version>0.8.0</version>
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>

@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.triadmq</groupId>
         <artifactId>triadmq</artifactId>
-        <version>0.7.1</version>
+        <version>0.8.0</version>
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
@@ -109,7 +109,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-client-4.3.2</artifactId>
-                    <version>0.7.1</version>
+                    <version>0.8.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -117,7 +117,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-client-4.9.8</artifactId>
-                    <version>0.7.1</version>
+                    <version>0.8.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -125,7 +125,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-client-5.5.0</artifactId>
-                    <version>0.7.1</version>
+                    <version>0.8.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -133,7 +133,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>grpc-sdk-5.2.2</artifactId>
-                    <version>0.7.1</version>
+                    <version>0.8.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -141,7 +141,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-mqadmin-5.5.0</artifactId>
-                    <version>0.7.1</version>
+                    <version>0.8.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -9,7 +9,7 @@
     <modelVersion>4.0.0</modelVersion>
     <groupId>io.triadmq.clients</groupId>
     <artifactId>grpc-sdk-5.2.2</artifactId>
-    <version>0.7.1</version>
+    <version>0.8.0</version>
     <name>TriadMQ :: chaos-tests :: gRPC SDK 5.2.2</name>
 
     <properties>

@@ -9,7 +9,7 @@
     <modelVersion>4.0.0</modelVersion>
     <groupId>io.triadmq.clients</groupId>
     <artifactId>stock-client-4.3.2</artifactId>
-    <version>0.7.1</version>
+    <version>0.8.0</version>
     <name>TriadMQ :: chaos-tests :: stock client 4.3.2</name>
 
     <properties>
