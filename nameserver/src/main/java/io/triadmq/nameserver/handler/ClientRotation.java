@@ -1,9 +1,9 @@
 package io.triadmq.nameserver.handler;
 
 import io.triadmq.nameserver.route.Registry;
-import io.triadmq.nameserver.route.Routes;
 import io.triadmq.protocol.cluster.RouteRules;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
@@ -17,12 +17,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Sends RocketMQ's clients on to their next NameServer while this one does not hear the leader of every broker group. Those clients
- * change their NameServer only when its connection has closed, whatever it responds.
+ * Sends RocketMQ's clients on to their next NameServer while this one does not hear the leader of a broker group that hosts their topics.
+ * Those clients change their NameServer only when its connection has closed, whatever it responds. Other clients stay, because the next
+ * NameServer in their list may be down.
  *
  * <p>A NameServer cannot tell whether it is cut off, or whether the leaders are really down. So it always answers first: a consumer needs
- * the route to read from a broker group without a majority. It closes the connection {@link #DELAY} later, if its routes are still
- * incomplete. An ordinary election thus moves no client to a NameServer that may have failed with the leader's machine.
+ * the route to read from a broker group without a majority. It closes the connection {@link #DELAY} later, if the route is still
+ * in doubt. An ordinary election thus moves no client to a NameServer that may have failed with the leader's machine.
  *
  * <p>Thread-safe.
  */
@@ -30,20 +31,20 @@ final class ClientRotation implements RequestHandler {
     /** Longer than an election, and than the requests of one route poll. RocketMQ's clients poll every 30 s by default. */
     static final Duration DELAY = Duration.ofSeconds(5);
 
+    /** A connection's first request for a route that is in doubt. */
+    private record Doubt(String topic, long askedNanos) {}
+
     private final Registry registry;
     private final Supplier<Set<String>> expectedGroups;
     private final Audiences audiences;
     private final LongSupplier nanoTime;
     private final RequestHandler routeHandler;
 
-    /**
-     * When each connection first asked for a route, since the routes were last complete. No entry stays much longer than {@link #DELAY}.
-     * Guarded by this.
-     */
-    private final Map<Connection, Long> askedNanos = new LinkedHashMap<>();
+    /** No entry stays much longer than {@link #DELAY}. Guarded by this. */
+    private final Map<Connection, Doubt> doubts = new LinkedHashMap<>();
 
-    /** Whether a broker group that hosts topics had no registered node at the last check. */
-    private volatile boolean lacksGroups;
+    /** As of the last check. */
+    private volatile UnheardGroups unheard;
 
     /** @param expectedGroups the broker groups that host topics, also while they are not registered */
     ClientRotation(
@@ -57,6 +58,7 @@ final class ClientRotation implements RequestHandler {
         this.audiences = audiences;
         this.nanoTime = nanoTime;
         this.routeHandler = routeHandler;
+        this.unheard = UnheardGroups.atStart(registry.routes());
     }
 
     @Override
@@ -66,29 +68,27 @@ final class ClientRotation implements RequestHandler {
             routeHandler.handle(connection, request, responder);
             return;
         }
-        synchronized (this) {
-            askedNanos.putIfAbsent(connection, nanoTime.getAsLong());
+        String topic = request.fields().get("topic");
+        // Every producer polls the template topic, which every broker group may host.
+        if (topic != null && !topic.equals(SystemTopic.TEMPLATE) && unheard.mayHost(topic)) {
+            synchronized (this) {
+                doubts.putIfAbsent(connection, new Doubt(topic, nanoTime.getAsLong()));
+            }
         }
         routeHandler.handle(
                 connection,
                 request,
-                response -> responder.respond(response.with(RouteRules.LACKS_GROUPS, lacksGroups ? "true" : null)));
+                response -> responder.respond(
+                        response.with(RouteRules.LACKS_GROUPS, unheard.lacksGroups() ? "true" : null)));
     }
 
     /** Closes the connections whose time is up; to be called about once a second. */
     void check() {
-        Routes routes = registry.routes();
-        lacksGroups = !routes.groups().keySet().containsAll(expectedGroups.get());
-        boolean hearsAllLeaders = !lacksGroups
-                && !routes.groups().isEmpty()
-                && routes.groups().values().stream().allMatch(group -> group.leaderAddress() != null);
-        if (hearsAllLeaders) {
-            synchronized (this) {
-                askedNanos.clear();
-            }
+        unheard = unheard.next(registry.routes(), expectedGroups.get());
+        List<Connection> due = takeDue();
+        if (due.isEmpty()) {
             return;
         }
-        List<Connection> due = takeDue();
         // A node asks for routes on the connection that holds its registration.
         due.removeAll(Set.copyOf(registry.connections()));
         due.forEach(connection -> connection.close("another NameServer may hear the leaders that this one lacks"));
@@ -97,12 +97,13 @@ final class ClientRotation implements RequestHandler {
     private synchronized List<Connection> takeDue() {
         long now = nanoTime.getAsLong();
         List<Connection> due = new ArrayList<>();
-        askedNanos.forEach((connection, asked) -> {
-            if (now - asked >= DELAY.toNanos()) {
+        doubts.values().removeIf(doubt -> !unheard.mayHost(doubt.topic()));
+        doubts.forEach((connection, doubt) -> {
+            if (now - doubt.askedNanos() >= DELAY.toNanos()) {
                 due.add(connection);
             }
         });
-        due.forEach(askedNanos::remove);
+        due.forEach(doubts::remove);
         return due;
     }
 }

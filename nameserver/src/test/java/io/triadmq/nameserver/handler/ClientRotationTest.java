@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which connections a NameServer closes, on a fake clock. */
 final class ClientRotationTest {
@@ -53,25 +56,43 @@ final class ClientRotationTest {
     @Test
     void withoutOneOfTheBrokerGroups_theResponseSaysSo_andTheClientIsDisconnected() {
         claim(/* leader= */ true, 1);
-        registry.setRules(
-                new RouteRules(
-                        "id",
-                        "c",
-                        1,
-                        1,
-                        List.of("broker-a", "broker-b"),
-                        List.of(),
-                        Map.of("broker-a", "Orders", "broker-b", "Orders"),
-                        List.of(),
-                        List.of(),
-                        Map.of()),
-                node);
+        expectTwoGroups();
         pass(Duration.ZERO);
 
         assertEquals("true", ask(client, routeRequest()).fields().get(RouteRules.LACKS_GROUPS));
         pass(ClientRotation.DELAY);
 
         assertFalse(client.isOpen());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anotherBrokerGroupsOutage_disconnectsOnlyTheClientsThatItMayConcern(boolean aFollowerRuns) {
+        Peer otherNode = new Peer();
+        Peer concerned = new Peer();
+        Peer ofANewTopic = new Peer();
+        claim("broker-a", node, /* leader= */ true, 1, "Orders", "Both", "TBW102");
+        claim("broker-b", otherNode, /* leader= */ true, 1, "Both", "TBW102");
+        expectTwoGroups();
+        pass(Duration.ZERO);
+        if (aFollowerRuns) {
+            claim("broker-b", otherNode, /* leader= */ false, 2, "Both", "TBW102");
+        } else {
+            registry.disconnected(otherNode);
+        }
+        pass(Duration.ZERO);
+
+        for (Peer each : List.of(client, concerned, ofANewTopic)) {
+            ask(each, routeRequest());
+            ask(each, routeRequest().with("topic", "TBW102"));
+        }
+        ask(concerned, routeRequest().with("topic", "Both"));
+        ask(ofANewTopic, routeRequest().with("topic", "New"));
+        pass(ClientRotation.DELAY);
+
+        assertTrue(client.isOpen());
+        assertFalse(concerned.isOpen());
+        assertFalse(ofANewTopic.isOpen());
     }
 
     @Test
@@ -111,8 +132,31 @@ final class ClientRotationTest {
     }
 
     private void claim(boolean leader, long term) {
-        registry.claim(new Claim("c", "broker-a", "n0", 1, "127.0.0.1:10911", leader, term, 1, "", "ours", 1), node);
-        registry.topicTable("broker-a", node, 1, 0, 1, List.of(new TopicQueues("Orders", 4, 4, 6, 0)));
+        claim("broker-a", node, leader, term, "Orders");
+    }
+
+    private void claim(String group, Peer from, boolean leader, long term, String... topics) {
+        registry.claim(new Claim("c", group, "n0", 1, group + ":10911", leader, term, 1, "", group, 1), from);
+        List<TopicQueues> queues = Stream.of(topics)
+                .map(topic -> new TopicQueues(topic, 4, 4, 6, 0))
+                .toList();
+        registry.topicTable(group, from, 1, 0, 1, queues);
+    }
+
+    private void expectTwoGroups() {
+        registry.setRules(
+                new RouteRules(
+                        "id",
+                        "c",
+                        1,
+                        1,
+                        List.of("broker-a", "broker-b"),
+                        List.of(),
+                        Map.of("broker-a", "Orders", "broker-b", "Orders"),
+                        List.of(),
+                        List.of(),
+                        Map.of()),
+                node);
     }
 
     private static Command routeRequest() {
