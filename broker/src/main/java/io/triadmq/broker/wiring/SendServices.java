@@ -43,7 +43,7 @@ final class SendServices {
         produce = new ProduceService(
                 creation,
                 services.consumers.clients(),
-                new RetriedSends(state.groups(), state.locks(), node.replica().logClock()::millis),
+                new RetriedSends(state.groups(), state.locks(), node.replica().logClock()::millis, services.traffic),
                 services.producing.records,
                 services.producing.sendProposer,
                 proposer,

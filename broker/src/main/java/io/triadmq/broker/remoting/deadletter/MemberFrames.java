@@ -85,12 +85,16 @@ public final class MemberFrames implements MemberCalls {
         if (busyThreads == null) {
             return lastFinish == 0
                     ? Optional.empty()
-                    : Optional.of(new Work(cached, /* finishing= */ false, lastFinish, /* hasFreeThread= */ false));
+                    : Optional.of(new Work(
+                            cached, /* running= */ 0, /* finishing= */ false, lastFinish, /* hasFreeThread= */ false));
         }
         long busy = Long.parseLong(busyThreads);
         boolean hasFreeThread = busy < Long.parseLong(properties.getOrDefault(ListenerProperty.THREADS, "0"));
         boolean finishing = properties.containsKey(ListenerProperty.MILLIS_PER_CALL);
-        return Optional.of(new Work(hasFreeThread ? Math.min(busy, cached) : cached, finishing, 0, hasFreeThread));
+        return Optional.of(
+                hasFreeThread
+                        ? new Work(Math.min(busy, cached), busy, finishing, 0, /* hasFreeThread= */ true)
+                        : new Work(cached, /* running= */ 0, finishing, 0, /* hasFreeThread= */ false));
     }
 
     private CompletableFuture<ConsumerRunningInfo> runningInfo(String group, String clientId) {

@@ -32,15 +32,15 @@ final class MemberFramesTest {
     @Test
     void work_comesFromRocketMqsStamps_orFromOurThreads_andIsUnknownWithoutEither() {
         assertEquals(
-                Optional.of(new MemberCalls.Work(5, false, 77, false)),
+                Optional.of(new MemberCalls.Work(5, 0, false, 77, false)),
                 workIn("{}", "{\"cachedMsgCount\":5,\"lastConsumeTimestamp\":77}"));
         assertEquals(
-                Optional.of(new MemberCalls.Work(1, true, 0, true)),
+                Optional.of(new MemberCalls.Work(1, 1, true, 0, true)),
                 workIn(
                         "{PROP_THREADPOOL_CORE_SIZE:'4',PROP_BUSY_THREADS:'1',PROP_MILLIS_PER_CALL:'2.0'}",
                         "{cachedMsgCount:5}"));
         assertEquals(
-                Optional.of(new MemberCalls.Work(5, false, 0, false)),
+                Optional.of(new MemberCalls.Work(5, 0, false, 0, false)),
                 workIn("{PROP_THREADPOOL_CORE_SIZE:'4',PROP_BUSY_THREADS:'4'}", "{cachedMsgCount:5}"));
         assertEquals(Optional.empty(), workIn("{}", "{cachedMsgCount:5}"));
     }

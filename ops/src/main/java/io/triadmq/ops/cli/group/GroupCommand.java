@@ -66,7 +66,7 @@ public final class GroupCommand {
             description = {
                 "List consumer groups with their lag and state.",
                 "The column LEFT is the lag: the number of messages not yet consumed. INTERNAL marks the consumer groups of tools.",
-                "STATE is ok, behind, stopped, failing or stuck. It is unknown (-) while a broker group has no leader of 0.8.0 or later."
+                "STATE is ok, behind, stopped, failing or stuck. It is unknown (-) while a broker group has no leader of 0.8.0 or later, and sometimes just after an election."
             },
             footer = "triad group list",
             mixinStandardHelpOptions = true)

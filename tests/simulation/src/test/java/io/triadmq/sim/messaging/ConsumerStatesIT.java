@@ -176,6 +176,9 @@ final class ConsumerStatesIT extends MessagingFixture {
         simulate(1, () -> {
             startWith(1, "Orders");
             push("billing", "Orders", "*").maxReconsumeTimes(0).startConcurrent(this::listen);
+            push("in-order", "Orders", "*").maxReconsumeTimes(0).startOrderly(messages -> {
+                throw new IllegalStateException(ERROR);
+            });
             push("sorting", "Orders", "*")
                     .maxReconsumeTimes(0)
                     .startConcurrent(messages -> messages.get(0).queueOffset() < 12
@@ -186,6 +189,7 @@ final class ConsumerStatesIT extends MessagingFixture {
             assertContains(
                     succeed("triad status"),
                     "billing is failing: it has got 100 dead letters in the last 10 minutes, last with ");
+            assertEquals("failing", states().get("in-order"));
             assertEquals("ok", states().get("sorting"));
 
             succeed("triad dlq discard billing --all");
@@ -266,6 +270,37 @@ final class ConsumerStatesIT extends MessagingFixture {
             Map<String, String> states = states();
             assertEquals(14, states.size(), states::toString);
             assertEquals(Set.of("ok", "behind"), Set.copyOf(states.values()), states::toString);
+        });
+    }
+
+    @Test
+    void severalLongCalls_areNotStuck_whileAThreadIsFree() {
+        simulate(1, () -> {
+            startWith(1, "Jobs");
+            push("push", "Jobs", "*").threads(4).startConcurrent(this::listen);
+            shared("shared", "Jobs", 4);
+            push("two-threads", "Jobs", "*").threads(2).startConcurrent(this::listen);
+            send("Jobs", "hang", 3);
+
+            sleep(420);
+
+            assertEquals(Map.of("push", "behind", "shared", "behind", "two-threads", "stuck"), states());
+        });
+    }
+
+    @Test
+    void broadcastingConsumer_isOk_althoughItsSavedOffsetsStandStill() {
+        simulate(1, () -> {
+            startWith(1, "Prices");
+            succeed("triad group create caches --topic Prices");
+            push("caches", "Prices", "*")
+                    .broadcasting(sim.directory().resolve("offsets"))
+                    .startConcurrent(this::listen);
+            send("Prices", "good", 5);
+
+            sleep(90);
+
+            assertEquals(Map.of("caches", "ok"), states());
         });
     }
 

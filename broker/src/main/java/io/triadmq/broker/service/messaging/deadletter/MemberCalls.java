@@ -32,11 +32,12 @@ public interface MemberCalls {
      * What a push consumer says about its listener.
      *
      * @param unfinished the messages that it holds and has not finished
+     * @param running its listener calls, if it has a free thread; otherwise 0
      * @param finishing whether it says that it has finished a message in about the last minute
      * @param finishMark changes whenever it finishes a message; constant if it says {@code finishing} instead
      * @param hasFreeThread whether it says that a further message would get a listener call
      */
-    record Work(long unfinished, boolean finishing, long finishMark, boolean hasFreeThread) {}
+    record Work(long unfinished, long running, boolean finishing, long finishMark, boolean hasFreeThread) {}
 
     /** Asks a consumer about its listener. The answer is empty if its client does not tell. */
     CompletableFuture<Optional<Work>> work(String group, String clientId);

@@ -4,9 +4,11 @@ import io.triadmq.broker.service.access.quota.Direction;
 import io.triadmq.broker.service.access.quota.QuotaLimiter;
 import io.triadmq.broker.service.messaging.consume.BoundedMap;
 import io.triadmq.broker.service.messaging.explain.Viewer;
+import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.offset.GroupProgress;
 import io.triadmq.broker.store.model.RetryCount;
+import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.env.Environment;
@@ -111,7 +113,8 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
             return results.getOrDefault(group, HealthMonitor.Result.NONE);
         }
 
-        public Judged of(String group, long backlog) {
+        public Judged of(String group, long savedBacklog) {
+            long backlog = savedBacklog > 0 && broadcasts(group) ? 0 : savedBacklog;
             HealthMonitor.Result result = resultOf(group);
             StateRule.Facts facts = new StateRule.Facts(
                     waits.blocks(group),
@@ -124,6 +127,13 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
                     facts.blocked(),
                     result.observation().retries());
         }
+    }
+
+    /** Broadcasting consumers keep their offsets themselves, so the saved ones say nothing about them. */
+    private boolean broadcasts(String group) {
+        List<ConsumerMember> members = directory.members(group);
+        return !members.isEmpty()
+                && members.stream().allMatch(member -> member.messageModel() == MessageModel.BROADCASTING);
     }
 
     /** A consumer with assigned queues is no member, so only its reads show it. The reads of a member that has left do not count. */

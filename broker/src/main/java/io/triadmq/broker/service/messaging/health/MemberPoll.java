@@ -53,6 +53,7 @@ final class MemberPoll {
     private static Work sum(Work one, Work other) {
         return new Work(
                 one.unfinished() + other.unfinished(),
+                one.running() + other.running(),
                 one.finishing() || other.finishing(),
                 one.finishMark() + other.finishMark(),
                 one.hasFreeThread() || other.hasFreeThread());

@@ -25,12 +25,13 @@ record Unfinished(long undelivered, long leased, long pulled, long untraced, boo
     }
 
     /**
-     * Whether messages wait. A single message in a listener call does not count, because one call may take long.
+     * Whether messages wait. A call may take long, so a single message does not count, and neither do the calls of a member that has
+     * a free thread.
      *
      * @param work the members' own answer, which is more exact than their offsets; null if there is none
      */
     boolean hasWaiting(MemberCalls.@Nullable Work work) {
         long held = work == null ? pulled + untraced : work.unfinished() > 0 ? work.unfinished() : untraced;
-        return undelivered > 0 || leased + held > 1;
+        return undelivered > 0 || leased + held > Math.max(1, work == null ? 0 : work.running());
     }
 }

@@ -92,9 +92,10 @@ public final class ProduceService {
         return fence.refusalOf(header.topic(), header.queueId(), header.choice());
     }
 
-    private void sendAdmitted(ProduceRequest request, Consumer<Outcome<ProduceResult>> done) {
+    private void sendAdmitted(ProduceRequest request, Consumer<Outcome<ProduceResult>> caller) {
         SendHeader header = request.header();
         String name = retries.topicOf(header);
+        Consumer<Outcome<ProduceResult>> done = name.equals(header.topic()) ? caller : retries.counting(header, caller);
         TopicSettings topic = topics.findForSend(name);
         if (topic != null) {
             store(request, topic, done, done);

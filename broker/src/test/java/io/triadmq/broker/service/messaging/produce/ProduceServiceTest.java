@@ -28,6 +28,7 @@ import io.triadmq.broker.service.messaging.group.ClientRegistry;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.history.FailureNotes;
 import io.triadmq.broker.service.messaging.pull.CoalescedCall;
+import io.triadmq.broker.service.messaging.stats.NamedTraffic;
 import io.triadmq.broker.service.messaging.stats.TrafficMeter;
 import io.triadmq.broker.service.messaging.timer.OldRecords;
 import io.triadmq.broker.service.outcome.Cause;
@@ -89,6 +90,7 @@ final class ProduceServiceTest {
     private TestReplica replica;
     private BrokerConfig config;
     private TopicService topics;
+    private final TrafficMeter traffic = new TrafficMeter();
     private ProduceService produce;
     private RetryService retries;
     private RecallService recalls;
@@ -105,7 +107,6 @@ final class ProduceServiceTest {
         TopicMaker maker =
                 new TopicMaker(state.topics(), state.groups(), new GroupDirectory(), config::topics, node.proposals());
         DelayedSends delays = new DelayedSends(node.clock(), config::delayLevels, "broker-a");
-        TrafficMeter traffic = new TrafficMeter();
         Supplier<Duration> retention = () -> Duration.ofDays(3);
         topics = new TopicService(
                 state.topics(),
@@ -121,7 +122,7 @@ final class ProduceServiceTest {
         produce = new ProduceService(
                 new TopicCreation(maker, outcomes, new RouteAnnouncer(() -> announced), TopicCreation.Cluster.NONE),
                 new ClientRegistry(Clock.systemUTC(), System::nanoTime),
-                new RetriedSends(state.groups(), state.locks(), node.logClock()::millis),
+                new RetriedSends(state.groups(), state.locks(), node.logClock()::millis, traffic),
                 new SendRecords(
                         config,
                         HOST,
@@ -236,6 +237,43 @@ final class ProduceServiceTest {
 
     private static Cause causeOf(Outcome<?> outcome) {
         return assertInstanceOf(Outcome.Refused.class, outcome).cause();
+    }
+
+    @Test
+    void sendThatGivesAMessageUp_countsAsItsConsumerGroupsFailure_butAResendDoesNot() throws Exception {
+        stored(send(retry("billing", /* reconsumeTimes= */ 0)));
+        assertEquals(0, sentBack("Orders", "billing"));
+
+        stored(send(retry("billing", /* reconsumeTimes= */ 3)));
+        stored(send(retry("shop%billing", /* reconsumeTimes= */ 3)));
+
+        assertEquals(1, sentBack("Orders", "billing"));
+        assertEquals(1, sentBack("shop%Orders", "shop%billing"));
+    }
+
+    /** As RocketMQ's consumer sends it, with a limit of 2 retries. */
+    private static ProduceRequest retry(String group, int reconsumeTimes) {
+        SendHeader header = new SendHeader(
+                "producers",
+                SystemTopic.retryTopic(group),
+                SystemTopic.TEMPLATE,
+                1,
+                0,
+                0,
+                0,
+                0,
+                "RETRY_TOPIC\u0001Orders\u0002",
+                reconsumeTimes,
+                2,
+                false,
+                null,
+                SendHeader.Kind.STOCK,
+                QueueChoice.Plain.UNSTATED);
+        return new ProduceRequest(header, BODY, HOST, null, false);
+    }
+
+    private long sentBack(String topic, String group) {
+        return traffic.named().total(NamedTraffic.Kind.SEND_BACK, NamedTraffic.groupKey(topic, group));
     }
 
     @Test
