@@ -60,6 +60,8 @@ final class InboxJudge {
         LEASE_ENDS_BEFORE_ROLLBACK,
         /** The effect violates a unique key of its own, which the recipe must not take for a duplicate message. */
         EFFECT_FAILS,
+        /** The database rolls the transaction back, as after a deadlock, and the effect hides that error. */
+        EFFECT_HIDES_A_ROLLBACK,
         CONNECTION_ENDS_IN_TRANSACTION,
         CONNECTION_ENDS_WHILE_IDLE,
         ACKNOWLEDGEMENT_IS_LOST,
@@ -124,7 +126,7 @@ final class InboxJudge {
         try (Connection opened = DriverManager.getConnection(database.url());
                 Admin admin = new Admin(cluster.nameServerAddresses(), TIMEOUT)) {
             connection = opened;
-            prepare();
+            prepare("--orderly");
             send(0, count - 2);
             serveUntil("the acknowledgements", () -> acknowledged.cardinality() == count - 2 && !isAnyStalled());
             assertEquals(Map.of(), pendingFaults, "faults that found no message");
@@ -152,9 +154,28 @@ final class InboxJudge {
         }
     }
 
-    private void prepare() throws SQLException {
+    /** Sends the message that always fails ahead of healthy ones with other keys, and returns the numbers of the dead letters. */
+    Set<Integer> runBehindABadMessage() throws Exception {
+        try (Connection opened = DriverManager.getConnection(database.url());
+                Admin admin = new Admin(cluster.nameServerAddresses(), TIMEOUT)) {
+            connection = opened;
+            prepare("--order-per-key");
+            send(count - 1, count);
+            send(0, count - 2);
+            serveUntil(
+                    "an outcome of each message",
+                    () -> acknowledged.cardinality() + deadLetters(admin).size() >= count - 1);
+            return deadLetters(admin);
+        } finally {
+            for (InboxMember member : members) {
+                member.kill();
+            }
+        }
+    }
+
+    private void prepare(String order) throws SQLException {
         triad("topic", "create", name, "--queues=8");
-        triad("group", "create", name, "--orderly", "--retries=" + RETRIES, "--topic=" + name, "--from=begin");
+        triad("group", "create", name, order, "--retries=" + RETRIES, "--topic=" + name, "--from=begin");
         // RocketMQ's client would find this topic only after 30 s.
         triad("topic", "create", "%RETRY%" + name, "--queues=1");
         execute("CREATE TABLE " + name + " (id SERIAL PRIMARY KEY, number INTEGER NOT NULL, session_id BIGINT)");
@@ -263,6 +284,8 @@ final class InboxJudge {
             stall(member, violation());
         } else if (strikes(member, Fault.EFFECT_FAILS) || (deadLettersFail && member.number == count - 1)) {
             member.answer(violation());
+        } else if (strikes(member, Fault.EFFECT_HIDES_A_ROLLBACK)) {
+            member.answer(InboxMember.statement("ROLLBACK"));
         } else if (strikes(member, Fault.CONNECTION_ENDS_IN_TRANSACTION)) {
             member.answer(InboxMember.statement(endSession(isPostgres ? "pg_backend_pid()" : "CONNECTION_ID()")));
         } else {

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -114,19 +115,30 @@ final class InboxRecipesIT {
     })
     @Execution(ExecutionMode.CONCURRENT)
     void eachMessage_hasOneEffectInKeyOrder(InboxRecipe recipe, String driver, Kind kind, int count) throws Exception {
-        String figures = judge(recipe, driver, kind, count, UnaryOperator.identity());
+        String figures =
+                judge(recipe, driver, kind, count, UnaryOperator.identity()).run();
 
         System.out.println(recipe + " with " + driver + " on " + kind + ": " + figures);
     }
 
-    /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, and a text that is taken for bytes. */
+    @ParameterizedTest
+    @CsvSource({"PYTHON, psycopg", "NODE, pg", "GO, pgx"})
+    @Execution(ExecutionMode.CONCURRENT)
+    void badMessage_usesNoAttemptsOfOtherKeys(InboxRecipe recipe, String driver) throws Exception {
+        InboxJudge judge = judge(recipe, driver, Kind.POSTGRESQL, 20, UnaryOperator.identity());
+
+        assertEquals(Set.of(19), judge.runBehindABadMessage());
+    }
+
+    /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, a hidden rollback, and a text that is taken for bytes. */
     @ParameterizedTest(name = "{0} with {1} on {2}: {4}")
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
             PYTHON; psycopg; POSTGRESQL; message.topic, key):; message.topic, key) or True:; a second effect
             GO; mysql; MARIADB; err != nil || !isNew; err != nil || !isNew && false; a second effect
-            NODE; mysql2/promise; MARIADB; if (isNew) await; await; a second effect
+            NODE; mysql2/promise; MARIADB; isPostgres, values)) {; isPostgres, values) || true) {; a second effect
             JAVA; pgjdbc; POSTGRESQL; getTopic(), bytes)); getTopic(), bytes) || true); a second effect
             PYTHON; django; MARIADB; (%s, %s, %s); (%s, %s, %s) ON DUPLICATE KEY UPDATE topic = topic; a second effect
+            NODE; mysql2/promise; MARIADB; rows.length === 0; false; an effect of message
             NODE; pg; POSTGRESQL; convert_to($1, 'UTF8'); $1; a changed body
             """)
     @Execution(ExecutionMode.CONCURRENT)
@@ -136,7 +148,8 @@ final class InboxRecipesIT {
         assertTrue((recipe.source() + Files.readString(TABLE_REFERENCE)).contains(right), "nothing to replace");
 
         AssertionError failure = assertThrows(
-                AssertionError.class, () -> judge(recipe, driver, kind, 200, text -> text.replace(right, wrong)));
+                AssertionError.class, () -> judge(recipe, driver, kind, 200, text -> text.replace(right, wrong))
+                        .run());
 
         assertTrue(failure.getMessage().startsWith(verdict), failure::toString);
         System.out.println(recipe + " with '" + wrong + "': " + failure.getMessage());
@@ -205,7 +218,7 @@ final class InboxRecipesIT {
     }
 
     /** @param edit changes the recipe and the manual's INSERT before the run */
-    private static String judge(InboxRecipe recipe, String driver, Kind kind, int count, UnaryOperator<String> edit)
+    private static InboxJudge judge(InboxRecipe recipe, String driver, Kind kind, int count, UnaryOperator<String> edit)
             throws Exception {
         recipe.assumeInstalled();
         String name = "run" + RUNS.incrementAndGet();
@@ -215,7 +228,7 @@ final class InboxRecipesIT {
                 project(recipe, edit.apply(recipe.source())),
                 ManualInserts.in(edit.apply(Files.readString(TABLE_REFERENCE)), kind == Kind.POSTGRESQL));
         Path home = Files.createDirectory(directory.resolve(name));
-        return new InboxJudge(name, subject, count, cluster, DATABASES.get(kind), home).run();
+        return new InboxJudge(name, subject, count, cluster, DATABASES.get(kind), home);
     }
 
     private static synchronized Path project(InboxRecipe recipe, String source) throws Exception {
