@@ -1,7 +1,6 @@
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Function;
@@ -25,7 +24,6 @@ public final class Inbox implements MessageListenerOrderly {
     }
 
     private static final String INSERT = "INSERT INTO inbox (consumer_group, topic, message_key) VALUES (?, ?, ?)";
-    private static final String FIND = "SELECT 1 FROM inbox WHERE consumer_group = ? AND topic = ? AND message_key = ?";
     private static final int MYSQL_DUPLICATE_KEY = 1062;
     private static final Logger LOG = Logger.getLogger(Inbox.class.getName());
 
@@ -70,7 +68,6 @@ public final class Inbox implements MessageListenerOrderly {
             }) {
                 if (insertKey(connection, message.getTopic(), bytes)) {
                     effect.apply(connection, message);
-                    requireKey(connection, message.getTopic(), bytes);
                     connection.commit();
                 }
             }
@@ -82,7 +79,9 @@ public final class Inbox implements MessageListenerOrderly {
         boolean isPostgres = connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
         String sql = isPostgres ? INSERT + " ON CONFLICT DO NOTHING" : INSERT;
         try (PreparedStatement insert = connection.prepareStatement(sql)) {
-            bindKey(insert, topic, bytes);
+            insert.setString(1, group);
+            insert.setString(2, topic);
+            insert.setBytes(3, bytes);
             return insert.executeUpdate() == 1;
         } catch (SQLException e) { // Only this error is exact on MySQL: an upsert's count depends on the driver.
             if (e.getErrorCode() == MYSQL_DUPLICATE_KEY) {
@@ -90,23 +89,5 @@ public final class Inbox implements MessageListenerOrderly {
             }
             throw e;
         }
-    }
-
-    /** After an error that the effect has hidden, a commit can roll back and still report success. */
-    private void requireKey(Connection connection, String topic, byte[] bytes) throws SQLException {
-        try (PreparedStatement find = connection.prepareStatement(FIND)) {
-            bindKey(find, topic, bytes);
-            try (ResultSet rows = find.executeQuery()) {
-                if (!rows.next()) {
-                    throw new SQLException("the transaction was rolled back, and the effect has hidden the error");
-                }
-            }
-        }
-    }
-
-    private void bindKey(PreparedStatement statement, String topic, byte[] bytes) throws SQLException {
-        statement.setString(1, group);
-        statement.setString(2, topic);
-        statement.setBytes(3, bytes);
     }
 }

@@ -35,8 +35,7 @@ type Inbox struct {
 // Consume runs until the context ends.
 func (inbox Inbox) Consume(ctx context.Context, consumer rmq.SimpleConsumer) {
 	for ctx.Err() == nil {
-		// One at a time: in a batch, a failed or slow message would use up the attempts of the others.
-		messages, err := consumer.Receive(ctx, 1, cmp.Or(inbox.Lease, 30*time.Second))
+		messages, err := consumer.Receive(ctx, 16, cmp.Or(inbox.Lease, 30*time.Second))
 		if err != nil && ctx.Err() == nil {
 			log.Printf("cannot receive: %v", err)
 			time.Sleep(time.Second)
@@ -47,6 +46,7 @@ func (inbox Inbox) Consume(ctx context.Context, consumer rmq.SimpleConsumer) {
 			}
 			if err != nil {
 				log.Printf("message %s has failed: %v", message.GetMessageId(), err)
+				break // The rest of the batch must not overtake it.
 			}
 		}
 	}
@@ -70,19 +70,7 @@ func (inbox Inbox) ApplyOnce(ctx context.Context, message *rmq.MessageView) erro
 	if err := inbox.Effect(ctx, tx, message); err != nil {
 		return err
 	}
-	if err := inbox.requireKey(ctx, tx, message.GetTopic(), key); err != nil {
-		return fmt.Errorf("the effect may have hidden an error that ended the transaction: %w", err)
-	}
 	return tx.Commit()
-}
-
-// After an error that the effect has hidden, a commit can roll back and still report success.
-func (inbox Inbox) requireKey(ctx context.Context, tx *sql.Tx, topic string, key []byte) error {
-	query := "SELECT 1 FROM inbox WHERE consumer_group = ? AND topic = ? AND message_key = ?"
-	if inbox.Dialect == PostgreSQL {
-		query = "SELECT 1 FROM inbox WHERE consumer_group = $1 AND topic = $2 AND message_key = $3"
-	}
-	return tx.QueryRowContext(ctx, query, inbox.Group, topic, key).Scan(new(int))
 }
 
 func (inbox Inbox) insertKey(ctx context.Context, tx *sql.Tx, topic string, key []byte) (bool, error) {

@@ -27,8 +27,7 @@ const MYSQL_DUPLICATE_KEY = 1062;
 async function consume(inbox, consumer, { leaseMillis = 30_000, signal } = {}) {
   inbox.pool.on('error', logLostConnection);
   while (!signal?.aborted) {
-    // One at a time: in a batch, a failed or slow message would use up the attempts of the others.
-    const messages = await consumer.receive(1, leaseMillis).catch(error => {
+    const messages = await consumer.receive(16, leaseMillis).catch(error => {
       console.error(`cannot receive: ${error}`);
       return sleep(1000, []);
     });
@@ -38,6 +37,7 @@ async function consume(inbox, consumer, { leaseMillis = 30_000, signal } = {}) {
         await consumer.ack(message);
       } catch (error) {
         console.error(`message ${message.messageId} has failed:`, error);
+        break; // The rest of the batch must not overtake it.
       }
     }
   }
@@ -54,11 +54,8 @@ async function applyOnce({ group, dialect, pool, key, effect }, message) {
   if (isPostgres) connection.on('error', logLostConnection);
   try {
     await connection.query('BEGIN');
-    const values = [group, message.topic, bytes];
-    if (await insertKey(connection, isPostgres, values)) {
-      await effect(connection, message);
-      await requireKey(connection, isPostgres, values);
-    }
+    const isNew = await insertKey(connection, isPostgres, [group, message.topic, bytes]);
+    if (isNew) await effect(connection, message);
     await connection.query('COMMIT');
   } catch (error) {
     await (isPostgres ? connection.release(true) : connection.destroy()); // The server rolls back.
@@ -79,19 +76,6 @@ async function insertKey(connection, isPostgres, values) {
     if (error.errno === MYSQL_DUPLICATE_KEY) return false;
     throw error;
   });
-}
-
-/**
- * After an error that the effect has hidden, a commit can roll back and still report success.
- * @param {any} connection @param {boolean} isPostgres @param {unknown[]} values
- */
-async function requireKey(connection, isPostgres, values) {
-  const [group, topic, key] = isPostgres ? ['$1', '$2', '$3'] : ['?', '?', '?'];
-  const sql = `SELECT 1 FROM inbox WHERE consumer_group = ${group} AND topic = ${topic} AND message_key = ${key}`;
-  const result = await connection.query(sql, values);
-  // Each driver returns its rows in another form: pg, mysql2, and mariadb.
-  const rows = result.rows ?? (Array.isArray(result[0]) ? result[0] : result);
-  if (rows.length === 0) throw new Error('the transaction was rolled back, and the effect has hidden the error');
 }
 
 /** Without a listener, the event `error` would end the process. @param {Error} error */

@@ -14,7 +14,6 @@ from rocketmq import Message, SimpleConsumer
 
 MYSQL = "INSERT INTO inbox (consumer_group, topic, message_key) VALUES (%s, %s, %s)"
 POSTGRESQL = MYSQL + " ON CONFLICT DO NOTHING"
-FIND_KEY = "SELECT 1 FROM inbox WHERE consumer_group = %s AND topic = %s AND message_key = %s"
 MYSQL_DUPLICATE_KEY = 1062
 log = logging.getLogger(__name__)
 
@@ -31,8 +30,8 @@ class Inbox:
     def consume(self, consumer: SimpleConsumer, lease_seconds: int = 30) -> None:
         """Runs until it is interrupted. A failed message comes again when its lease ends."""
         while True:
-            try:  # One at a time: in a batch, a failed or slow message would use up the attempts of the others.
-                messages = consumer.receive(max_message_num=1, invisible_duration=lease_seconds)
+            try:
+                messages = consumer.receive(max_message_num=16, invisible_duration=lease_seconds)
             except Exception as error:  # The SDK's errors have no common class.
                 log.warning("cannot receive: %s", error)
                 time.sleep(1)
@@ -43,6 +42,7 @@ class Inbox:
                     consumer.ack(message)
                 except Exception:
                     log.exception("message %s has failed", message.message_id)
+                    break  # The rest of the batch must not overtake it.
 
     def apply_once(self, message: Message) -> None:
         key = self.key(message).encode()
@@ -51,7 +51,6 @@ class Inbox:
         with self.transaction() as transaction:
             if self._insert_key(transaction, message.topic, key):
                 self.effect(transaction, message)
-                self._require_key(transaction, message.topic, key)
             else:
                 log.info("skipped a duplicate of message %s", message.message_id)
 
@@ -65,13 +64,6 @@ class Inbox:
                     return False
                 raise
             return bool(cursor.rowcount == 1)
-
-    def _require_key(self, transaction: Any, topic: str, key: bytes) -> None:
-        """After an error that the effect has hidden, a commit can roll back and still report success."""
-        with closing(self.cursor(transaction)) as cursor:
-            cursor.execute(FIND_KEY, (self.group, topic, key))
-            if not cursor.fetchall():
-                raise RuntimeError("the transaction was rolled back, and the effect has hidden the error")
 
 
 def reconnecting(connect: Callable[[], Any]) -> Callable[[], AbstractContextManager[Any]]:

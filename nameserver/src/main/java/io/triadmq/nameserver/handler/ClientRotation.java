@@ -3,6 +3,7 @@ package io.triadmq.nameserver.handler;
 import io.triadmq.nameserver.route.Registry;
 import io.triadmq.protocol.cluster.RouteRules;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.Language;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
@@ -25,14 +26,23 @@ import java.util.function.Supplier;
  * the route to read from a broker group without a majority. It closes the connection {@link #DELAY} later, if the route is still
  * in doubt. An ordinary election thus moves no client to a NameServer that may have failed with the leader's machine.
  *
+ * <p>The C++ client, which the older Python and Node clients wrap, reconnects to the same NameServer unless a request has failed. So its
+ * connection closes during its next request.
+ *
  * <p>Thread-safe.
  */
 final class ClientRotation implements RequestHandler {
     /** Longer than an election, and than the requests of one route poll. RocketMQ's clients poll every 30 s by default. */
     static final Duration DELAY = Duration.ofSeconds(5);
 
+    private static final String REASON = "another NameServer may hear the leaders that this one lacks";
+
     /** A connection's first request for a route that is in doubt. */
-    private record Doubt(String topic, long askedNanos) {}
+    private record Doubt(String topic, long askedNanos, boolean needsFailedRequest) {
+        boolean isDue(long now) {
+            return now - askedNanos >= DELAY.toNanos();
+        }
+    }
 
     private final Registry registry;
     private final Supplier<Set<String>> expectedGroups;
@@ -40,7 +50,7 @@ final class ClientRotation implements RequestHandler {
     private final LongSupplier nanoTime;
     private final RequestHandler routeHandler;
 
-    /** No entry stays much longer than {@link #DELAY}. Guarded by this. */
+    /** Has at most one entry for each open connection. Guarded by this. */
     private final Map<Connection, Doubt> doubts = new LinkedHashMap<>();
 
     /** As of the last check. */
@@ -71,8 +81,10 @@ final class ClientRotation implements RequestHandler {
         String topic = request.fields().get("topic");
         // Every producer polls the template topic, which every broker group may host.
         if (topic != null && !topic.equals(SystemTopic.TEMPLATE) && unheard.mayHost(topic)) {
-            synchronized (this) {
-                doubts.putIfAbsent(connection, new Doubt(topic, nanoTime.getAsLong()));
+            Doubt first = firstDoubt(connection, topic, request.language());
+            if (first.needsFailedRequest() && first.isDue(nanoTime.getAsLong())) {
+                connection.close(REASON);
+                return;
             }
         }
         routeHandler.handle(
@@ -80,6 +92,11 @@ final class ClientRotation implements RequestHandler {
                 request,
                 response -> responder.respond(
                         response.with(RouteRules.LACKS_GROUPS, unheard.lacksGroups() ? "true" : null)));
+    }
+
+    private synchronized Doubt firstDoubt(Connection connection, String topic, Language language) {
+        return doubts.computeIfAbsent(
+                connection, unused -> new Doubt(topic, nanoTime.getAsLong(), language == Language.CPP));
     }
 
     /** Closes the connections whose time is up; to be called about once a second. */
@@ -91,15 +108,17 @@ final class ClientRotation implements RequestHandler {
         }
         // A node asks for routes on the connection that holds its registration.
         due.removeAll(Set.copyOf(registry.connections()));
-        due.forEach(connection -> connection.close("another NameServer may hear the leaders that this one lacks"));
+        due.forEach(connection -> connection.close(REASON));
     }
 
     private synchronized List<Connection> takeDue() {
         long now = nanoTime.getAsLong();
         List<Connection> due = new ArrayList<>();
-        doubts.values().removeIf(doubt -> !unheard.mayHost(doubt.topic()));
+        doubts.entrySet()
+                .removeIf(entry -> !entry.getKey().isOpen()
+                        || !unheard.mayHost(entry.getValue().topic()));
         doubts.forEach((connection, doubt) -> {
-            if (now - doubt.askedNanos() >= DELAY.toNanos()) {
+            if (doubt.isDue(now) && !doubt.needsFailedRequest()) {
                 due.add(connection);
             }
         });

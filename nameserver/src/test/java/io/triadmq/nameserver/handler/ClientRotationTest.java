@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.triadmq.nameserver.route.Claim;
 import io.triadmq.nameserver.route.Registry;
 import io.triadmq.nameserver.route.TopicQueues;
 import io.triadmq.protocol.cluster.RouteRules;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.Language;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.transport.Connection;
@@ -93,6 +95,20 @@ final class ClientRotationTest {
         assertTrue(client.isOpen());
         assertFalse(concerned.isOpen());
         assertFalse(ofANewTopic.isOpen());
+    }
+
+    @Test
+    void cppClient_isDisconnectedDuringARequest_becauseOnlyAFailedRequestMovesIt() {
+        claim(/* leader= */ false, 1);
+        assertEquals(
+                ResponseCode.SUCCESS,
+                ask(client, routeRequest().withLanguage(Language.CPP)).code());
+        pass(ClientRotation.DELAY.multipliedBy(6));
+        assertTrue(client.isOpen());
+
+        requests.router().handle(client, routeRequest().withLanguage(Language.CPP), response -> fail("answered"));
+
+        assertFalse(client.isOpen());
     }
 
     @Test
