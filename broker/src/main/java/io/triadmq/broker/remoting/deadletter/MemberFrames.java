@@ -71,10 +71,11 @@ public final class MemberFrames implements MemberCalls {
      */
     static Optional<Work> workIn(ConsumerRunningInfo info, String brokerName) {
         long cached = 0;
-        long lastFinish = 0;
+        long stamps = 0;
         for (Map.Entry<MessageQueue, JsonNode> entry : info.mqTable().entrySet()) {
             JsonNode state = entry.getValue();
-            lastFinish = Math.max(lastFinish, state.path("lastConsumeTimestamp").asLong());
+            // A sum, because old C++ clients give an idle queue an arbitrary stamp, which would hide the others.
+            stamps += state.path("lastConsumeTimestamp").asLong();
             if (entry.getKey().brokerName().equals(brokerName)) {
                 cached += state.path("cachedMsgCount").asLong()
                         + state.path("transactionMsgCount").asLong();
@@ -83,10 +84,10 @@ public final class MemberFrames implements MemberCalls {
         Map<String, String> properties = info.properties();
         String busyThreads = properties.get(ListenerProperty.BUSY_THREADS);
         if (busyThreads == null) {
-            return lastFinish == 0
+            return stamps == 0
                     ? Optional.empty()
                     : Optional.of(new Work(
-                            cached, /* running= */ 0, /* finishing= */ false, lastFinish, /* hasFreeThread= */ false));
+                            cached, /* running= */ 0, /* finishing= */ false, stamps, /* hasFreeThread= */ false));
         }
         long busy = Long.parseLong(busyThreads);
         boolean hasFreeThread = busy < Long.parseLong(properties.getOrDefault(ListenerProperty.THREADS, "0"));

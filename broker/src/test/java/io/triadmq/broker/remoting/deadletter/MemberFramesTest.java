@@ -1,6 +1,7 @@
 package io.triadmq.broker.remoting.deadletter;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.triadmq.broker.service.messaging.deadletter.MemberCalls;
 import io.triadmq.broker.service.messaging.deadletter.MemberCalls.Heads;
@@ -43,6 +44,17 @@ final class MemberFramesTest {
                 Optional.of(new MemberCalls.Work(5, 0, false, 0, false)),
                 workIn("{PROP_THREADPOOL_CORE_SIZE:'4',PROP_BUSY_THREADS:'4'}", "{cachedMsgCount:5}"));
         assertEquals(Optional.empty(), workIn("{}", "{cachedMsgCount:5}"));
+    }
+
+    /** Old C++ clients leave the stamp of an idle queue uninitialized. */
+    @Test
+    void finishMark_changes_besideAQueueWithAHugeStamp() {
+        String idleQueue =
+                ",{brokerName:'broker-a',queueId:0,topic:'%RETRY%g'}:{lastConsumeTimestamp:3691300663740948848}";
+
+        assertNotEquals(
+                workIn("{}", "{lastConsumeTimestamp:77}" + idleQueue),
+                workIn("{}", "{lastConsumeTimestamp:78}" + idleQueue));
     }
 
     private static Optional<MemberCalls.Work> workIn(String properties, String queueState) {

@@ -165,6 +165,31 @@ final class ConsumerStatesIT extends MessagingFixture {
         });
     }
 
+    @Test
+    void busyConsumerThatGivesEveryMessageUp_isFailing_butOneThatGivesUpSomeIsNot() {
+        simulate(1, () -> {
+            startWith(1, "Orders", "Mixed");
+            for (String topic : List.of("Orders", "Mixed")) {
+                push("of-" + topic, topic, "*").maxReconsumeTimes(2).startOrderly(messages -> {
+                    handle(messages.get(0));
+                    return OrderlyListener.Result.SUCCESS;
+                });
+            }
+
+            for (int second = 0; second < 180; second += 5) {
+                send("Orders", "bad", 20);
+                send("Mixed", "good", 16);
+                send("Mixed", "bad", 4);
+                sleep(5);
+            }
+
+            assertEquals(Map.of("of-Orders", "failing", "of-Mixed", "behind"), states());
+            repaired = true;
+            sleep(30);
+            assertEquals(Set.of(), failingGroups());
+        });
+    }
+
     private Set<String> failingGroups() throws IOException {
         Map<String, String> states = states();
         states.values().removeIf(state -> !state.equals("failing"));

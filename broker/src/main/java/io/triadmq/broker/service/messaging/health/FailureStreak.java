@@ -39,8 +39,10 @@ final class FailureStreak {
         sinceFirstFailure = sinceFirstFailure.plus(elapsed);
         // Behind one long call, the commits show no successes.
         boolean showsSuccesses = popped || now.committed() - start.committed() >= StateRule.FAILING_MESSAGES;
+        // An orderly consumer retries in place, so its failed messages show only as dead letters.
+        long failedMessages = Math.max(waiting - waitingAtStart, Math.min(now.deadLetters(), flow.cameBack()));
         return showsSuccesses
                 && sinceFirstFailure.compareTo(LONG_ENOUGH) >= 0
-                && waiting - waitingAtStart >= StateRule.FAILING_MESSAGES;
+                && failedMessages >= StateRule.FAILING_MESSAGES;
     }
 }

@@ -57,7 +57,7 @@ final class StateRule {
     private static boolean fails(Observation seen) {
         return switch (seen.recent()) {
             case MOSTLY_CAME_BACK -> seen.failed() >= FAILING_MESSAGES;
-            case ALMOST_ALL_CAME_BACK -> seen.retries().waiting() >= FAILING_MESSAGES;
+            case ALMOST_ALL_CAME_BACK -> seen.retries().waiting() + seen.deadLetters() >= FAILING_MESSAGES;
             case NONE -> seen.retries().failedOften() >= FAILING_MESSAGES;
             case UNKNOWN, MOSTLY_SUCCEEDED -> false;
         };
