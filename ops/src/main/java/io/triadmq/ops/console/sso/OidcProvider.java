@@ -56,8 +56,14 @@ public final class OidcProvider {
 
     private static final int MAX_CLOCK_SKEW_SECONDS = 60;
 
+    /** By default, nginx refuses a request line above 8 KiB. A token with 150 group ids is longer. */
+    private static final int MAX_LINK_CHARS = 8_000;
+
     /** Entra ID refuses a long link with the error AADSTS90015. The token of a person in many groups is too long. */
-    private static final int MAX_LINK_CHARS = 1_999;
+    private static final int MAX_ENTRA_LINK_CHARS = 1_999;
+
+    /** Each token of Entra ID names its tenant in this claim. */
+    private static final String ENTRA_TENANT = "tid";
 
     /**
      * The result of a sign-in at the provider.
@@ -104,7 +110,8 @@ public final class OidcProvider {
         Map<String, Object> claims = validate(tokens.getIDToken(), keys(metadata.getJWKSetURI()), attempt);
         requireHostedDomain(claims);
         Person person = Person.of(claims, config.nameClaim(), config.groupsClaim());
-        String signOutLink = signOutLink(metadata, tokens.getIDToken());
+        int maxLinkChars = claims.containsKey(ENTRA_TENANT) ? MAX_ENTRA_LINK_CHARS : MAX_LINK_CHARS;
+        String signOutLink = signOutLink(metadata, tokens.getIDToken(), maxLinkChars);
         boolean linksGroups = person.groups().isEmpty()
                 && claims.get("_claim_names") instanceof Map<?, ?> elsewhere
                 && elsewhere.containsKey(config.groupsClaim());
@@ -170,14 +177,14 @@ public final class OidcProvider {
     }
 
     /** Some providers require the token as a hint, so only a link that would be too long names the client instead. */
-    private String signOutLink(OIDCProviderMetadata metadata, JWT token) {
+    private String signOutLink(OIDCProviderMetadata metadata, JWT token, int maxChars) {
         URI endpoint = metadata.getEndSessionEndpointURI();
         if (!SsoConfig.isSecure(endpoint)) {
             return "";
         }
         URI back = config.publicUrl().resolve("/sign-in");
         String link = new LogoutRequest(endpoint, token, back, null).toURI().toString();
-        if (link.length() <= MAX_LINK_CHARS) {
+        if (link.length() <= maxChars) {
             return link;
         }
         return endpoint + (endpoint.getRawQuery() == null ? "?" : "&") + "client_id=" + Links.encoded(config.clientId())

@@ -1,6 +1,7 @@
 package io.triadmq.ops.console.sso;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -97,6 +98,12 @@ final class OidcProviderIT {
     void signOutLink_leavesOutATokenThatIsTooLongForAUrl() throws Exception {
         assertTrue(identify(USUAL).signOutLink().contains("id_token_hint="));
         provider.signsIn("ann", "group".repeat(300));
+        assertTrue(identify(USUAL).signOutLink().contains("id_token_hint="));
+        provider.signsIn("ann", "group".repeat(1_300));
+        assertFalse(identify(USUAL).signOutLink().contains("id_token_hint="));
+
+        provider.signsIn("ann", "group".repeat(300));
+        provider.tokens = claims -> FakeProvider.signed(claims.claim("tid", "an Entra tenant"), provider.key);
         assertEquals(
                 provider.issuer()
                         + "/logout?client_id=console&post_logout_redirect_uri=https%3A%2F%2Flocalhost%2Fsign-in",
