@@ -121,6 +121,32 @@ final class OutboxCopiesIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"REPLICATE_DO_DB = (legacy, other)", "REPLICATE_IGNORE_DB = (other, test)"})
+    void mySqlThatReplicatesOnlyOtherDatabases_isAPrimary(String filter) {
+        assumeTrue(Kind.MYSQL.isInstalled(), "MySQL is not installed");
+        try (ReplicatedDatabase servers = new ReplicatedDatabase(Kind.MYSQL)) {
+            OutboxScripts.createTables(servers.primary());
+            servers.newReplica();
+            servers.awaitReplica();
+            DatabaseServer server = servers.replica();
+            server.execute("SET GLOBAL read_only = 0");
+            filterReplication(server, "REPLICATE_DO_DB = (legacy, test)");
+            assertFails(outbox("bind", server.url()), "is a replica");
+
+            filterReplication(server, "REPLICATE_DO_DB = ()");
+            filterReplication(server, filter);
+            server.execute(insert(1));
+
+            assertSucceeds(outbox("relay", server.url(), "--drain", "--wait=20"));
+            assertEquals(1, stored());
+        }
+    }
+
+    private static void filterReplication(DatabaseServer server, String filter) {
+        server.execute("STOP REPLICA", "CHANGE REPLICATION FILTER " + filter, "START REPLICA");
+    }
+
     /** The restore pauses where the tables are empty, and where they have their rows but no keys. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

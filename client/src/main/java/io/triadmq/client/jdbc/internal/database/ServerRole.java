@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +60,7 @@ public enum ServerRole {
         return switch (dialect) {
             case POSTGRESQL -> replicaIf(ask(connection, POSTGRES_SUBSCRIBES, prefix + "metadata", prefix + "outbox"));
             case MARIADB -> ofMariaDb(connection);
-            case MYSQL -> ofMySql(connection);
+            case MYSQL -> ofMySql(connection, prefix);
             case STANDARD -> PRIMARY;
         };
     }
@@ -81,10 +82,13 @@ public enum ServerRole {
         };
     }
 
-    private static ServerRole ofMySql(Connection connection) throws SQLException {
-        ServerRole role = ofChannels(connection, "SHOW REPLICA STATUS", "Replica");
+    private static ServerRole ofMySql(Connection connection, String prefix) throws SQLException {
+        // A prefix with a dot names another database than the connection's.
+        String database = prefix.contains(".") ? null : Statements.text(connection, "SELECT DATABASE()");
+        ServerRole role = ofChannels(connection, "SHOW REPLICA STATUS", "Replica", database);
         if (role == UNKNOWN) {
-            role = ofChannels(connection, "SHOW SLAVE STATUS", "Slave"); // The statement's name before MySQL 8.0.22.
+            // The statement's name before MySQL 8.0.22.
+            role = ofChannels(connection, "SHOW SLAVE STATUS", "Slave", database);
         }
         return role == UNKNOWN && ask(connection, MYSQL_APPLIES) == Answer.ROW ? WRITABLE_REPLICA : role;
     }
@@ -98,11 +102,15 @@ public enum ServerRole {
     }
 
     /** Reads a replication status, which has a row for each source. The names of its columns start with the prefix. */
-    private static ServerRole ofChannels(Connection connection, String show, String columnPrefix) throws SQLException {
+    private static ServerRole ofChannels(
+            Connection connection, String show, String columnPrefix, @Nullable String database) throws SQLException {
         try (Statement statement = DriverConnection.of(connection).createStatement();
                 ResultSet channels = statement.executeQuery(show)) {
             ServerRole role = PRIMARY;
             while (channels.next()) {
+                if (leavesOut(channels, database)) {
+                    continue;
+                }
                 boolean applies = "Yes".equals(channels.getString(columnPrefix + "_SQL_Running"));
                 boolean receives = "Yes".equals(channels.getString(columnPrefix + "_IO_Running"));
                 if (applies || receives) {
@@ -115,6 +123,21 @@ public enum ServerRole {
             recover(connection, show, refused);
             return UNKNOWN;
         }
+    }
+
+    /** Whether a channel's database filters exclude the database. The server's rule for the case of names is unknown here. */
+    private static boolean leavesOut(ResultSet channel, @Nullable String database) throws SQLException {
+        if (database == null) {
+            return false;
+        }
+        List<String> only = names(channel.getString("Replicate_Do_DB"));
+        return only.isEmpty()
+                ? names(channel.getString("Replicate_Ignore_DB")).contains(database)
+                : only.stream().noneMatch(database::equalsIgnoreCase);
+    }
+
+    private static List<String> names(@Nullable String list) {
+        return list == null || list.isEmpty() ? List.of() : List.of(list.split(",", -1));
     }
 
     private static ServerRole replicaIf(Answer answer) {
