@@ -2,6 +2,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.function.Function;
 import java.util.logging.Level;
@@ -67,7 +68,10 @@ public final class Inbox implements MessageListenerOrderly {
                 connection.setAutoCommit(autoCommit); // Not every pool restores it.
             }) {
                 if (insertKey(connection, message.getTopic(), bytes)) {
+                    // The release fails if the effect has hidden a rollback. A commit could still report success.
+                    execute(connection, "SAVEPOINT inbox");
                     effect.apply(connection, message);
+                    execute(connection, "RELEASE SAVEPOINT inbox");
                     connection.commit();
                 }
             }
@@ -88,6 +92,13 @@ public final class Inbox implements MessageListenerOrderly {
                 return false;
             }
             throw e;
+        }
+    }
+
+    /** Some drivers do nothing in {@code Connection.releaseSavepoint}, so the savepoint is plain SQL. */
+    private static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
         }
     }
 }

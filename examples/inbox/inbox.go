@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"fmt"
 	"log"
 	"strings"
@@ -33,9 +34,11 @@ type Inbox struct {
 }
 
 // Consume runs until the context ends.
+// Give the consumer one topic: with several, it waits out a long poll on each empty one in turn.
 func (inbox Inbox) Consume(ctx context.Context, consumer rmq.SimpleConsumer) {
 	for ctx.Err() == nil {
-		messages, err := consumer.Receive(ctx, 16, cmp.Or(inbox.Lease, 30*time.Second))
+		// One at a time: in a batch, a failed or slow message would use up the attempts of the others.
+		messages, err := consumer.Receive(ctx, 1, cmp.Or(inbox.Lease, 30*time.Second))
 		if err != nil && ctx.Err() == nil {
 			log.Printf("cannot receive: %v", err)
 			time.Sleep(time.Second)
@@ -46,7 +49,6 @@ func (inbox Inbox) Consume(ctx context.Context, consumer rmq.SimpleConsumer) {
 			}
 			if err != nil {
 				log.Printf("message %s has failed: %v", message.GetMessageId(), err)
-				break // The rest of the batch must not overtake it.
 			}
 		}
 	}
@@ -58,7 +60,39 @@ func (inbox Inbox) ApplyOnce(ctx context.Context, message *rmq.MessageView) erro
 	if len(key) == 0 || len(key) > 255 { // Without strict mode, MySQL would cut a longer key.
 		return fmt.Errorf("a key must have 1 to 255 bytes, but has %d", len(key))
 	}
-	tx, err := inbox.DB.BeginTx(ctx, nil)
+	conn, err := inbox.DB.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	apply := func() error { return inbox.transact(ctx, conn, message, key) }
+	if inbox.Dialect == PostgreSQL {
+		return apply()
+	}
+	return withoutAutocommit(ctx, conn, apply)
+}
+
+// With autocommit, MySQL would commit each statement that follows a hidden deadlock by itself.
+func withoutAutocommit(ctx context.Context, conn *sql.Conn, apply func() error) error {
+	restored := false
+	defer func() {
+		if !restored { // This error makes the pool drop the connection.
+			_ = conn.Raw(func(any) error { return driver.ErrBadConn })
+		}
+	}()
+	if _, err := conn.ExecContext(ctx, "SET @inbox_autocommit = @@autocommit, autocommit = 0"); err != nil {
+		return err
+	}
+	if err := apply(); err != nil {
+		return err
+	}
+	_, err := conn.ExecContext(ctx, "SET autocommit = @inbox_autocommit")
+	restored = err == nil
+	return err
+}
+
+func (inbox Inbox) transact(ctx context.Context, conn *sql.Conn, message *rmq.MessageView, key []byte) error {
+	tx, err := conn.BeginTx(ctx, nil)
 	if err != nil {
 		return err
 	}
@@ -67,7 +101,14 @@ func (inbox Inbox) ApplyOnce(ctx context.Context, message *rmq.MessageView) erro
 	if err != nil || !isNew {
 		return err
 	}
+	// The release fails if the effect has hidden a rollback. A commit could still report success.
+	if _, err := tx.ExecContext(ctx, "SAVEPOINT inbox"); err != nil {
+		return err
+	}
 	if err := inbox.Effect(ctx, tx, message); err != nil {
+		return err
+	}
+	if _, err := tx.ExecContext(ctx, "RELEASE SAVEPOINT inbox"); err != nil {
 		return err
 	}
 	return tx.Commit()

@@ -20,6 +20,7 @@ const MYSQL_DUPLICATE_KEY = 1062;
 
 /**
  * Runs until the signal aborts. A failed message comes again when its lease ends.
+ * Give the consumer one topic: with several, it waits out a long poll on each empty one in turn.
  * @param {Inbox} inbox
  * @param {Pick<import('rocketmq-client-nodejs').SimpleConsumer, 'receive' | 'ack'>} consumer
  * @param {{leaseMillis?: number, signal?: AbortSignal}} options
@@ -27,7 +28,8 @@ const MYSQL_DUPLICATE_KEY = 1062;
 async function consume(inbox, consumer, { leaseMillis = 30_000, signal } = {}) {
   inbox.pool.on('error', logLostConnection);
   while (!signal?.aborted) {
-    const messages = await consumer.receive(16, leaseMillis).catch(error => {
+    // One at a time: in a batch, a failed or slow message would use up the attempts of the others.
+    const messages = await consumer.receive(1, leaseMillis).catch(error => {
       console.error(`cannot receive: ${error}`);
       return sleep(1000, []);
     });
@@ -37,7 +39,6 @@ async function consume(inbox, consumer, { leaseMillis = 30_000, signal } = {}) {
         await consumer.ack(message);
       } catch (error) {
         console.error(`message ${message.messageId} has failed:`, error);
-        break; // The rest of the batch must not overtake it.
       }
     }
   }
@@ -53,10 +54,18 @@ async function applyOnce({ group, dialect, pool, key, effect }, message) {
   const connection = await (isPostgres ? pool.connect() : pool.getConnection());
   if (isPostgres) connection.on('error', logLostConnection);
   try {
+    // With autocommit, MySQL would commit each statement that follows a hidden deadlock by itself.
+    if (!isPostgres) await connection.query('SET @inbox_autocommit = @@autocommit, autocommit = 0');
     await connection.query('BEGIN');
     const isNew = await insertKey(connection, isPostgres, [group, message.topic, bytes]);
-    if (isNew) await effect(connection, message);
+    if (isNew) {
+      // The release fails if the effect has hidden a rollback. A commit could still report success.
+      await connection.query('SAVEPOINT inbox');
+      await effect(connection, message);
+      await connection.query('RELEASE SAVEPOINT inbox');
+    }
     await connection.query('COMMIT');
+    if (!isPostgres) await connection.query('SET autocommit = @inbox_autocommit');
   } catch (error) {
     await (isPostgres ? connection.release(true) : connection.destroy()); // The server rolls back.
     throw error;

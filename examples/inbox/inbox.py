@@ -28,10 +28,13 @@ class Inbox:
     cursor: Callable[[Any], Any] = lambda connection: connection.cursor()  # A DB-API cursor of the transaction.
 
     def consume(self, consumer: SimpleConsumer, lease_seconds: int = 30) -> None:
-        """Runs until it is interrupted. A failed message comes again when its lease ends."""
+        """Runs until it is interrupted. A failed message comes again when its lease ends.
+
+        Give the consumer one topic: with several, it waits out a long poll on each empty one in turn.
+        """
         while True:
-            try:
-                messages = consumer.receive(max_message_num=16, invisible_duration=lease_seconds)
+            try:  # One at a time: in a batch, a failed or slow message would use up the attempts of the others.
+                messages = consumer.receive(max_message_num=1, invisible_duration=lease_seconds)
             except Exception as error:  # The SDK's errors have no common class.
                 log.warning("cannot receive: %s", error)
                 time.sleep(1)
@@ -42,7 +45,6 @@ class Inbox:
                     consumer.ack(message)
                 except Exception:
                     log.exception("message %s has failed", message.message_id)
-                    break  # The rest of the batch must not overtake it.
 
     def apply_once(self, message: Message) -> None:
         key = self.key(message).encode()
@@ -50,7 +52,10 @@ class Inbox:
             raise ValueError(f"a key must have 1 to 255 bytes, but has {len(key)}")
         with self.transaction() as transaction:
             if self._insert_key(transaction, message.topic, key):
+                # The release fails if the effect has hidden a rollback. A commit could still report success.
+                self._execute(transaction, "SAVEPOINT inbox")
                 self.effect(transaction, message)
+                self._execute(transaction, "RELEASE SAVEPOINT inbox")
             else:
                 log.info("skipped a duplicate of message %s", message.message_id)
 
@@ -64,6 +69,10 @@ class Inbox:
                     return False
                 raise
             return bool(cursor.rowcount == 1)
+
+    def _execute(self, transaction: Any, sql: str) -> None:
+        with closing(self.cursor(transaction)) as cursor:
+            cursor.execute(sql)
 
 
 def reconnecting(connect: Callable[[], Any]) -> Callable[[], AbstractContextManager[Any]]:

@@ -255,8 +255,7 @@ final class InboxJudge {
         deliveries++;
         member.number = number;
         member.statements.clear();
-        member.statements.add(InboxMember.statement("INSERT INTO %s (number, session_id) VALUES (%d, %s)"
-                .formatted(name, number, isPostgres ? "pg_backend_pid()" : "CONNECTION_ID()")));
+        member.statements.add(effectOf(number));
         if (number < ManualInserts.BODIES) {
             member.statements.add(
                     subject.inserts().statement(number, name, subject.recipe().placeholder(isPostgres)));
@@ -269,6 +268,11 @@ final class InboxJudge {
         }
         member.hasInvalidKey = !key.equals(keyOf(number));
         member.answer(key);
+    }
+
+    private String effectOf(int number) {
+        return InboxMember.statement("INSERT INTO %s (number, session_id) VALUES (%d, %s)"
+                .formatted(name, number, isPostgres ? "pg_backend_pid()" : "CONNECTION_ID()"));
     }
 
     /** The faults strike after the effect's own statements, so that there is something to roll back. */
@@ -286,6 +290,9 @@ final class InboxJudge {
             member.answer(violation());
         } else if (strikes(member, Fault.EFFECT_HIDES_A_ROLLBACK)) {
             member.answer(InboxMember.statement("ROLLBACK"));
+            if (!isPostgres) { // Only PostgreSQL refuses the statements after an error.
+                member.statements.add(effectOf(member.number));
+            }
         } else if (strikes(member, Fault.CONNECTION_ENDS_IN_TRANSACTION)) {
             member.answer(InboxMember.statement(endSession(isPostgres ? "pg_backend_pid()" : "CONNECTION_ID()")));
         } else {

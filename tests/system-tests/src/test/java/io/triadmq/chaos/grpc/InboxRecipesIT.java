@@ -130,15 +130,16 @@ final class InboxRecipesIT {
         assertEquals(Set.of(19), judge.runBehindABadMessage());
     }
 
-    /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, a hidden rollback, and a text that is taken for bytes. */
+    /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, two ways to miss a hidden rollback, and a text that is taken for bytes. */
     @ParameterizedTest(name = "{0} with {1} on {2}: {4}")
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
             PYTHON; psycopg; POSTGRESQL; message.topic, key):; message.topic, key) or True:; a second effect
             GO; mysql; MARIADB; err != nil || !isNew; err != nil || !isNew && false; a second effect
-            NODE; mysql2/promise; MARIADB; isPostgres, values)) {; isPostgres, values) || true) {; a second effect
+            NODE; mysql2/promise; MARIADB; if (isNew) {; if (true) {; a second effect
             JAVA; pgjdbc; POSTGRESQL; getTopic(), bytes)); getTopic(), bytes) || true); a second effect
             PYTHON; django; MARIADB; (%s, %s, %s); (%s, %s, %s) ON DUPLICATE KEY UPDATE topic = topic; a second effect
-            NODE; mysql2/promise; MARIADB; rows.length === 0; false; an effect of message
+            NODE; pg; POSTGRESQL; RELEASE SAVEPOINT inbox; SELECT 1; an effect of message
+            GO; mysql; MARIADB; , autocommit = 0; , autocommit = 1; a second effect
             NODE; pg; POSTGRESQL; convert_to($1, 'UTF8'); $1; a changed body
             """)
     @Execution(ExecutionMode.CONCURRENT)
