@@ -29,7 +29,7 @@ type Inbox struct {
 	Dialect Dialect
 	DB      *sql.DB
 	Key     func(*rmq.MessageView) string                          // The id for rows of an outbox. Otherwise a business key.
-	Effect  func(context.Context, *sql.Tx, *rmq.MessageView) error // It must neither commit nor hide errors.
+	Effect  func(context.Context, *sql.Tx, *rmq.MessageView) error // It must close its rows, and neither commit nor hide errors.
 	Lease   time.Duration                                          // A failed message comes again after this time; 0 means 30 s.
 }
 

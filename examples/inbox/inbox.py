@@ -51,11 +51,9 @@ class Inbox:
         if not 0 < len(key) <= 255:  # Without strict mode, MySQL would cut a longer key.
             raise ValueError(f"a key must have 1 to 255 bytes, but has {len(key)}")
         with self.transaction() as transaction:
+            self._in_savepoint(transaction, lambda: None)  # Fails under autocommit, before a key can commit alone.
             if self._insert_key(transaction, message.topic, key):
-                # The release fails if the effect has hidden a rollback. A commit could still report success.
-                self._execute(transaction, "SAVEPOINT inbox")
-                self.effect(transaction, message)
-                self._execute(transaction, "RELEASE SAVEPOINT inbox")
+                self._in_savepoint(transaction, lambda: self.effect(transaction, message))
             else:
                 log.info("skipped a duplicate of message %s", message.message_id)
 
@@ -69,6 +67,12 @@ class Inbox:
                     return False
                 raise
             return bool(cursor.rowcount == 1)
+
+    def _in_savepoint(self, transaction: Any, work: Callable[[], object]) -> None:
+        """The release fails if the work has hidden a rollback. A commit could still report success."""
+        self._execute(transaction, "SAVEPOINT inbox")
+        work()
+        self._execute(transaction, "RELEASE SAVEPOINT inbox")
 
     def _execute(self, transaction: Any, sql: str) -> None:
         with closing(self.cursor(transaction)) as cursor:

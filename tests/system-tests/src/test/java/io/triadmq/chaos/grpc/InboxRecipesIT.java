@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -128,6 +129,20 @@ final class InboxRecipesIT {
         InboxJudge judge = judge(recipe, driver, Kind.POSTGRESQL, 20, UnaryOperator.identity());
 
         assertEquals(Set.of(19), judge.runBehindABadMessage());
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void connectionWithAutocommit_failsEachMessage_andAcknowledgesNone() throws Exception {
+        String connects = "connection = idle.pop() if idle else connect()";
+        InboxJudge judge = judge(
+                InboxRecipe.PYTHON,
+                "psycopg",
+                Kind.POSTGRESQL,
+                20,
+                text -> text.replace(connects, connects + "; connection.autocommit = True"));
+
+        assertEquals(19, judge.runBehindABadMessage().size(), "dead letters");
     }
 
     /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, two ways to miss a hidden rollback, and a text that is taken for bytes. */
