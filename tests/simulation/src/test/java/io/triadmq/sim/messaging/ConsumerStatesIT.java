@@ -348,6 +348,26 @@ final class ConsumerStatesIT extends MessagingFixture {
         });
     }
 
+    @Test
+    void retryThatWaitsForAThreadBehindOtherKeys_isNotBlocked() {
+        simulate(1, () -> {
+            startWith(1, "Orders");
+            for (int key = 0; key < 200; key++) {
+                producer.send(new Message("Orders", "good", new byte[1]).withShardingKey("key-" + key), TIMEOUT);
+            }
+            push("billing", "Orders", "*").threads(2).keysInParallel().startOrderly(messages -> {
+                sleep(1);
+                ReceivedMessage first = messages.get(0);
+                boolean failsOnce = first.queueOffset() == 3 && first.reconsumeTimes() == 0;
+                return failsOnce ? OrderlyListener.Result.SUSPEND : OrderlyListener.Result.SUCCESS;
+            });
+
+            sleep(60);
+
+            assertEquals("behind", states().get("billing"));
+        });
+    }
+
     private void startWith(int nodes, String... topics) throws Exception {
         start(nodes);
         awaitOutput("triad status", 0, "Healthy");

@@ -128,7 +128,7 @@ public abstract class LockedQueue extends AssignedQueue {
     /**
      * A message that the listener has been given and has not finished.
      *
-     * @param millis since its first call began
+     * @param millis since its first call began, without the waits of its retries for a thread
      * @param callMillis since the running call began; -1 while the message waits for a retry
      */
     public record Delivery(long queueOffset, long millis, long callMillis, int failures) {}

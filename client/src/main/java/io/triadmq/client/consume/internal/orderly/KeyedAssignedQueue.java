@@ -296,6 +296,7 @@ public final class KeyedAssignedQueue extends LockedQueue {
                     return;
                 }
                 scheduled = true;
+                timer.callIsDue(attemptsOfFirst, now());
             }
             schedule.accept(this);
         }

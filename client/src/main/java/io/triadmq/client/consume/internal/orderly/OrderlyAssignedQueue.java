@@ -103,6 +103,7 @@ public final class OrderlyAssignedQueue extends LockedQueue implements OrderlyLi
                 return;
             }
             scheduled = true;
+            timer.callIsDue(attemptsOfFirst, now());
         }
         schedule.accept(this);
     }
