@@ -62,7 +62,7 @@ public final class OidcProvider {
     /** Entra ID refuses a long link with the error AADSTS90015. The token of a person in many groups is too long. */
     private static final int MAX_ENTRA_LINK_CHARS = 1_999;
 
-    /** Each token of Entra ID names its tenant in this claim. */
+    /** With the default scope {@code profile}, a token of Entra ID names its tenant in this claim. */
     private static final String ENTRA_TENANT = "tid";
 
     /**
