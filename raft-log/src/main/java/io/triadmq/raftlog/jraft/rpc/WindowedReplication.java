@@ -184,12 +184,31 @@ final class WindowedReplication {
     }
 
     private @Nullable LogEntry entry(long index) {
-        LogEntry entry = window.isOpen() && !payloads.isFull() && !lingers() ? log.getEntry(index) : null;
+        if (!window.isOpen() || lingers()) {
+            endWaitBeyond(index);
+            return null;
+        }
+        LogEntry entry = payloads.isFull() ? null : log.getEntry(index);
         if (entry == null) {
             return null;
         }
         lastRead = entry.getId();
         return payloads.detach(entry);
+    }
+
+    /**
+     * Wakes a replicator that waits for the log to grow, although it has gone back to an entry that is held now. A replicator has only
+     * one wait, so it would not wait for the window or the linger, and the follower would get nothing until the next append.
+     */
+    private void endWaitBeyond(long heldIndex) {
+        Waiting inLog = waiting.get();
+        if (inLog != null
+                && inLog.id() != OWN_WAIT_ID
+                && heldIndex <= log.getLastLogIndex()
+                && waiting.compareAndSet(inLog, null)
+                && log.removeWaiter(inLog.id())) {
+            mayBlock.execute(inLog.resume());
+        }
     }
 
     /** A leader never replaces its own entries, so a term that was read stays right until the entry is compacted. */

@@ -2,6 +2,7 @@ package io.triadmq.raftlog.jraft.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.Closure;
@@ -10,12 +11,15 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftClientService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.ByteString;
 import io.triadmq.raftlog.jraft.transport.Lane;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class WindowedReplicationTest {
@@ -46,6 +50,38 @@ final class WindowedReplicationTest {
             @Override
             public void run(Status status) {}
         });
+    }
+
+    /** The replicator has sent everything and waits for entry 11. Then the follower turns out to lack the entries from 5 on. */
+    @Test
+    void replicatorThatGoesBackWhileEntriesAreHeld_isWokenWithoutANewEntry() {
+        LogManager tenEntries = (LogManager) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {LogManager.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "getLastLogIndex" -> 10L;
+                    case "wait" -> 1L;
+                    case "removeWaiter" -> true;
+                    default -> null;
+                });
+        LogManager log = new WindowedReplication(
+                        window,
+                        tenEntries,
+                        network,
+                        network::appendEntries,
+                        Runnable::run,
+                        index -> true,
+                        () -> 0,
+                        null)
+                .log();
+        AtomicInteger wakeUps = new AtomicInteger();
+        log.wait(10, (replicator, error) -> wakeUps.incrementAndGet() > 0, new ThreadId("replicator", null));
+        window.sent(100);
+
+        assertNull(log.getEntry(11));
+        assertEquals(0, wakeUps.get());
+        assertNull(log.getEntry(5));
+        assertEquals(1, wakeUps.get());
     }
 
     @Test
