@@ -24,6 +24,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
 import io.triadmq.raftlog.segment.SegmentedLog;
 import io.triadmq.raftlog.segment.SegmentedLogConfig;
@@ -267,6 +268,10 @@ final class RollingUpgradeIT {
         for (MixedGroup each : cluster) {
             each.awaitReachable();
         }
+        // A broker group sends its topics after its first claim, and every broker group has this one.
+        group.await("the NameServer to know all topics", () -> admin.topic(SystemTopic.SELF_TEST)
+                .filter(topic -> topic.groups().size() == cluster.size())
+                .isPresent());
         awaitLoad();
     }
 
