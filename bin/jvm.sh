@@ -311,11 +311,15 @@ place_native_libraries() { # directories...
 # a local cluster get these options too, and use /tmp even if this process does not.
 native_options() {
     temporary=$(user_option -Djava.io.tmpdir=)
-    can_run_programs_in /tmp && { [ -z "$temporary" ] || can_run_programs_in "$temporary"; } && return 0
-    [ -n "$NATIVE_DIR" ] ||
-        find_native_directory ${ROCKSDB_SHAREDLIB_DIR:+"$ROCKSDB_SHAREDLIB_DIR"} ${HOME:+"$HOME/.cache/triadmq"} \
-            "${TRIAD_LOG_DIR:-$TRIAD_HOME/logs}" ${temporary:+"$temporary"} || return 0
-    for property in triad.native.dir io.netty.native.workdir jna.tmpdir ZstdTempFolder; do
+    properties=triad.native.dir
+    if ! can_run_programs_in /tmp || { [ -n "$temporary" ] && ! can_run_programs_in "$temporary"; }; then
+        properties="$properties io.netty.native.workdir jna.tmpdir ZstdTempFolder"
+        [ -n "$NATIVE_DIR" ] ||
+            find_native_directory ${ROCKSDB_SHAREDLIB_DIR:+"$ROCKSDB_SHAREDLIB_DIR"} ${HOME:+"$HOME/.cache/triadmq"} \
+                "${TRIAD_LOG_DIR:-$TRIAD_HOME/logs}" ${temporary:+"$temporary"}
+    fi
+    [ -n "$NATIVE_DIR" ] || return 0
+    for property in $properties; do
         printf '%s\n' "-D$property=$NATIVE_DIR"
     done
 }

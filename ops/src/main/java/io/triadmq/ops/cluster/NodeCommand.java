@@ -12,7 +12,7 @@ final class NodeCommand {
     private static final List<String> SEARCH_PATH =
             List.of(System.getenv().getOrDefault("PATH", "/usr/bin:/bin").split(":"));
 
-    /** Set by {@code bin/jvm.sh} when the temporary directory is mounted noexec. A node's directory may be there too. */
+    /** Set by {@code bin/jvm.sh} to a directory that is not mounted noexec, as a node's directory may be. */
     static final String NATIVE_DIRECTORY = "triad.native.dir";
 
     /** The system properties that say where native libraries are unpacked. Nodes inherit them from this process. */

@@ -51,15 +51,16 @@ public final class StorePlatform {
     }
 
     /**
-     * The scripts set {@code ROCKSDB_SHAREDLIB_DIR} for a server, and {@code triad.native.dir} when the temporary directory is mounted
-     * noexec. Processes can share either directory, and RocksDB always uses the same file name. A process crashes if another one replaces
+     * The scripts set {@code triad.native.dir} for a server, and for any program when the temporary directory is mounted noexec. It
+     * precedes {@code ROCKSDB_SHAREDLIB_DIR}, because Java 17 garbles a variable if {@code file.encoding} differs from the locale's charset.
+     *
+     * <p>Processes can share the directory, and RocksDB always uses the same file name. A process crashes if another one replaces
      * the file that it is loading, so each process unpacks into a subdirectory of its own.
      */
     private static void loadRocksDb() {
         String named = System.getenv("ROCKSDB_SHAREDLIB_DIR");
-        String shared = named != null && !named.isEmpty()
-                ? named
-                : System.getProperty("triad.native.dir", WINDOWS ? System.getProperty("java.io.tmpdir") : null);
+        String fallback = WINDOWS ? System.getProperty("java.io.tmpdir") : null;
+        String shared = System.getProperty("triad.native.dir", named != null && !named.isEmpty() ? named : fallback);
         if (shared != null && RocksDB.rocksdbVersion() == null) {
             try {
                 Path own = Files.createTempDirectory(Path.of(shared), COPY_PREFIX);

@@ -81,6 +81,17 @@ final class AwkwardHostIT {
         sendRestartAndRestore(USUAL);
     }
 
+    /** Java 17 reads environment variables in the charset of {@code file.encoding}, and file names in that of the locale. */
+    @Test
+    @Tag("release")
+    void broker_startsWithAnotherFileEncoding_andAnOrdinaryTemporaryDirectory() throws Exception {
+        host.shell("mount -o remount,bind,exec /tmp");
+        environment.putAll(Map.of("JAVA_TOOL_OPTIONS", "-Dfile.encoding=GBK", "JAVA_OPT", "-Xmx150m"));
+        startNameServer();
+
+        send(List.of(startBroker(config("store"))));
+    }
+
     static Stream<Map<String, String>> otherEnvironments() {
         return Stream.of(
                 Map.of(
