@@ -14,6 +14,7 @@ import io.triadmq.broker.wiring.StoppedNode;
 import io.triadmq.raftlog.jraft.OtherGroupException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -162,7 +163,10 @@ public final class BrokerMain implements Callable<Integer> {
                 ? "-" + config.identity().nodeId()
                 : "";
         out.println("logs=" + (group + node).replaceAll("[^A-Za-z0-9_.-]", "_"));
-        out.println("store=" + config.effective().get("storePathRootDir"));
+        // The script uses these bytes as a path, and the stream's own charset may differ from that of file names.
+        Charset ofFileNames = Charset.forName(System.getProperty("native.encoding"));
+        new PrintStream(out, /* autoFlush= */ true, ofFileNames)
+                .println("store=" + config.effective().get("storePathRootDir"));
     }
 
     private void print(BrokerConfig config) {
