@@ -100,7 +100,7 @@ final class SamplesIT {
         new Chapter("Master and slave files")
                 .requireSaying(
                         "Two broker groups of two nodes, with the keys of RocketMQ's samples and with ports and paths"
-                                + " for one machine.\nSee [Deploying](../operate/deploy.md#master-and-slave-files).\n\n"
+                                + " for one machine.\nSee [Deploying](../operate/deploy-master-slave.md).\n\n"
                                 + table);
     }
 
