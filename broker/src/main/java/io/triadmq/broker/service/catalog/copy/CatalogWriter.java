@@ -11,6 +11,7 @@ import io.triadmq.broker.store.catalog.Cluster;
 import io.triadmq.broker.store.catalog.LocalRecord;
 import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.catalog.Version;
+import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.state.Settings;
@@ -310,6 +311,15 @@ public final class CatalogWriter {
         return writeLocal(draft -> users.reseal(RESEALS_PER_COMMAND).forEach(draft::addCommand));
     }
 
+    private void storeAndWait(GroupCommand command) {
+        CompletableFuture<Outcome<?>> ended = new CompletableFuture<>();
+        proposer.propose(command, ended::complete);
+        Outcome<?> outcome = CatalogFailure.await(ended);
+        if (!(outcome instanceof Outcome.Done<?>)) {
+            throw new CatalogFailure(outcome);
+        }
+    }
+
     /** Collects the rows and local effects of one {@code UpdateCatalog} command. */
     private final class Batch {
 
@@ -338,7 +348,7 @@ public final class CatalogWriter {
                 } else if (!CatalogRecord.Rule.isKey(key)) {
                     row(key, record);
                 }
-                commands.addAll(effects.of(key, draft, awaited));
+                effects.of(key, draft, awaited).forEach(this::add);
                 if (key.startsWith(CatalogRecord.Subscription.PREFIX)
                         && record instanceof CatalogRecord.Subscription added) {
                     effects.startOf(added).ifPresent(this::put);
@@ -347,6 +357,18 @@ public final class CatalogWriter {
                 }
             }
             return all.subList(keys.size(), all.size());
+        }
+
+        /**
+         * A topic's start offsets grow with its consumer groups and queues, so they get log entries of their own, before the
+         * change. They do no harm if the change then fails.
+         */
+        private void add(GroupCommand effect) {
+            if (effect instanceof SaveOffsets) {
+                storeAndWait(effect);
+            } else {
+                commands.add(effect);
+            }
         }
 
         void put(CatalogRecord record) {
@@ -362,14 +384,8 @@ public final class CatalogWriter {
         }
 
         void store() {
-            CompletableFuture<Outcome<?>> ended = new CompletableFuture<>();
-            proposer.propose(
-                    new MetadataCommand.UpdateCatalog(catalog.revision(), rows, new GroupCommand.Together(commands)),
-                    ended::complete);
-            Outcome<?> outcome = CatalogFailure.await(ended);
-            if (!(outcome instanceof Outcome.Done<?>)) {
-                throw new CatalogFailure(outcome);
-            }
+            storeAndWait(
+                    new MetadataCommand.UpdateCatalog(catalog.revision(), rows, new GroupCommand.Together(commands)));
             if (rows.containsKey(Cluster.KEY) || !keys.isEmpty()) {
                 listeners.forEach(listener -> listener.accept(keys));
             }

@@ -176,8 +176,12 @@ public final class LocalEffects {
             local = null;
         }
         if (part != null && (local == null || !local.numbered(0, name).equals(part.settings()))) {
-            Set<String> readers = new TreeSet<>(node.readersOf(name));
-            draft.subscriptions(name).forEach(subscription -> readers.add(subscription.group()));
+            // Only a topic that is new here needs its readers, and they can be many.
+            Set<String> readers = new TreeSet<>();
+            if (local == null) {
+                readers.addAll(node.readersOf(name));
+                draft.subscriptions(name).forEach(subscription -> readers.add(subscription.group()));
+            }
             if (local == null && part.restores() != 0) {
                 commands.add(
                         new MetadataCommand.Undelete(/* ofTopic= */ true, part.restores(), name, List.copyOf(readers)));

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
  * offsets in apply. Thread-safe, never blocks.
  */
 final class QueueStarts {
-    /** Keeps a log entry below 300 KiB with the longest group names. */
-    private static final int OFFSETS_PER_COMMAND = 1_000;
+    /** Keeps a log entry within the smallest log segment, with the longest group names. */
+    private static final int OFFSETS_PER_COMMAND = 150;
 
     private final TopicTable topicTable;
     private final ConsumeQueueIndex index;
