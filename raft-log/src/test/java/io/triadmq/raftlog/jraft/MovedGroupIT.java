@@ -24,8 +24,11 @@ class MovedGroupIT {
 
     @Test
     void groupOfAnEarlierRelease_movesAndThenGrows() throws Exception {
-        try (ChangingGroup group = new ChangingGroup(root, 4).found(3).underLoad()) {
+        try (ChangingGroup group = new ChangingGroup(root, 4).found(3)) {
             Group nodes = group.nodes;
+            // Without its roster file, a node knows its former address only from its log.
+            nodes.awaitEqual();
+            group.underLoad();
             String groupId = nodes.log(0).roster().groupId();
             group.crash(0, 1, 2);
             for (int node = 0; node < 3; node++) {
