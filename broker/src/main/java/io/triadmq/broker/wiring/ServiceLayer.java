@@ -252,7 +252,7 @@ final class ServiceLayer {
                         state.legacyCatalog(),
                         accounts.records(),
                         isolation,
-                        wanted -> topics.putting(wanted, List.of())),
+                        wanted -> topics.putting(wanted, consumers.directory().groupsSharing(wanted.name()))),
                 proposer,
                 node.threads().pools().queries(),
                 Environment.current()::currentTimeMillis);

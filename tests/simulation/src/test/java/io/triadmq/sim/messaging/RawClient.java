@@ -115,15 +115,22 @@ final class RawClient implements AutoCloseable {
     }
 
     static Command heartbeat(String clientId, String group, String topic, String tags, ConsumeFromWhere start) {
-        ConsumerData consumer = new ConsumerData(
+        return heartbeat(clientId, List.of(consumer(group, topic, tags, start)));
+    }
+
+    static Command heartbeat(String clientId, List<ConsumerData> consumers) {
+        return Command.request(RequestCode.HEART_BEAT)
+                .withBody(new HeartbeatData(clientId, List.of(), consumers).toJson());
+    }
+
+    static ConsumerData consumer(String group, String topic, String tags, ConsumeFromWhere start) {
+        return new ConsumerData(
                 group,
                 ConsumeType.CONSUME_PASSIVELY,
                 MessageModel.CLUSTERING,
                 start,
                 Set.of(SubscriptionData.ofTags(topic, TagExpression.parse(tags), 1)),
                 false);
-        return Command.request(RequestCode.HEART_BEAT)
-                .withBody(new HeartbeatData(clientId, List.of(), List.of(consumer)).toJson());
     }
 
     /** Locks one queue for a consumer, and returns whether the consumer now holds the lock. */

@@ -111,15 +111,17 @@ public final class TopicMaker {
 
     /** @param known further subscribed consumer groups, which have no consumer in this broker group */
     public MetadataCommand.PutTopic putting(TopicSettings wanted, boolean onlyIfAbsent, Collection<String> known) {
-        String name = wanted.name();
+        Set<String> awaitedBy = new TreeSet<>(known);
+        awaitedBy.addAll(consumers.groupsSharing(wanted.name()));
+        return puttingFor(wanted, onlyIfAbsent, List.copyOf(awaitedBy));
+    }
+
+    /** As {@link #putting}, for a caller that has collected the consumer groups itself. */
+    static MetadataCommand.PutTopic puttingFor(TopicSettings wanted, boolean onlyIfAbsent, List<String> awaitedBy) {
         // Clients read a retry topic from its start anyway, and a start offset would cost one row for each consumer
         // group.
-        if (SystemTopic.isRetry(name)) {
-            return new MetadataCommand.PutTopic(wanted, onlyIfAbsent, List.of());
-        }
-        Set<String> awaitedBy = new TreeSet<>(known);
-        awaitedBy.addAll(consumers.groupsSharing(name));
-        return new MetadataCommand.PutTopic(wanted, onlyIfAbsent, List.copyOf(awaitedBy));
+        return new MetadataCommand.PutTopic(
+                wanted, onlyIfAbsent, SystemTopic.isRetry(wanted.name()) ? List.of() : awaitedBy);
     }
 
     /** The consumer groups whose members share the topic's queues. */

@@ -86,11 +86,11 @@ public final class TopicService {
         limits.check(wanted);
     }
 
-    /** The commands for a change that the cluster has decided. These consumer groups start at the first message of a new topic. */
+    /** The commands for a change that the cluster has decided. Only these consumer groups start at the first message of a new topic. */
     public List<GroupCommand> putting(TopicSettings wanted, List<String> awaitedBy) {
         cut.warnIfMessagesAreHidden(find(wanted.name()), wanted);
         List<GroupCommand> commands = new ArrayList<>(starts.commandsBefore(List.of(wanted)));
-        commands.add(maker.putting(wanted, /* onlyIfAbsent= */ false, awaitedBy));
+        commands.add(TopicMaker.puttingFor(wanted, /* onlyIfAbsent= */ false, awaitedBy));
         return commands;
     }
 
