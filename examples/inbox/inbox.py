@@ -3,11 +3,14 @@
 Copy this file into your project. docs/develop/outbox-any-language.md has the table, its clean-up and examples.
 """
 
+import inspect
 import logging
 import time
+import uuid
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, closing, contextmanager, suppress
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any
 
 from rocketmq import Message, SimpleConsumer
@@ -50,12 +53,26 @@ class Inbox:
         key = self.key(message).encode()
         if not 0 < len(key) <= 255:  # Without strict mode, MySQL would cut a longer key.
             raise ValueError(f"a key must have 1 to 255 bytes, but has {len(key)}")
+        if not self._remembers_keys:
+            raise ValueError("the inbox forgets its keys: `transaction` must commit at its end")
         with self.transaction() as transaction:
             self._in_savepoint(transaction, lambda: None)  # Fails under autocommit, before a key can commit alone.
             if self._insert_key(transaction, message.topic, key):
                 self._in_savepoint(transaction, lambda: self.effect(transaction, message))
             else:
                 log.info("skipped a duplicate of message %s", message.message_id)
+
+    @cached_property
+    def _remembers_keys(self) -> bool:
+        """Inserts a test key twice. Some context managers close without a commit, and report no error."""
+        key = uuid.uuid4().bytes
+        with self.transaction() as transaction:
+            self._execute(transaction, "SAVEPOINT inbox_test")
+            self._insert_key(transaction, "", key)
+        with suppress(Exception), self.transaction() as transaction:
+            self._execute(transaction, "ROLLBACK TO SAVEPOINT inbox_test")  # Fails if that transaction has ended.
+        with self.transaction() as transaction:
+            return not self._insert_key(transaction, "", key)  # Raises with the wrong dialect.
 
     def _insert_key(self, transaction: Any, topic: str, key: bytes) -> bool:
         """Returns whether the key is new. Waits for another transaction that has inserted the same key."""
@@ -71,7 +88,9 @@ class Inbox:
     def _in_savepoint(self, transaction: Any, work: Callable[[], object]) -> None:
         """The release fails if the work has hidden a rollback. A commit could still report success."""
         self._execute(transaction, "SAVEPOINT inbox")
-        work()
+        result = work()
+        if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+            raise TypeError("the effect has not run: it must be neither async nor a generator")
         self._execute(transaction, "RELEASE SAVEPOINT inbox")
 
     def _execute(self, transaction: Any, sql: str) -> None:

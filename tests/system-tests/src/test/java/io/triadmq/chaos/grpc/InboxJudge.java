@@ -210,11 +210,17 @@ final class InboxJudge {
         };
     }
 
+    /** Fails if no further message is acknowledged within the timeout. */
     private void serveUntil(String goal, Callable<Boolean> isReached) throws Exception {
-        long start = System.nanoTime();
+        long progressNanos = System.nanoTime();
+        int done = acknowledged.cardinality();
         while (!isReached.call()) {
+            if (acknowledged.cardinality() > done) {
+                done = acknowledged.cardinality();
+                progressNanos = System.nanoTime();
+            }
             assertTrue(
-                    System.nanoTime() - start < TIMEOUT.toNanos(),
+                    System.nanoTime() - progressNanos < TIMEOUT.toNanos(),
                     () -> "timed out waiting for " + goal + "; the first message without an acknowledgement is "
                             + acknowledged.nextClearBit(0) + "; see " + errors());
             long nextCheck = System.nanoTime() + CHECK_INTERVAL.toNanos();
@@ -365,6 +371,7 @@ final class InboxJudge {
     /** Returns the number of effects. A key's next effect begins after the previous one's commit, so the ids show their order. */
     private int checkEffects() throws SQLException {
         BitSet applied = new BitSet();
+        BitSet tooEarly = new BitSet();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT number FROM " + name + " ORDER BY id")) {
             while (rows.next()) {
@@ -372,7 +379,7 @@ final class InboxJudge {
                 if (applied.get(number)) {
                     fail("a second effect of message " + number);
                 } else if (number >= KEYS && !applied.get(number - KEYS)) {
-                    fail("an effect of message " + number + " without an earlier one of message " + (number - KEYS));
+                    tooEarly.set(number);
                 }
                 applied.set(number);
             }
@@ -380,6 +387,8 @@ final class InboxJudge {
         BitSet lost = (BitSet) acknowledged.clone();
         lost.andNot(applied);
         assertTrue(lost.isEmpty(), () -> "acknowledged messages without an effect: " + lost);
+        // This follows the check for losses, because the message after a lost one is too early as well.
+        assertTrue(tooEarly.isEmpty(), () -> "effects before the previous message of their key: " + tooEarly);
         return applied.cardinality();
     }
 

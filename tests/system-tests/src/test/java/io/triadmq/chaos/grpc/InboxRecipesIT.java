@@ -36,7 +36,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -131,29 +130,32 @@ final class InboxRecipesIT {
         assertEquals(Set.of(19), judge.runBehindABadMessage());
     }
 
-    @Test
+    @ParameterizedTest(name = "{0}: {1} on {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            autocommit | psycopg | POSTGRESQL | else connect() | else connect(); connection.autocommit = True
+            ends without a commit | pymysql | MARIADB | connection.commit() | connection.rollback()
+            never ends | psycopg | POSTGRESQL | connection.commit() | pass
+            async effect | psycopg | POSTGRESQL | self.effect(transaction, message) | __import__("asyncio").sleep(0)
+            wrong dialect | psycopg | POSTGRESQL | " ON CONFLICT DO NOTHING" | ""
+            upsert | django | MARIADB | (%s, %s, %s) | (%s, %s, %s) ON DUPLICATE KEY UPDATE topic = topic
+            """)
     @Execution(ExecutionMode.CONCURRENT)
-    void connectionWithAutocommit_failsEachMessage_andAcknowledgesNone() throws Exception {
-        String connects = "connection = idle.pop() if idle else connect()";
-        InboxJudge judge = judge(
-                InboxRecipe.PYTHON,
-                "psycopg",
-                Kind.POSTGRESQL,
-                20,
-                text -> text.replace(connects, connects + "; connection.autocommit = True"));
+    void mistakeInPython_failsEachMessage_andAcknowledgesNone(
+            String mistake, String driver, Kind kind, String right, String wrong) throws Exception {
+        assertTrue(InboxRecipe.PYTHON.source().contains(right), "nothing to replace");
+        InboxJudge judge = judge(InboxRecipe.PYTHON, driver, kind, 20, text -> text.replace(right, wrong));
 
-        assertEquals(19, judge.runBehindABadMessage().size(), "dead letters");
+        assertEquals(19, judge.runBehindABadMessage().size(), "dead letters of the mistake '" + mistake + "'");
     }
 
-    /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, two ways to miss a hidden rollback, and a text that is taken for bytes. */
+    /** The first four rows remove a recipe's duplicate check. The others are two ways to miss a hidden rollback, and a text that is taken for bytes. */
     @ParameterizedTest(name = "{0} with {1} on {2}: {4}")
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
             PYTHON; psycopg; POSTGRESQL; message.topic, key):; message.topic, key) or True:; a second effect
             GO; mysql; MARIADB; err != nil || !isNew; err != nil || !isNew && false; a second effect
             NODE; mysql2/promise; MARIADB; if (isNew) {; if (true) {; a second effect
             JAVA; pgjdbc; POSTGRESQL; getTopic(), bytes)); getTopic(), bytes) || true); a second effect
-            PYTHON; django; MARIADB; (%s, %s, %s); (%s, %s, %s) ON DUPLICATE KEY UPDATE topic = topic; a second effect
-            NODE; pg; POSTGRESQL; RELEASE SAVEPOINT inbox; SELECT 1; an effect of message
+            NODE; pg; POSTGRESQL; RELEASE SAVEPOINT inbox; SELECT 1; acknowledged messages without an effect
             GO; mysql; MARIADB; , autocommit = 0; , autocommit = 1; a second effect
             NODE; pg; POSTGRESQL; convert_to($1, 'UTF8'); $1; a changed body
             """)
