@@ -28,16 +28,18 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +66,9 @@ final class BatchedOnceKillIT {
     private static final int KILLS = Integer.getInteger("triad.kills", 6);
     private static final int KEYS = 200;
 
+    /** The listener repeats a single message's deadlock 4 times. The next one uses an attempt. */
+    private static final int DEADLOCKS_PER_ATTEMPT = 5;
+
     @Parameter
     boolean outbox;
 
@@ -78,7 +83,7 @@ final class BatchedOnceKillIT {
 
     private final Set<String> bad = ConcurrentHashMap.newKeySet();
     private final Set<String> retried = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger deadlocks = new AtomicInteger();
+    private final Queue<String> deadlockVictims = new ConcurrentLinkedQueue<>();
     private int duplicates;
 
     private DatabaseServer database;
@@ -155,12 +160,13 @@ final class BatchedOnceKillIT {
                 Sql.number(sql, "SELECT COUNT(DISTINCT transaction) FROM applied"),
                 duplicates,
                 bad.size(),
-                deadlocks.get(),
+                deadlockVictims.size(),
                 KILLS,
                 killsDuringWork,
                 retried.size());
         assertEquals(byKey(good), byKey(applied()));
         assertEquals(byKey(good), byKey(browse(BatchingProcess.OUTPUT)));
+        retried.removeIf(body -> Collections.frequency(deadlockVictims, body) >= DEADLOCKS_PER_ATTEMPT);
         assertEquals(bad, retried);
         assertEquals(bad, Set.copyOf(browse(deadLetters)));
         long locking = good.stream()
@@ -235,8 +241,8 @@ final class BatchedOnceKillIT {
                 line -> {
                     if (line.startsWith(BatchingProcess.RETRIED)) {
                         retried.add(line.substring(BatchingProcess.RETRIED.length()));
-                    } else if (line.equals(BatchingProcess.DEADLOCK)) {
-                        deadlocks.incrementAndGet();
+                    } else if (line.startsWith(BatchingProcess.DEADLOCK)) {
+                        deadlockVictims.add(line.substring(BatchingProcess.DEADLOCK.length()));
                     } else if (line.equals(BatchingProcess.READY) || line.equals(LineProcess.ENDED)) {
                         first.complete(line);
                     }

@@ -28,8 +28,8 @@ final class BatchingProcess {
     /** Precedes the body of a message that has used an attempt. */
     static final String RETRIED = "RETRIED ";
 
-    /** Reports that an effect was the victim of a deadlock. */
-    static final String DEADLOCK = "DEADLOCK";
+    /** Precedes the body of a message whose effect was the victim of a deadlock. */
+    static final String DEADLOCK = "DEADLOCK ";
 
     /** What the effect does after it has recorded and forwarded the message. */
     enum Action {
@@ -81,8 +81,8 @@ final class BatchingProcess {
         tx.send(new Message(OUTPUT, message.body()).withShardingKey(message.shardingKey()));
         switch (actionOf(body)) {
             case NOTHING -> {}
-            case LOCK_1_THEN_2 -> increment(tx, 1, 2);
-            case LOCK_2_THEN_1 -> increment(tx, 2, 1);
+            case LOCK_1_THEN_2 -> increment(tx, body, 1, 2);
+            case LOCK_2_THEN_1 -> increment(tx, body, 2, 1);
             case THROW -> throw new IOException("a bad message");
             case SWALLOW_SQL_ERROR -> {
                 try {
@@ -94,7 +94,7 @@ final class BatchingProcess {
         }
     }
 
-    private static void increment(JdbcTransaction tx, int... rows) throws SQLException {
+    private static void increment(JdbcTransaction tx, String body, int... rows) throws SQLException {
         try {
             for (int row : rows) {
                 Sql.update(tx.connection(), "UPDATE hot SET n = n + 1 WHERE id = ?", row);
@@ -102,7 +102,7 @@ final class BatchingProcess {
             }
         } catch (SQLException e) {
             if ("40P01".equals(e.getSQLState())) {
-                System.out.println(DEADLOCK);
+                System.out.println(DEADLOCK + body);
             }
             throw e;
         }
