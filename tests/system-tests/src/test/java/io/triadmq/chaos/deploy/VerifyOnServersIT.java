@@ -18,8 +18,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.objectweb.asm.ClassReader;
 
 /**
@@ -28,6 +26,9 @@ import org.objectweb.asm.ClassReader;
  */
 @Tag("long")
 final class VerifyOnServersIT {
+    private static final String FAULTS = "/opt/triadmq/deploy/faults";
+    private static final String SAMPLE = FAULTS + "/systemd.conf";
+    private static final String SHORT_FAULTS = "--hold 4 --rate 500 --timeout 45";
     private static final List<String> HOSTS = List.of("mq1", "mq2", "mq3");
 
     /** Leaves the host and the joined arguments for {@link #serveSsh}. */
@@ -85,26 +86,42 @@ final class VerifyOnServersIT {
             String inventory = "triad topic list; triad topic show Orders; triad group list; triad transaction list";
             String before = asUser(inventory).succeed();
 
-            String output = verify(10, "--hold 8").succeed();
+            String output = verify(10, SAMPLE, "--hold 8").succeed();
 
             assertTrue(output.contains("fault 10 ended") && output.contains("every promise held"), output);
             assertEquals(before, asUser(inventory).succeed());
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "ack-before-quorum, message \\d+. was acknowledged .* is missing on broker-a-n",
-        "forget-sequences, message \\d+. is duplicated at offset"
-    })
-    void plantedBug_exitsWith7_andNamesTheMessages(String bug, String evidence) throws Exception {
+    /**
+     * An isolated leader appends only one or two entries, and those may hold no send. So one isolation need not lose a
+     * message.
+     */
+    @Test
+    void ackBeforeQuorum_exitsWith7_andNamesTheMessages() throws Exception {
         try (Lan lan = Lan.create(directory, release)) {
-            install(lan, bug);
+            install(lan, "ack-before-quorum");
+            asUser("sed -En 's#^(isolate|heal) = [.]#\\1 = " + FAULTS + "#p' " + SAMPLE + " >isolation.conf")
+                    .succeed();
 
-            String output = verify(3, "--hold 4 --rate 500 --timeout 45").endWith(7);
-
-            assertTrue(Pattern.compile(evidence).matcher(output).find(), output);
+            assertBreaksPromise(
+                    verify(8, "isolation.conf", SHORT_FAULTS),
+                    "message \\d+. was acknowledged .* is missing on broker-a-n");
         }
+    }
+
+    @Test
+    void forgottenSequences_exitWith7_andNameTheMessages() throws Exception {
+        try (Lan lan = Lan.create(directory, release)) {
+            install(lan, "forget-sequences");
+
+            assertBreaksPromise(verify(3, SAMPLE, SHORT_FAULTS), "message \\d+. is duplicated at offset");
+        }
+    }
+
+    private static void assertBreaksPromise(Program run, String evidence) throws Exception {
+        String output = run.endWith(7);
+        assertTrue(Pattern.compile(evidence).matcher(output).find(), output);
     }
 
     private void install(Lan lan, String bug) throws Exception {
@@ -170,10 +187,9 @@ final class VerifyOnServersIT {
     }
 
     /** Ends the load after a number of faults, and waits for the verdict. A cluster with a bug may not recover, which ends it sooner. */
-    private Program verify(int faults, String options) throws Exception {
-        Program run = asUser(
-                "echo yes >answer; exec triad chaos verify --seconds 3600 --seed 1 --faults /opt/triadmq/deploy/faults/systemd.conf <answer "
-                        + options);
+    private Program verify(int faults, String faultsFile, String options) throws Exception {
+        Program run = asUser("echo yes >answer; exec triad chaos verify --seconds 3600 --seed 1 --faults " + faultsFile
+                + " <answer " + options);
         for (int fault = 1; fault <= faults; fault++) {
             String line = "fault " + fault + " ended";
             Program.await(line, List.of(run), () -> {
