@@ -6,11 +6,9 @@ Copy this file into your project. docs/develop/outbox-any-language.md has the ta
 import inspect
 import logging
 import time
-import uuid
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, closing, contextmanager, suppress
 from dataclasses import dataclass
-from functools import cached_property
 from typing import Any
 
 from rocketmq import Message, SimpleConsumer
@@ -49,30 +47,34 @@ class Inbox:
                 except Exception:
                     log.exception("message %s has failed", message.message_id)
 
-    def apply_once(self, message: Message) -> None:
+    def apply_once(self, message: Message, confirm: bool = True) -> None:
+        """Returns once the key has committed. Turn `confirm` off only in a test's outer transaction."""
         key = self.key(message).encode()
         if not 0 < len(key) <= 255:  # Without strict mode, MySQL would cut a longer key.
             raise ValueError(f"a key must have 1 to 255 bytes, but has {len(key)}")
-        if not self._remembers_keys:
-            raise ValueError("the inbox forgets its keys: `transaction` must commit at its end")
-        with self.transaction() as transaction:
-            self._in_savepoint(transaction, lambda: None)  # Fails under autocommit, before a key can commit alone.
+        with self.transaction() as transaction, self._savepoint(transaction):
             if self._insert_key(transaction, message.topic, key):
-                self._in_savepoint(transaction, lambda: self.effect(transaction, message))
+                self._run_effect(transaction, message)
             else:
                 log.info("skipped a duplicate of message %s", message.message_id)
+        if confirm:
+            self._confirm_commit(message.topic, key)
 
-    @cached_property
-    def _remembers_keys(self) -> bool:
-        """Inserts a test key twice. Some context managers close without a commit, and report no error."""
-        key = uuid.uuid4().bytes
+    def _run_effect(self, transaction: Any, message: Message) -> None:
+        result = self.effect(transaction, message)
+        if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+            raise TypeError("the effect has not run: it must be neither async nor a generator")
+
+    def _confirm_commit(self, topic: str, key: bytes) -> None:
+        """Inserts the key again, which must find it. A context manager can end without a commit or an error."""
+        error = RuntimeError("nothing was committed: `transaction` must commit, raise its errors, and not be nested")
         with self.transaction() as transaction:
-            self._execute(transaction, "SAVEPOINT inbox_test")
-            self._insert_key(transaction, "", key)
-        with suppress(Exception), self.transaction() as transaction:
-            self._execute(transaction, "ROLLBACK TO SAVEPOINT inbox_test")  # Fails if that transaction has ended.
-        with self.transaction() as transaction:
-            return not self._insert_key(transaction, "", key)  # Raises with the wrong dialect.
+            self._execute(transaction, "ROLLBACK AND CHAIN")  # An open transaction would find its own key.
+            if not self._insert_key(transaction, topic, key):
+                return
+            self._execute(transaction, "ROLLBACK AND CHAIN")
+            raise error
+        raise error  # The context manager has hidden it.
 
     def _insert_key(self, transaction: Any, topic: str, key: bytes) -> bool:
         """Returns whether the key is new. Waits for another transaction that has inserted the same key."""
@@ -85,13 +87,18 @@ class Inbox:
                 raise
             return bool(cursor.rowcount == 1)
 
-    def _in_savepoint(self, transaction: Any, work: Callable[[], object]) -> None:
-        """The release fails if the work has hidden a rollback. A commit could still report success."""
+    @contextmanager
+    def _savepoint(self, transaction: Any) -> Iterator[None]:
         self._execute(transaction, "SAVEPOINT inbox")
-        result = work()
-        if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
-            raise TypeError("the effect has not run: it must be neither async nor a generator")
-        self._execute(transaction, "RELEASE SAVEPOINT inbox")
+        self._execute(transaction, "ROLLBACK TO SAVEPOINT inbox")  # Fails under autocommit, before a key commits alone.
+        try:
+            yield
+            # This fails if the effect has hidden a rollback. A commit could still report success.
+            self._execute(transaction, "RELEASE SAVEPOINT inbox")
+        except BaseException:
+            with suppress(Exception):  # A context manager may commit in spite of the error.
+                self._execute(transaction, "ROLLBACK TO SAVEPOINT inbox")
+            raise
 
     def _execute(self, transaction: Any, sql: str) -> None:
         with closing(self.cursor(transaction)) as cursor:

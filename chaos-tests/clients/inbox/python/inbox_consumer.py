@@ -54,7 +54,8 @@ def django_transaction() -> Iterator[Any]:
     from django import db
     from django.db.transaction import atomic
 
-    db.close_old_connections()
+    if not db.connection.in_atomic_block:
+        db.close_old_connections()
     with atomic():
         yield db.connection
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the recipes of {@code examples/inbox} before {@link InboxJudge}, and the statements and models of their page. */
 @Tag("release")
@@ -137,7 +138,7 @@ final class InboxRecipesIT {
             never ends | psycopg | POSTGRESQL | connection.commit() | pass
             async effect | psycopg | POSTGRESQL | self.effect(transaction, message) | __import__("asyncio").sleep(0)
             wrong dialect | psycopg | POSTGRESQL | " ON CONFLICT DO NOTHING" | ""
-            upsert | django | MARIADB | (%s, %s, %s) | (%s, %s, %s) ON DUPLICATE KEY UPDATE topic = topic
+            nested | psycopg | POSTGRESQL | yield connection | connection.execute("SAVEPOINT a"); yield connection; connection.execute("RELEASE a"); idle.append(connection); return
             """)
     @Execution(ExecutionMode.CONCURRENT)
     void mistakeInPython_failsEachMessage_andAcknowledgesNone(
@@ -148,13 +149,26 @@ final class InboxRecipesIT {
         assertEquals(19, judge.runBehindABadMessage().size(), "dead letters of the mistake '" + mistake + "'");
     }
 
-    /** The first four rows remove a recipe's duplicate check. The others are two ways to miss a hidden rollback, and a text that is taken for bytes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"connection.rollback(); return", "connection.commit()"})
+    @Execution(ExecutionMode.CONCURRENT)
+    void pythonTransactionThatHidesAnErrorOrCommitsAfterIt_acknowledgesNoFailedMessage(String onError) throws Exception {
+        String closes = "connection.close()";
+        assertTrue(InboxRecipe.PYTHON.source().contains(closes), "nothing to replace");
+        InboxJudge judge =
+                judge(InboxRecipe.PYTHON, "pymysql", Kind.MARIADB, 20, text -> text.replace(closes, onError));
+
+        assertEquals(Set.of(19), judge.runBehindABadMessage());
+    }
+
+    /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, two ways to miss a hidden rollback, and a text that is taken for bytes. */
     @ParameterizedTest(name = "{0} with {1} on {2}: {4}")
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
             PYTHON; psycopg; POSTGRESQL; message.topic, key):; message.topic, key) or True:; a second effect
             GO; mysql; MARIADB; err != nil || !isNew; err != nil || !isNew && false; a second effect
             NODE; mysql2/promise; MARIADB; if (isNew) {; if (true) {; a second effect
             JAVA; pgjdbc; POSTGRESQL; getTopic(), bytes)); getTopic(), bytes) || true); a second effect
+            PYTHON; django; MARIADB; (%s, %s, %s); (%s, %s, %s) ON DUPLICATE KEY UPDATE topic = topic; a second effect
             NODE; pg; POSTGRESQL; RELEASE SAVEPOINT inbox; SELECT 1; acknowledged messages without an effect
             GO; mysql; MARIADB; , autocommit = 0; , autocommit = 1; a second effect
             NODE; pg; POSTGRESQL; convert_to($1, 'UTF8'); $1; a changed body
