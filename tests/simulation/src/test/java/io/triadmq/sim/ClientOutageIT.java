@@ -148,6 +148,29 @@ final class ClientOutageIT {
         });
     }
 
+    /** A lease does not run down during an outage, so the next owner would wait for all of it. */
+    @Test
+    void unlockInALongOutage_reachesTheBrokerAfterIt() {
+        Simulation.run(1, simulation -> {
+            start(simulation, 1);
+            assertTrue(cluster.triad("triad topic create Refunds --queues 1").ok());
+            SimProcess first = process("first");
+            PushConsumer consumer = first.call(this::startOrderly);
+            first.run(() -> consumer.subscribe("Refunds", "*"));
+            sim.sleep(Duration.ofSeconds(5));
+            cluster.nodes().forEach(Cluster.Node::crash);
+            first.run(() -> consumer.unsubscribe("Orders"));
+            sim.sleep(Duration.ofMinutes(3));
+
+            cluster.nodes().forEach(Cluster.Node::start);
+            process("second").run(this::startOrderly);
+            sendToEachQueue();
+            sim.sleep(Duration.ofSeconds(15));
+
+            assertEquals(Map.of("orderly", QUEUES / 2), received, "the share of the second member");
+        });
+    }
+
     @Test
     void outageBesideAFrozenLeader_isPaced_andLocksAndCommitsResumeWithoutThatNode() {
         Simulation.run(1, simulation -> {

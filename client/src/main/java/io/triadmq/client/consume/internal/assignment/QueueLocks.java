@@ -134,11 +134,8 @@ public class QueueLocks {
         Set<MessageQueue> all = new HashSet<>();
         changes.forEach(change -> all.addAll(change.queues()));
         if (!changes.get(0).locks()) {
-            long deadline = ClientRuntime.monotonicMillis()
-                    + TIMEOUT.plus(LockTimes.LEASE).toMillis();
             return Collections.nCopies(
-                    changes.size(),
-                    unlockUntil(brokerName, all, number, deadline).thenApply(done -> Map.of()));
+                    changes.size(), unlockForALease(brokerName, all, number).thenApply(done -> Map.of()));
         }
         CompletableFuture<Command> merged = sendLock(brokerName, all, number);
         CompletableFuture<Map<MessageQueue, Long>> granted = merged.thenApply(this::granted);
@@ -227,12 +224,30 @@ public class QueueLocks {
 
     /**
      * Releases a lock, and completes at the first response or the timeout. After an error or a timeout, retries continue in
-     * the background for a whole lease. The next owner would otherwise wait until the lock expires.
+     * the background for a whole lease, and again after an outage. The next owner would otherwise wait until the lock expires.
      */
     CompletableFuture<Void> unlock(MessageQueue queue) {
         Change change = new Change(Set.of(queue), /* locks= */ false);
         return batcher.add(queue.brokerName(), change, RequestBatcher.LINGER_MILLIS)
                 .handle((none, closed) -> null);
+    }
+
+    private CompletableFuture<Void> unlockForALease(String brokerName, Set<MessageQueue> queues, long number) {
+        long deadline =
+                ClientRuntime.monotonicMillis() + TIMEOUT.plus(LockTimes.LEASE).toMillis();
+        return unlockUntil(brokerName, queues, number, deadline);
+    }
+
+    /** A lease does not run down while the broker group has no leader, so the lock outlasts any outage. */
+    private void unlockAfterOutage(String brokerName, Set<MessageQueue> queues, long number) {
+        BrokerGroup group = runtime.routes().group(brokerName);
+        retryLater(() -> {
+            if (group.isAvailable()) {
+                var unused = unlockForALease(brokerName, queues, number);
+            } else if (!group.isForgotten()) {
+                unlockAfterOutage(brokerName, queues, number);
+            }
+        });
     }
 
     /** A retry keeps its number, so it cannot release a lock that this member has acquired since. */
@@ -253,6 +268,8 @@ public class QueueLocks {
                     retryLater(() -> {
                         var unused = unlockUntil(brokerName, queues, number, deadlineMillis);
                     });
+                } else if (answer == null) {
+                    unlockAfterOutage(brokerName, queues, number);
                 }
             }
             return null;
