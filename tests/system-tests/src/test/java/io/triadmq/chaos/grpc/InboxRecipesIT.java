@@ -152,7 +152,8 @@ final class InboxRecipesIT {
     @ParameterizedTest
     @ValueSource(strings = {"connection.rollback(); return", "connection.commit()"})
     @Execution(ExecutionMode.CONCURRENT)
-    void pythonTransactionThatHidesAnErrorOrCommitsAfterIt_acknowledgesNoFailedMessage(String onError) throws Exception {
+    void pythonTransactionThatHidesAnErrorOrCommitsAfterIt_acknowledgesNoFailedMessage(String onError)
+            throws Exception {
         String closes = "connection.close()";
         assertTrue(InboxRecipe.PYTHON.source().contains(closes), "nothing to replace");
         InboxJudge judge =
