@@ -443,6 +443,7 @@ public final class Cluster {
         boolean removed;
 
         boolean restored;
+        boolean wiped;
 
         /** A wiped or restored broker group needs a new archive. */
         int archives;

@@ -45,6 +45,9 @@ final class Faults implements StepMenu.Source {
     /** The broker groups that have had a majority of clocks ahead while another broker group had a clock ahead too. */
     private final Set<Group> withFalseWitness = new HashSet<>();
 
+    /** The broker groups that have had a majority of clocks behind. */
+    private final Set<Group> withLateClocks = new HashSet<>();
+
     private final Set<Group> rebooted = new HashSet<>();
 
     Faults(Cluster cluster) {
@@ -186,6 +189,9 @@ final class Faults implements StepMenu.Source {
             if (isMajority(group, off -> off != 0)) {
                 misled.add(group);
             }
+            if (isMajority(group, off -> off < 0)) {
+                withLateClocks.add(group);
+            }
             if (isMajority(group, off -> off > 0)
                     && clocks.entrySet().stream().anyMatch(it -> it.getKey().group != group && it.getValue() > 0)) {
                 withFalseWitness.add(group);
@@ -212,7 +218,12 @@ final class Faults implements StepMenu.Source {
                 && misled.stream()
                         .filter(group -> violation.text().contains(group.name))
                         .anyMatch(group -> message.due - violation.at() < WITNESS_ERROR.toNanos()
-                                || (withFalseWitness.contains(group) && (rebooted.contains(group) || group.restored)));
+                                || (mayOverrateDowntime(group) && (rebooted.contains(group) || group.restored)));
+    }
+
+    /** A new broker group takes its time from clocks that are behind, and their correction later looks like a downtime. */
+    private boolean mayOverrateDowntime(Group group) {
+        return withFalseWitness.contains(group) || (group.wiped && withLateClocks.contains(group));
     }
 
     /** The next step begins after {@link Run#STEP_PAUSE}, and most commands take a few milliseconds. */

@@ -25,6 +25,7 @@ final class Greed implements StepMenu.Source {
 
     static final long OPEN_FILES = 800;
 
+    private static final int MADE_UP_GROUPS = 1_500;
     private static final String HOST = "127.1.7.3";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -64,7 +65,7 @@ final class Greed implements StepMenu.Source {
             group.leader()
                     .ifPresent(leader -> menu.offer(
                             CLIENT_FAULTS,
-                            text -> connect(List.of(leader.address()), 1, 1_500, Greed::offset),
+                            text -> connect(List.of(leader.address()), 1, MADE_UP_GROUPS, Greed::offset),
                             "exhaust %s with %s",
                             group,
                             "offsets of made-up consumer groups"));
@@ -106,10 +107,24 @@ final class Greed implements StepMenu.Source {
                 .withBody(new HeartbeatData("greedy@" + client, producers, List.of()).toJson());
     }
 
+    private static String groupName(int group) {
+        return "g".repeat(110) + group;
+    }
+
+    /** Deletes and purges some of the made-up consumer groups. Returns whether there were any. */
+    static boolean purgeGroups(Cluster cluster) {
+        boolean purged = false;
+        for (int group = 0; group < MADE_UP_GROUPS / 10; group++) {
+            purged |= cluster.triad("triad group delete " + groupName(group)).ok()
+                    && cluster.triad("triad group purge " + groupName(group)).ok();
+        }
+        return purged;
+    }
+
     /** These rows outlast the greedy clients. */
     private static Command offset(int group) {
         return Command.request(RequestCode.UPDATE_CONSUMER_OFFSET)
-                .with("consumerGroup", "g".repeat(110) + group)
+                .with("consumerGroup", groupName(group))
                 .with("topic", Operator.TOPICS.get(0))
                 .with("queueId", 0)
                 .with("commitOffset", 0);

@@ -167,11 +167,16 @@ final class GroupTruth {
                 .anyMatch(this::isUnfinished);
     }
 
-    /** Whether the call ran during the question, or had failed and no later call had finished its message before the question. */
+    /**
+     * Whether the call ran during the question, or had failed and no later call had finished its message before the question. An orderly
+     * consumer's queue stays blocked if only a resent copy has been finished.
+     */
     private boolean isUnfinished(Call call) {
         return call.ended >= span.began()
                 || (call.hasFailed()
                         && call.message.callsOf(reader).stream()
+                                .filter(later -> reader.style != Style.ORDERLY
+                                        || later.queue().equals(call.queue()))
                                 .noneMatch(later -> later.began >= call.ended && isHandledBefore(later, span.began())));
     }
 

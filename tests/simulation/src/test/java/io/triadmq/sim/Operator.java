@@ -357,6 +357,7 @@ final class Operator implements StepMenu.Source {
                 node.wipe();
             }
             storeLost(group, 0);
+            group.wiped = true;
             group.archives++;
             group.start();
         };

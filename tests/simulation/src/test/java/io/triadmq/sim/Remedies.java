@@ -15,7 +15,7 @@ final class Remedies {
 
     private Remedies() {}
 
-    /** Returns whether anything was done. A stopped broker group is started first, because that gives nothing up. */
+    /** Returns whether anything was done. Remedies that give nothing up come first: a start, and room in a full budget. */
     static boolean carryOut(Cluster cluster, String status) {
         String errors = ERROR.matcher(status)
                 .results()
@@ -26,6 +26,7 @@ final class Remedies {
                 .toList();
         stopped.forEach(Group::start);
         return !stopped.isEmpty()
+                || (errors.contains("in the offset budget") && Greed.purgeGroups(cluster))
                 || COMMAND.matcher(errors).results().anyMatch(command -> cluster.triad(command.group())
                         .ok());
     }
