@@ -56,7 +56,9 @@ final class RolloutServices {
                 state.topics(),
                 state.groups(),
                 state.index(),
+                state.offsets(),
                 state.catalog(),
+                shared.layouts().membershipState()::isOwner,
                 new RemoteSubscriptions(state.topics(), state.index(), state.legacyCatalog(), state.terms()),
                 tracker::joinedAt,
                 tracker::joinedWithUnknownStartAt);

@@ -14,7 +14,9 @@ public final class TestConsumers {
                 state.topics(),
                 state.groups(),
                 state.index(),
+                state.offsets(),
                 state.catalog(),
+                () -> true,
                 new RemoteSubscriptions(state.topics(), state.index(), state.legacyCatalog(), state.terms()),
                 (group, topic) -> OptionalLong.empty(),
                 (group, topic) -> OptionalLong.empty());

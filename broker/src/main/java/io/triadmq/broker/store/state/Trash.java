@@ -93,6 +93,20 @@ public final class Trash {
                 .orElse(null);
     }
 
+    /** Null unless a consumer group of this name is in the trash now. */
+    public @Nullable TrashEntry lastDeletionOfGroup(String name) {
+        return entries.values().stream()
+                .filter(entry -> entry.topic() == null && entry.name().equals(name))
+                .reduce(Trash::newer)
+                .orElse(null);
+    }
+
+    /** Whether the topic had this name at its last deletion. */
+    public boolean wasDeletedAs(int topicId, String name) {
+        TrashEntry entry = newest.get(topicId);
+        return entry != null && entry.name().equals(name);
+    }
+
     /** Null unless the topic is in the trash now. */
     public @Nullable TrashEntry ofTopic(int topicId) {
         TrashEntry entry = newest.get(topicId);

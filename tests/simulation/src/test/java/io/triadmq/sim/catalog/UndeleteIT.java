@@ -14,6 +14,7 @@ import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.MessageRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deleted topics and consumer groups come back on two broker groups, one of which has three nodes. */
 @Tag("system")
@@ -244,6 +247,55 @@ final class UndeleteIT extends CatalogFixture {
                 awaitOutput("triad group delete audit2", ExitCode.OK, "deleted consumer group audit2");
                 succeed("triad group purge audit2");
                 assertPrints("triad group undelete audit2", ExitCode.FAILED, "has no consumer group audit2");
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void consumerThatStartsWhereTheUndeleteHasNotArrived_getsItsBacklogFirst(boolean startsAtATime) {
+        run(() -> {
+            try (NumberedKeys load = create("Late", "-q 1")) {
+                NumberedKeys.Received billing = load.new Received();
+                consumeAll(billing, "billing", StartPosition.first());
+                load.send(100);
+                awaitOutput("triad group delete billing", ExitCode.OK, "deleted consumer group billing");
+                crashAndAwaitRoutes("b");
+                awaitOutput("triad group undelete billing", ExitCode.OK, "b has yet to get this change");
+                crashAndAwaitRoutes("a");
+                group("b").start();
+                awaitRegistered("b");
+                int consumed = billing.count();
+
+                StartPosition start = startsAtATime
+                        ? StartPosition.at(Environment.current().clock().instant())
+                        : StartPosition.last();
+                try (PushConsumer unused = billing.consume("billing", start)) {
+                    until("the backlog in b", () -> billing.count() > consumed);
+                    startAll();
+                    load.send(100);
+                    billing.awaitAllInOrder();
+                }
+            }
+        });
+    }
+
+    @Test
+    void groupThatStartsAnewAfterItsDeletion_getsNoneOfTheFormerBacklog() {
+        run(() -> {
+            try (NumberedKeys load = create("Anew", "-q 1")) {
+                consumeAll(load.new Received(), "billing", StartPosition.first());
+                load.send(100);
+                awaitOutput("triad group delete billing", ExitCode.OK, "deleted consumer group billing");
+                crashAndAwaitRoutes("b");
+                startAll();
+                cluster.sim.sleep(Duration.ofSeconds(5));
+
+                NumberedKeys.Received billing = load.new Received();
+                try (PushConsumer unused = billing.consume("billing", StartPosition.last())) {
+                    cluster.sim.sleep(Duration.ofSeconds(5));
+                    assertEquals(0, billing.count());
+                }
             }
         });
     }

@@ -28,6 +28,7 @@ import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,9 +107,9 @@ public final class StartChooser {
         return Math.max(range.min(), Math.min(losses.startAtEnd(queue, range), owed));
     }
 
-    /** Returns the start of a consumer group that starts at a time, or its {@link #uncommittedStart} if that is earlier. */
+    /** Returns the start of a consumer group that starts at a time. It lies no later than an {@link #earlierStart}. */
     public long atTime(String group, QueueId queue, long timeMillis) {
-        long began = uncommittedStart(group, queue).orElse(Long.MAX_VALUE);
+        long began = earlierStart(group, queue).orElse(Long.MAX_VALUE);
         return Math.max(index.range(queue).min(), Math.min(index.firstOffsetAtOrAfter(queue, timeMillis), began));
     }
 
@@ -125,7 +126,7 @@ public final class StartChooser {
             return Optional.of(new Start(0, mustSave));
         }
         if (configuredStart(group, clientId) == ConsumeFromWhere.CONSUME_FROM_TIMESTAMP
-                && uncommittedStart(group, queue).isPresent()) {
+                && earlierStart(group, queue).isPresent()) {
             // The heartbeat lacks the time, and by default each instance has a later one.
             return Optional.of(new Start(atTime(group, queue, Long.MAX_VALUE), /* mustSave= */ false));
         }
@@ -253,6 +254,13 @@ public final class StartChooser {
     private boolean isUnread(String group, QueueId queue) {
         return featureLevel.allows(Feature.CONSUMPTION_HISTORY)
                 && firstRead(group, queue).isEmpty();
+    }
+
+    /** Where the consumer group has already been, which counts even for a consumer that starts at a later time. */
+    private OptionalLong earlierStart(String group, QueueId queue) {
+        return LongStream.concat(
+                        uncommittedStart(group, queue).stream(), subscriptions.beforeUndelete(group, queue).stream())
+                .min();
     }
 
     /**

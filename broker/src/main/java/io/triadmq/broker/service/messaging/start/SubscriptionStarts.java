@@ -8,25 +8,31 @@ import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.model.TopicSettings;
+import io.triadmq.broker.store.model.TrashEntry;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
+import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.broker.store.state.TopicTable;
+import io.triadmq.broker.store.state.Trash;
 import io.triadmq.protocol.env.Environment;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds where a consumer group that starts at the end really began, in a queue where it has no offset yet. The current
- * end would skip messages in two cases:
+ * end would skip messages in three cases:
  *
  * <ul>
  *   <li>The consumer group began in another broker group while this one was unreachable.
  *   <li>A member subscribed to the topic some time before it was assigned a queue.
+ *   <li>The consumer group was undeleted during this broker group's outage, and its offsets here are still in the trash.
  * </ul>
  *
  * <p>The catalog, the cluster-wide record of topics and consumer groups, shows the first case. Its owner is the broker
@@ -47,7 +53,9 @@ public final class SubscriptionStarts {
     private final TopicTable topics;
     private final GroupTable groups;
     private final ConsumeQueueIndex index;
+    private final ConsumerOffsets offsets;
     private final Catalog catalog;
+    private final BooleanSupplier ownsCatalog;
     private final WithoutOwner withoutOwner;
     private final BiFunction<String, String, OptionalLong> joinedAt;
     private final BiFunction<String, String, OptionalLong> joinedWithUnknownStartAt;
@@ -61,14 +69,18 @@ public final class SubscriptionStarts {
             TopicTable topics,
             GroupTable groups,
             ConsumeQueueIndex index,
+            ConsumerOffsets offsets,
             Catalog catalog,
+            BooleanSupplier ownsCatalog,
             WithoutOwner withoutOwner,
             BiFunction<String, String, OptionalLong> joinedAt,
             BiFunction<String, String, OptionalLong> joinedWithUnknownStartAt) {
         this.topics = topics;
         this.groups = groups;
         this.index = index;
+        this.offsets = offsets;
         this.catalog = catalog;
+        this.ownsCatalog = ownsCatalog;
         this.withoutOwner = withoutOwner;
         this.joinedAt = joinedAt;
         this.joinedWithUnknownStartAt = joinedWithUnknownStartAt;
@@ -98,10 +110,27 @@ public final class SubscriptionStarts {
     public OptionalLong start(String group, QueueId queue) {
         TopicSettings topic = topics.get(queue.topicId());
         OptionalLong position = topic == null ? OptionalLong.empty() : joinedAt.apply(group, topic.name());
-        return LongStream.concat(
+        return Stream.of(
                         position.stream().map(joined -> firstOffsetFrom(queue, joined)),
-                        startElsewhere(group, topic, queue).stream())
+                        startElsewhere(group, topic, queue).stream(),
+                        beforeUndelete(group, queue).stream())
+                .flatMapToLong(Function.identity())
                 .min();
+    }
+
+    /**
+     * The offset that a deleted consumer group has left in the trash, if this broker group may have missed its undelete. From a later
+     * start, the consumer group would get its backlog after newer messages, when the undelete arrives.
+     */
+    OptionalLong beforeUndelete(String group, QueueId queue) {
+        LocalRecord.Contact contact = catalog.local(LocalRecord.Contact.class);
+        if (contact == null || contact.returnedAt() < 0 || ownsCatalog.getAsBoolean()) {
+            return OptionalLong.empty();
+        }
+        TrashEntry deletion = topics.trash().lastDeletionOfGroup(group);
+        return deletion == null || offsets.get(group, queue).isPresent()
+                ? OptionalLong.empty()
+                : offsets.get(Trash.holder(deletion.id()), queue);
     }
 
     /** Where a pull consumer that has added the topic begins, provided that it asks for the queue's end. Reads from disk. */
