@@ -36,9 +36,9 @@ record Ending(GroupState state, long position) {
             previousLetter = position;
         }
         for (Trail.Removed row : trail.removed()) {
-            if (row.topicId() == topics.idOfRecord(letterTopic, row.position())) {
+            if (wasIn(letterTopic, row, topics)) {
                 endings.add(new Ending(GroupState.PURGED, row.position()));
-            } else if (row.topicId() == topics.idOfRecord(SystemTopic.retryTopic(group), row.position())) {
+            } else if (wasIn(SystemTopic.retryTopic(group), row, topics)) {
                 endings.add(new Ending(GroupState.PASSED, row.position()));
             }
         }
@@ -51,6 +51,12 @@ record Ending(GroupState state, long position) {
             }
         }
         return endings;
+    }
+
+    /** A command that was in flight during a topic's deletion enters the log after it, and still puts its row into that topic. */
+    private static boolean wasIn(String topic, Trail.Removed row, TopicTable topics) {
+        return row.topicId() == topics.idOfRecord(topic, row.position())
+                || topics.trash().wasDeletedAs(row.topicId(), topic);
     }
 
     boolean madeDeadLetter() {
