@@ -57,6 +57,7 @@ final class Operator implements StepMenu.Source {
     private final Map<String, Backup> backups = new HashMap<>();
     private final Set<String> created = new TreeSet<>();
     private final Set<String> banned = new TreeSet<>();
+    private final Set<String> everBanned = new TreeSet<>();
     private final Set<String> draining = new TreeSet<>();
     private final Set<String> forgotten = new TreeSet<>();
 
@@ -213,6 +214,7 @@ final class Operator implements StepMenu.Source {
         } else {
             StepMenu.Action ban = changes.of(QUEUES, text -> {
                 banned.add(group.name);
+                everBanned.add(group.name);
                 cluster.triad(text);
             });
             menu.offer(WRITE_BANS, ban, "triad broker writes %s off", group);
@@ -471,6 +473,10 @@ final class Operator implements StepMenu.Source {
     @Override
     public void repair() {
         endLab();
+        // When every store is restored, the catalog goes back in time, and a lifted ban can return.
+        if (cluster.groups.stream().allMatch(group -> group.removed || lostStores.contains(group.name))) {
+            banned.addAll(everBanned);
+        }
         for (int attempt = 0; attempt < 4; attempt++) {
             for (Group group : cluster.groups) {
                 if (group.removed && group.isDown() && toForgetAgain.contains(group.name)) {

@@ -300,6 +300,7 @@ public final class BackupCommand {
                 A restore does not undo what has happened elsewhere since that time:
                 - Later messages are lost, also if a database has committed their transactions. Consumers may have processed them.
                 - Users and rules that were deleted since, and old passwords, return unless another broker group has the newer catalog.
+                - So do write bans that were lifted since. Check triad status for writes-off.
                 - Each broker group ends at its own last entry, so a message may be restored in one and its cause lost in another.""");
         return ExitCode.OK;
     }
