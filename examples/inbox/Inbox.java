@@ -1,6 +1,7 @@
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -24,7 +25,13 @@ public final class Inbox implements MessageListenerOrderly {
         void apply(Connection connection, MessageExt message) throws Exception;
     }
 
-    private static final String INSERT = "INSERT INTO inbox (consumer_group, topic, message_key) VALUES (?, ?, ?)";
+    /** A key has the year 9999 until its effect has ended. Others see that date only if the effect has committed by itself. */
+    private static final String INSERT =
+            "INSERT INTO inbox (consumer_group, topic, message_key, applied_at) VALUES (?, ?, ?, '9999-01-01')";
+
+    private static final String OF_KEY = " WHERE consumer_group = ? AND topic = ? AND message_key = ?";
+    private static final String FINISH = "UPDATE inbox SET applied_at = CURRENT_TIMESTAMP" + OF_KEY;
+    private static final String FIND_UNFINISHED = "SELECT 1 FROM inbox" + OF_KEY + " AND applied_at > '9000-01-01'";
     private static final int MYSQL_DUPLICATE_KEY = 1062;
     private static final Logger LOG = Logger.getLogger(Inbox.class.getName());
 
@@ -72,7 +79,10 @@ public final class Inbox implements MessageListenerOrderly {
                     execute(connection, "SAVEPOINT inbox");
                     effect.apply(connection, message);
                     execute(connection, "RELEASE SAVEPOINT inbox");
+                    finish(connection, message.getTopic(), bytes);
                     connection.commit();
+                } else {
+                    requireFinished(connection, message.getTopic(), bytes);
                 }
             }
         }
@@ -83,9 +93,7 @@ public final class Inbox implements MessageListenerOrderly {
         boolean isPostgres = connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
         String sql = isPostgres ? INSERT + " ON CONFLICT DO NOTHING" : INSERT;
         try (PreparedStatement insert = connection.prepareStatement(sql)) {
-            insert.setString(1, group);
-            insert.setString(2, topic);
-            insert.setBytes(3, bytes);
+            bindKey(insert, topic, bytes);
             return insert.executeUpdate() == 1;
         } catch (SQLException e) { // Only this error is exact on MySQL: an upsert's count depends on the driver.
             if (e.getErrorCode() == MYSQL_DUPLICATE_KEY) {
@@ -93,6 +101,31 @@ public final class Inbox implements MessageListenerOrderly {
             }
             throw e;
         }
+    }
+
+    private void finish(Connection connection, String topic, byte[] bytes) throws SQLException {
+        try (PreparedStatement update = connection.prepareStatement(FINISH)) {
+            bindKey(update, topic, bytes);
+            update.executeUpdate();
+        }
+    }
+
+    private void requireFinished(Connection connection, String topic, byte[] bytes) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement(FIND_UNFINISHED)) {
+            bindKey(select, topic, bytes);
+            try (ResultSet rows = select.executeQuery()) {
+                if (rows.next()) {
+                    throw new IllegalStateException("the effect of key " + new String(bytes, StandardCharsets.UTF_8)
+                            + " has committed by itself, and may be incomplete");
+                }
+            }
+        }
+    }
+
+    private void bindKey(PreparedStatement statement, String topic, byte[] bytes) throws SQLException {
+        statement.setString(1, group);
+        statement.setString(2, topic);
+        statement.setBytes(3, bytes);
     }
 
     /** Some drivers do nothing in {@code Connection.releaseSavepoint}, so the savepoint is plain SQL. */

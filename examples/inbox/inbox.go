@@ -19,10 +19,19 @@ import (
 // A Dialect is the statement that inserts a key. MySQL also serves MariaDB.
 type Dialect string
 
+// A key has the year 9999 until its effect has ended. Others see that date only if the effect has committed by itself.
 const (
-	PostgreSQL Dialect = "INSERT INTO inbox (consumer_group, topic, message_key) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING"
-	MySQL      Dialect = "INSERT INTO inbox (consumer_group, topic, message_key) VALUES (?, ?, ?)"
+	PostgreSQL Dialect = insert + "($1, $2, $3, '9999-01-01') ON CONFLICT DO NOTHING"
+	MySQL      Dialect = insert + "(?, ?, ?, '9999-01-01')"
+	insert             = "INSERT INTO inbox (consumer_group, topic, message_key, applied_at) VALUES "
 )
+
+func (dialect Dialect) ofKey() string {
+	if dialect == PostgreSQL {
+		return " WHERE consumer_group = $1 AND topic = $2 AND message_key = $3"
+	}
+	return " WHERE consumer_group = ? AND topic = ? AND message_key = ?"
+}
 
 type Inbox struct {
 	Group   string // The consumer group.
@@ -98,8 +107,11 @@ func (inbox Inbox) transact(ctx context.Context, conn *sql.Conn, message *rmq.Me
 	}
 	defer tx.Rollback() // It does nothing after a commit.
 	isNew, err := inbox.insertKey(ctx, tx, message.GetTopic(), key)
-	if err != nil || !isNew {
+	if err != nil {
 		return err
+	}
+	if !isNew {
+		return inbox.requireFinished(ctx, tx, message.GetTopic(), key)
 	}
 	// The release fails if the effect has hidden a rollback. A commit could still report success.
 	if _, err := tx.ExecContext(ctx, "SAVEPOINT inbox"); err != nil {
@@ -111,7 +123,23 @@ func (inbox Inbox) transact(ctx context.Context, conn *sql.Conn, message *rmq.Me
 	if _, err := tx.ExecContext(ctx, "RELEASE SAVEPOINT inbox"); err != nil {
 		return err
 	}
+	finish := "UPDATE inbox SET applied_at = CURRENT_TIMESTAMP" + inbox.Dialect.ofKey()
+	if _, err := tx.ExecContext(ctx, finish, inbox.Group, message.GetTopic(), key); err != nil {
+		return err
+	}
 	return tx.Commit()
+}
+
+func (inbox Inbox) requireFinished(ctx context.Context, tx *sql.Tx, topic string, key []byte) error {
+	query := "SELECT count(*) FROM inbox" + inbox.Dialect.ofKey() + " AND applied_at > '9000-01-01'"
+	var unfinished int
+	if err := tx.QueryRowContext(ctx, query, inbox.Group, topic, key).Scan(&unfinished); err != nil {
+		return err
+	}
+	if unfinished > 0 {
+		return fmt.Errorf("the effect of key %q has committed by itself, and may be incomplete", key)
+	}
+	return nil
 }
 
 func (inbox Inbox) insertKey(ctx context.Context, tx *sql.Tx, topic string, key []byte) (bool, error) {

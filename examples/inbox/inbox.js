@@ -5,7 +5,9 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 
-const INSERT = 'INSERT INTO inbox (consumer_group, topic, message_key) VALUES ';
+const INSERT = 'INSERT INTO inbox (consumer_group, topic, message_key, applied_at) VALUES ';
+// A key has this date until its effect has ended. Others see it only if the effect has committed by itself.
+const UNFINISHED = "'9999-01-01'";
 const MYSQL_DUPLICATE_KEY = 1062;
 
 /**
@@ -57,12 +59,16 @@ async function applyOnce({ group, dialect, pool, key, effect }, message) {
     // With autocommit, MySQL would commit each statement that follows a hidden deadlock by itself.
     if (!isPostgres) await connection.query('SET @inbox_autocommit = @@autocommit, autocommit = 0');
     await connection.query('BEGIN');
-    const isNew = await insertKey(connection, isPostgres, [group, message.topic, bytes]);
+    const values = [group, message.topic, bytes];
+    const isNew = await insertKey(connection, isPostgres, values);
     if (isNew) {
       // The release fails if the effect has hidden a rollback. A commit could still report success.
       await connection.query('SAVEPOINT inbox');
       await effect(connection, message);
       await connection.query('RELEASE SAVEPOINT inbox');
+      await connection.query(`UPDATE inbox SET applied_at = CURRENT_TIMESTAMP ${ofKey(isPostgres)}`, values);
+    } else if (await isUnfinished(connection, isPostgres, values)) {
+      throw new Error(`the effect of key ${bytes} has committed by itself, and may be incomplete`);
     }
     await connection.query('COMMIT');
     if (!isPostgres) await connection.query('SET autocommit = @inbox_autocommit');
@@ -79,12 +85,29 @@ async function applyOnce({ group, dialect, pool, key, effect }, message) {
  * @param {any} connection @param {boolean} isPostgres @param {unknown[]} values
  */
 async function insertKey(connection, isPostgres, values) {
-  if (isPostgres) return (await connection.query(`${INSERT}($1, $2, $3) ON CONFLICT DO NOTHING`, values)).rowCount === 1;
+  if (isPostgres) {
+    return (await connection.query(`${INSERT}($1, $2, $3, ${UNFINISHED}) ON CONFLICT DO NOTHING`, values)).rowCount === 1;
+  }
   // Only this error is exact on MySQL: an upsert's count depends on the driver.
-  return connection.query(`${INSERT}(?, ?, ?)`, values).then(() => true, (/** @type {any} */ error) => {
+  return connection.query(`${INSERT}(?, ?, ?, ${UNFINISHED})`, values).then(() => true, (/** @type {any} */ error) => {
     if (error.errno === MYSQL_DUPLICATE_KEY) return false;
     throw error;
   });
+}
+
+/** @param {any} connection @param {boolean} isPostgres @param {unknown[]} values */
+async function isUnfinished(connection, isPostgres, values) {
+  const result = await connection.query(`SELECT 1 FROM inbox ${ofKey(isPostgres)} AND applied_at > '9000-01-01'`, values);
+  if (isPostgres) return result.rowCount > 0;
+  // The driver `mariadb` returns the rows and marks them with `meta`. `mysql2` returns a pair of the rows and the columns.
+  return ('meta' in result ? result : result[0]).length > 0;
+}
+
+/** @param {boolean} isPostgres */
+function ofKey(isPostgres) {
+  return isPostgres
+    ? 'WHERE consumer_group = $1 AND topic = $2 AND message_key = $3'
+    : 'WHERE consumer_group = ? AND topic = ? AND message_key = ?';
 }
 
 /** Without a listener, the event `error` would end the process. @param {Error} error */

@@ -13,8 +13,12 @@ from typing import Any
 
 from rocketmq import Message, SimpleConsumer
 
-MYSQL = "INSERT INTO inbox (consumer_group, topic, message_key) VALUES (%s, %s, %s)"
+# A key has the year 9999 until its effect has ended. Others see that date only if the effect has committed by itself.
+MYSQL = "INSERT INTO inbox (consumer_group, topic, message_key, applied_at) VALUES (%s, %s, %s, '9999-01-01')"
 POSTGRESQL = MYSQL + " ON CONFLICT DO NOTHING"
+OF_KEY = " WHERE consumer_group = %s AND topic = %s AND message_key = %s"
+FINISH = "UPDATE inbox SET applied_at = CURRENT_TIMESTAMP" + OF_KEY
+FIND_UNFINISHED = "SELECT 1 FROM inbox" + OF_KEY + " AND applied_at > '9000-01-01'"
 MYSQL_DUPLICATE_KEY = 1062
 log = logging.getLogger(__name__)
 
@@ -52,9 +56,14 @@ class Inbox:
         key = self.key(message).encode()
         if not 0 < len(key) <= 255:  # Without strict mode, MySQL would cut a longer key.
             raise ValueError(f"a key must have 1 to 255 bytes, but has {len(key)}")
-        with self.transaction() as transaction, self._savepoint(transaction):
-            if self._insert_key(transaction, message.topic, key):
-                self._run_effect(transaction, message)
+        with self.transaction() as transaction:
+            with self._savepoint(transaction):
+                is_new = self._claim_key(transaction, message.topic, key)
+                if is_new:
+                    self._run_effect(transaction, message)
+            if is_new:
+                with closing(self.cursor(transaction)) as cursor:
+                    cursor.execute(FINISH, (self.group, message.topic, key))
             else:
                 log.info("skipped a duplicate of message %s", message.message_id)
         if confirm:
@@ -70,11 +79,21 @@ class Inbox:
         error = RuntimeError("nothing was committed: `transaction` must commit, raise its errors, and not be nested")
         with self.transaction() as transaction:
             self._execute(transaction, "ROLLBACK AND CHAIN")  # An open transaction would find its own key.
-            if not self._insert_key(transaction, topic, key):
+            if not self._claim_key(transaction, topic, key):
                 return
             self._execute(transaction, "ROLLBACK AND CHAIN")
             raise error
         raise error  # The context manager has hidden it.
+
+    def _claim_key(self, transaction: Any, topic: str, key: bytes) -> bool:
+        """Returns True for a new key, and False for one whose effect is complete."""
+        if self._insert_key(transaction, topic, key):
+            return True
+        with closing(self.cursor(transaction)) as cursor:
+            cursor.execute(FIND_UNFINISHED, (self.group, topic, key))
+            if cursor.fetchall():
+                raise RuntimeError(f"the effect of key {key!r} has committed by itself, and may be incomplete")
+        return False
 
     def _insert_key(self, transaction: Any, topic: str, key: bytes) -> bool:
         """Returns whether the key is new. Waits for another transaction that has inserted the same key."""

@@ -98,6 +98,7 @@ final class InboxJudge {
     private final BitSet acknowledged = new BitSet();
     private Connection connection;
     private boolean deadLettersFail = true;
+    private boolean effectsCommitFirst;
     private int deliveries;
 
     /** @param name of the run's topic, consumer group and table of effects */
@@ -166,6 +167,30 @@ final class InboxJudge {
                     "an outcome of each message",
                     () -> acknowledged.cardinality() + deadLetters(admin).size() >= count - 1);
             return deadLetters(admin);
+        } finally {
+            for (InboxMember member : members) {
+                member.kill();
+            }
+        }
+    }
+
+    /** The effect of one message commits, and then fails. The message must become a dead letter, and take effect after the repair. */
+    void runWithAnEffectThatCommits() throws Exception {
+        try (Connection opened = DriverManager.getConnection(database.url());
+                Admin admin = new Admin(cluster.nameServerAddresses(), TIMEOUT)) {
+            connection = opened;
+            prepare("--orderly");
+            pendingFaults.put(0, Fault.EFFECT_FAILS);
+            effectsCommitFirst = true;
+            send(0, 1);
+            serveUntil("a dead letter", () -> !deadLetters(admin).isEmpty());
+            assertTrue(new String(Files.readAllBytes(errors()), UTF_8).contains("committed by itself"), "the error");
+
+            effectsCommitFirst = false;
+            execute("DELETE FROM inbox WHERE consumer_group = '" + name + "' AND applied_at > '9000-01-01'");
+            triad("dlq", "resend", name, "--open");
+            serveUntil("the resent dead letter", () -> acknowledged.get(0));
+            assertEquals(1, checkEffects(), "effects");
         } finally {
             for (InboxMember member : members) {
                 member.kill();
@@ -261,8 +286,8 @@ final class InboxJudge {
         deliveries++;
         member.number = number;
         member.statements.clear();
-        member.statements.add(effectOf(number));
-        if (number < ManualInserts.BODIES) {
+        member.statements.add(effectsCommitFirst ? InboxMember.statement("COMMIT") : effectOf(number));
+        if (number < ManualInserts.BODIES && !effectsCommitFirst) {
             member.statements.add(
                     subject.inserts().statement(number, name, subject.recipe().placeholder(isPostgres)));
         }

@@ -131,6 +131,24 @@ final class InboxRecipesIT {
         assertEquals(Set.of(19), judge.runBehindABadMessage());
     }
 
+    @ParameterizedTest(name = "{0} with {1} on {2}")
+    @CsvSource({
+        "JAVA,   pgjdbc,              POSTGRESQL",
+        "JAVA,   mariadb-java-client, MARIADB",
+        "PYTHON, sqlalchemy+psycopg2, POSTGRESQL",
+        "PYTHON, pymysql,             MARIADB",
+        "NODE,   pg,                  POSTGRESQL",
+        "NODE,   mysql2/promise,      MARIADB",
+        "NODE,   mariadb,             MARIADB",
+        "GO,     pgx,                 POSTGRESQL",
+        "GO,     mysql,               MARIADB"
+    })
+    @Execution(ExecutionMode.CONCURRENT)
+    void effectThatCommitsHalfway_isNoDuplicateAtItsRetry(InboxRecipe recipe, String driver, Kind kind)
+            throws Exception {
+        judge(recipe, driver, kind, 20, UnaryOperator.identity()).runWithAnEffectThatCommits();
+    }
+
     @ParameterizedTest(name = "{0}: {1} on {2}")
     @CsvSource(delimiter = '|', textBlock = """
             autocommit | psycopg | POSTGRESQL | else connect() | else connect(); connection.autocommit = True
@@ -165,11 +183,11 @@ final class InboxRecipesIT {
     /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, two ways to miss a hidden rollback, and a text that is taken for bytes. */
     @ParameterizedTest(name = "{0} with {1} on {2}: {4}")
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            PYTHON; psycopg; POSTGRESQL; message.topic, key):; message.topic, key) or True:; a second effect
-            GO; mysql; MARIADB; err != nil || !isNew; err != nil || !isNew && false; a second effect
+            PYTHON; psycopg; POSTGRESQL; _claim_key(transaction, message.topic, key); _claim_key(transaction, message.topic, key) or True; a second effect
+            GO; mysql; MARIADB; if !isNew {; if !isNew && false {; a second effect
             NODE; mysql2/promise; MARIADB; if (isNew) {; if (true) {; a second effect
             JAVA; pgjdbc; POSTGRESQL; getTopic(), bytes)); getTopic(), bytes) || true); a second effect
-            PYTHON; django; MARIADB; (%s, %s, %s); (%s, %s, %s) ON DUPLICATE KEY UPDATE topic = topic; a second effect
+            PYTHON; django; MARIADB; '9999-01-01'); '9999-01-01') ON DUPLICATE KEY UPDATE topic = topic; a second effect
             NODE; pg; POSTGRESQL; RELEASE SAVEPOINT inbox; SELECT 1; acknowledged messages without an effect
             GO; mysql; MARIADB; , autocommit = 0; , autocommit = 1; a second effect
             NODE; pg; POSTGRESQL; convert_to($1, 'UTF8'); $1; a changed body
