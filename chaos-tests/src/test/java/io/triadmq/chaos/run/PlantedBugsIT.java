@@ -80,7 +80,7 @@ final class PlantedBugsIT {
         "REORDER_SENDS, smoke, order-kept, log, pause-follower",
         "OFFSETS_OUTSIDE_LOG, smoke, offsets-never-fall, offsets, pause-leader kill-leader",
         "APPLY_DIFFERENTLY, smoke, replicas-identical, log, pause-follower",
-        "DROP_TAIL, smoke, acked-is-read, log, pause-follower kill-all",
+        "DROP_TAIL, smoke, one-value-per-offset, log, pause-follower kill-all",
         "NO_FSYNC, power, acked-is-read, log, power-all",
         "NO_CRC, smoke, replicas-identical, log, bitflip-log",
         "NO_SEAL, two-sites, old-generation-stops, sites, site-cut-heal-proved",
