@@ -91,11 +91,13 @@ final class LoginGuardIT {
         int leader = brokers.leader();
         // A follower goes first, so that no election adds an entry.
         int first = (last + 1) % 3 == leader ? (last + 2) % 3 : (last + 1) % 3;
-        brokers.node(first).crash();
-        brokers.node(3 - last - first).crash();
-        until(
-                "the end of the leader's term",
-                () -> brokers.broker(last).status().leaderId() == null);
+        brokers.node(first).kill();
+        brokers.node(3 - last - first).kill();
+        // A candidate can still win with a vote that is in flight, and would then write an entry.
+        until("the end of the leader's term and of any election", () -> {
+            NodeStatus now = brokers.broker(last).status();
+            return now.leaderId() == null && now.role().equals("FOLLOWER");
+        });
         NodeStatus status = brokers.broker(last).status();
         brokers.node(last).crash();
         return status.appliedIndex() == status.lastIndex();
