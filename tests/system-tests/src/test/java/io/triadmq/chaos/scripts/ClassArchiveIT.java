@@ -9,13 +9,16 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A broker's first start creates the class archive. Each case gets a copy, and must print what a start without one prints. */
 @Tag("release")
 final class ClassArchiveIT {
+    /** After this time, the broker gives up the archive and starts without one. */
+    private static final Duration TRAINING_LIMIT = Duration.ofSeconds(90);
+
     private static Installation installation;
     private static Path original;
     private static Result withoutArchive;
@@ -33,6 +39,7 @@ final class ClassArchiveIT {
     private Path archive;
 
     @BeforeAll
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void startABroker(@TempDir Path shared) throws Exception {
         installation = Installation.at(shared.resolve("triad mq"));
         Path first = shared.resolve("the cache");
@@ -43,16 +50,30 @@ final class ClassArchiveIT {
             shared.resolve("missing").toString()
         };
         Map<String, String> off = Map.of("TRIAD_CLASS_ARCHIVE", "off");
-        assertEquals(
-                Installation.run(off, broker),
-                Installation.run(Map.of("TRIAD_CLASS_ARCHIVE", "auto", "TRIAD_CACHE_DIR", first.toString()), broker));
-        try (Stream<Path> files = Files.list(first.resolve("classes"))) {
-            List<Path> left = files.filter(file -> !file.endsWith("lock")).toList();
-            assertEquals(1, left.size(), left.toString());
-            original = left.get(0);
+        Result expected = Installation.run(off, broker);
+        Map<String, String> auto = Map.of("TRIAD_CLASS_ARCHIVE", "auto", "TRIAD_CACHE_DIR", first.toString());
+        while (true) {
+            long began = System.nanoTime();
+            assertEquals(expected, Installation.run(auto, broker));
+            original = onlyArchiveIn(first);
+            if (Files.size(original) > 0) {
+                break;
+            }
+            // An empty file records a failed attempt. Only the time limit excuses that, which a busy machine can
+            // exceed.
+            assertTrue(System.nanoTime() - began >= TRAINING_LIMIT.toNanos(), "the broker has created no archive");
+            Files.delete(original);
         }
         withoutArchive = version(off);
         assertEquals(0, withoutArchive.exitCode(), withoutArchive.output());
+    }
+
+    private static Path onlyArchiveIn(Path cache) throws Exception {
+        try (Stream<Path> files = Files.list(cache.resolve("classes"))) {
+            List<Path> left = files.filter(file -> !file.endsWith("lock")).toList();
+            assertEquals(1, left.size(), left.toString());
+            return left.get(0);
+        }
     }
 
     @BeforeEach
