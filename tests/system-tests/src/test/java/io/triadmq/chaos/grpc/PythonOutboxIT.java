@@ -64,7 +64,7 @@ final class PythonOutboxIT {
         Deque<RelayProcess> relays = new ArrayDeque<>(List.of(startRelay(), startRelay()));
         assertEquals(0, python(EXAMPLE.resolve("shop.py"), "17", "1250").waitFor(), this::output);
         billing = python(EXAMPLE.resolve("billing.py"));
-        Process load = python(LOAD);
+        Process load = startLoad();
         awaitCharges(50);
 
         for (int round = 0; round < ROUNDS; round++) {
@@ -75,18 +75,21 @@ final class PythonOutboxIT {
             cluster.kill(leader);
             relays.remove().close();
             relays.add(startRelay());
-            awaitCharges(commits() + 20);
+            awaitMoreCommits(load);
+            // On a busy machine billing is slower than the load, so its backlog would grow with each round.
+            stopLoad(load);
+            awaitCharges(commits());
+            load = startLoad();
             cluster.startNode(leader);
             cluster.awaitReady(TIMEOUT);
         }
         relays.forEach(RelayProcess::close);
-        load.getOutputStream().close();
-        assertEquals(0, load.waitFor(), this::output);
+        stopLoad(load);
         startRelay("--drain").assertExit(0);
         awaitCharges(commits());
         deliverOneAgain();
 
-        assertEquals(commits(), number("SELECT count(*) FROM charges"));
+        assertEquals(commits(), charges());
         assertEquals(
                 0,
                 number(
@@ -178,13 +181,38 @@ final class PythonOutboxIT {
         return process;
     }
 
+    private Process startLoad() throws IOException {
+        Process load = python(LOAD);
+        awaitMoreCommits(load);
+        return load;
+    }
+
+    private void awaitMoreCommits(Process load) {
+        long goal = commits() + 20;
+        await(() -> !load.isAlive() || commits() >= goal);
+        assertTrue(load.isAlive(), this::output);
+    }
+
+    private void stopLoad(Process load) throws Exception {
+        load.getOutputStream().close();
+        assertEquals(0, load.waitFor(), this::output);
+    }
+
+    /** The timeout applies to each 50 charges, so it does not depend on the backlog. */
     private void awaitCharges(long count) {
-        await(() -> number("SELECT count(*) FROM charges") >= count);
+        for (long seen = charges(); seen < count; seen = charges()) {
+            long step = Math.min(count, seen + 50);
+            await(() -> charges() >= step);
+        }
     }
 
     private void await(Callable<Boolean> condition) {
         Waiter.within(TIMEOUT).everyMillis(500).until(this::output, () -> !billing.isAlive() || condition.call());
         assertTrue(billing.isAlive(), this::output);
+    }
+
+    private long charges() {
+        return number("SELECT count(*) FROM charges");
     }
 
     private long commits() {
