@@ -162,10 +162,10 @@ if [ -d "$MAVEN_HOME" ]; then
 fi
 
 # TriadMQ: where the distribution cannot be downloaded (no way to the public network), an installed
-# Maven 3.8 or newer serves as well. MVNW_DOWNLOAD=true insists on the pinned version.
+# Maven 3.10 or newer serves as well. MVNW_DOWNLOAD=true insists on the pinned version.
 if [ "${MVNW_DOWNLOAD-}" != true ] && command -v mvn >/dev/null 2>&1; then
   case "$(mvn --version 2>/dev/null | tr -d '\033' | sed -n 's/.*Apache Maven \([0-9]*\.[0-9]*\).*/\1/p' | head -n 1)" in
-  3.8 | 3.9 | 3.[1-9][0-9] | 4.*) exec mvn "$@" ;;
+  3.[1-9][0-9] | 4.*) exec mvn "$@" ;;
   esac
 fi
 

@@ -7,7 +7,7 @@
 
     <groupId>io.triadmq</groupId>
     <artifactId>triadmq</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
     <packaging>pom</packaging>
     <name>TriadMQ</name>
     <description>A message queue in which every broker group is a Raft group and the Raft log is the CommitLog.</description>
@@ -49,24 +49,22 @@
     </modules>
 
     <properties>
-        <maven.compiler.release>17</maven.compiler.release>
+        <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
         <archunit.version>1.5.1</archunit.version>
         <asm.version>9.11.1</asm.version>
         <awaitility.version>4.4.1</awaitility.version>
-        <awssdk.version>2.61.7</awssdk.version>
+        <awssdk.version>2.61.10</awssdk.version>
         <commons-csv.version>1.14.1</commons-csv.version>
         <commons-io.version>2.22.0</commons-io.version>
         <commons-lang3.version>3.22.0</commons-lang3.version>
         <dbcp.version>2.14.0</dbcp.version>
-        <!-- JRaft uses classes that Disruptor 4 has removed. -->
-        <disruptor.version>3.4.4</disruptor.version>
+        <disruptor.version>4.0.0</disruptor.version>
         <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
         <druid.version>1.2.28</druid.version>
-        <!-- The newest Error Prone that still runs on a JDK 17. -->
-        <errorprone.version>2.42.0</errorprone.version>
+        <errorprone.version>2.54.0</errorprone.version>
         <grpc.version>1.86.0</grpc.version>
         <guava.version>33.8.0-jre</guava.version>
         <h2.version>2.6.260</h2.version>
@@ -75,19 +73,18 @@
         <mysql.version>26.10.0</mysql.version>
         <postgresql.version>42.7.15</postgresql.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <htmlunit.version>5.8.0</htmlunit.version>
+        <htmlunit.version>5.10.0</htmlunit.version>
         <jackson.version>2.23.1</jackson.version>
         <jctools.version>4.0.7</jctools.version>
         <jmh.version>1.37</jmh.version>
         <bouncycastle.version>1.87</bouncycastle.version>
-        <jmustache.version>1.16</jmustache.version>
+        <jmustache.version>1.17</jmustache.version>
         <jna.version>5.19.1</jna.version>
         <!-- Later releases print an unrelated notice into the output of every test run. -->
         <jqwik.version>1.9.3</jqwik.version>
         <jraft.version>1.4.1</jraft.version>
         <jspecify.version>1.0.1</jspecify.version>
-        <!-- The testkit must work with JUnit 5, which Spring Boot 3.5 manages. -->
-        <junit.version>5.14.5</junit.version>
+        <junit.version>6.1.3</junit.version>
         <logback.version>1.6.10</logback.version>
         <lz4.version>1.17.1</lz4.version>
         <!-- The line that Spring Boot 3.5 manages. -->
@@ -96,8 +93,7 @@
         <netty.version>4.2.22.Final</netty.version>
         <nullaway.version>0.14.4</nullaway.version>
         <opentelemetry.version>1.69.1</opentelemetry.version>
-        <!-- The newest release wraps lambdas differently, so an update must reformat all modules. -->
-        <palantir.version>2.80.0</palantir.version>
+        <palantir.version>2.103.0</palantir.version>
         <pico.version>2.1.1</pico.version>
         <!-- The line that Spring Boot 3.5 manages. -->
         <spring.version>6.2.19</spring.version>
@@ -108,11 +104,11 @@
         <!-- JRaft and rocketmq-proto contain classes that protobuf 3 generated. -->
         <protobuf.version>3.25.9</protobuf.version>
         <protostuff.version>1.8.0</protostuff.version>
-        <!-- After a rollback, the previous release must open the files that this version wrote. -->
-        <rocksdb.version>11.8.1</rocksdb.version>
+        <!-- After a rollback, the previous release must open the files that this version wrote. RollingUpgradeIT checks that. -->
+        <rocksdb.version>11.14.0</rocksdb.version>
         <!-- The next two name the RocketMQ release whose protocols TriadMQ implements and tests. -->
-        <rocketmq-proto.version>2.1.2</rocketmq-proto.version>
-        <rocketmq.version>5.5.0</rocketmq.version>
+        <rocketmq-proto.version>2.2.0</rocketmq-proto.version>
+        <rocketmq.version>5.5.1</rocketmq.version>
         <selenium.version>4.55.0</selenium.version>
         <slf4j.version>2.0.20</slf4j.version>
         <sqlite.version>3.55.0.0</sqlite.version>
@@ -129,7 +125,7 @@
 
         <!-- .ci/long raises this. -->
         <test.jvm.memory>-Xmx768m</test.jvm.memory>
-        <!-- Test JVMs live too short for the second JIT compiler. Not every JDK and system knows the last three options. -->
+        <!-- Test JVMs live too short for the second JIT compiler. Only Linux knows the option for huge pages. -->
         <test.jvm.args>
             ${test.jvm.memory} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -XX:+IgnoreUnrecognizedVMOptions
             -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
@@ -269,7 +265,6 @@
 
     <build>
         <pluginManagement>
-            <!-- All of these run on Maven 3.8, which ./mvnw accepts when it is installed. -->
             <plugins>
                 <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
                 <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
@@ -298,8 +293,7 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-surefire-plugin</artifactId>
-                    <!-- Later releases do not run on Maven 3.8, which Debian 12 has. -->
-                    <version>3.6.1</version>
+                    <version>3.7.0</version>
                     <configuration>
                         <argLine>${test.jvm.args}</argLine>
                         <environmentVariables>
@@ -330,8 +324,7 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-source-plugin</artifactId>
-                    <!-- Later releases do not run on Maven 3.8, which Debian 12 has. -->
-                    <version>3.4.0</version>
+                    <version>3.5.0</version>
                     <executions>
                         <execution><id>sources</id><phase>${release.phase}</phase><goals><goal>jar-no-fork</goal></goals></execution>
                     </executions>
@@ -363,8 +356,7 @@
                     <!-- A POM without a parent, so that applications see neither this build's repositories nor its managed versions. -->
                     <groupId>org.codehaus.mojo</groupId>
                     <artifactId>flatten-maven-plugin</artifactId>
-                    <!-- Later releases do not run on Maven 3.8, which Debian 12 has. -->
-                    <version>1.8.0</version>
+                    <version>1.10.2</version>
                     <configuration>
                         <flattenMode>ossrh</flattenMode>
                         <pomElements><repositories>remove</repositories><profiles>remove</profiles></pomElements>
@@ -410,6 +402,32 @@
                 </plugin>
             </plugins>
         </pluginManagement>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-enforcer-plugin</artifactId>
+                <version>3.8.0</version>
+                <executions>
+                    <execution>
+                        <id>tool-versions</id>
+                        <inherited>false</inherited>
+                        <goals><goal>enforce</goal></goals>
+                        <configuration>
+                            <rules>
+                                <requireJavaVersion>
+                                    <version>${maven.compiler.release}</version>
+                                    <message>Java ${maven.compiler.release} or newer is needed, ${java.home} is ${java.version}; set JAVA_HOME</message>
+                                </requireJavaVersion>
+                                <requireMavenVersion>
+                                    <version>3.10</version>
+                                    <message>Maven 3.10 or newer is needed, this is ${maven.version}; run ./mvnw</message>
+                                </requireMavenVersion>
+                            </rules>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
     </build>
 
     <profiles>
@@ -427,8 +445,8 @@
             <modules>
                 <module>chaos-tests/clients/rocketmq-4.3.2</module>
                 <module>chaos-tests/clients/rocketmq-4.9.8</module>
-                <module>chaos-tests/clients/rocketmq-5.5.0</module>
-                <module>chaos-tests/clients/mqadmin-5.5.0</module>
+                <module>chaos-tests/clients/rocketmq-5.5.1</module>
+                <module>chaos-tests/clients/mqadmin-5.5.1</module>
                 <module>chaos-tests/clients/grpc-java-5.2.2</module>
                 <module>ops/distribution</module>
                 <module>tests/system-tests</module>

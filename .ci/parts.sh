@@ -2,7 +2,7 @@
 # Sourced after remember.sh. Defines the parts of .ci/run, which .ci/release needs too.
 
 install_tools() {
-    step "tools" .ci/install 5.5.0
+    step "tools" .ci/install 5.5.1
     step "stale classes" drop_stale_classes
 }
 

@@ -15,11 +15,11 @@
     <version>1</version>
 
     <properties>
-        <java.version>17</java.version>
+        <java.version>25</java.version>
     </properties>
 
     <repositories>
-        <!-- The repository in the unpacked archive. If you move this project, write file:///PATH/triadmq-0.8.0/repository. -->
+        <!-- The repository in the unpacked archive. If you move this project, write file:///PATH/triadmq-0.9.0/repository. -->
         <repository>
             <id>triadmq</id>
             <url>${project.baseUri}../../repository</url>
@@ -31,7 +31,7 @@
             <dependency>
                 <groupId>io.triadmq</groupId>
                 <artifactId>triadmq-bom</artifactId>
-                <version>0.8.0</version>
+                <version>0.9.0</version>
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>

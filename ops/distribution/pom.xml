@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.triadmq</groupId>
         <artifactId>triadmq</artifactId>
-        <version>0.8.0</version>
+        <version>0.9.0</version>
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
@@ -53,8 +53,7 @@
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>license-maven-plugin</artifactId>
-                <!-- Later releases do not run on Maven 3.8, which Debian 12 has. -->
-                <version>2.7.1</version>
+                <version>2.11.1</version>
                 <executions>
                     <execution>
                         <id>third-party-list</id>

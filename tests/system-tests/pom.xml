@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.triadmq</groupId>
         <artifactId>triadmq</artifactId>
-        <version>0.8.0</version>
+        <version>0.9.0</version>
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
@@ -42,7 +42,7 @@
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-test-databases</artifactId><scope>test</scope></dependency>
         <dependency>
-            <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>0.27.0</version><scope>test</scope>
+            <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>1.1.0</version><scope>test</scope>
             <!-- Servers start from this class path and keep their own Guava. JAXB is only for XML reports. -->
             <exclusions>
                 <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
@@ -109,7 +109,7 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-client-4.3.2</artifactId>
-                    <version>0.8.0</version>
+                    <version>0.9.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -117,15 +117,15 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>stock-client-4.9.8</artifactId>
-                    <version>0.8.0</version>
+                    <version>0.9.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
                 </dependency>
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
-                    <artifactId>stock-client-5.5.0</artifactId>
-                    <version>0.8.0</version>
+                    <artifactId>stock-client-5.5.1</artifactId>
+                    <version>0.9.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -133,15 +133,15 @@
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
                     <artifactId>grpc-sdk-5.2.2</artifactId>
-                    <version>0.8.0</version>
+                    <version>0.9.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
                 </dependency>
                 <dependency>
                     <groupId>io.triadmq.clients</groupId>
-                    <artifactId>stock-mqadmin-5.5.0</artifactId>
-                    <version>0.8.0</version>
+                    <artifactId>stock-mqadmin-5.5.1</artifactId>
+                    <version>0.9.0</version>
                     <type>pom</type>
                     <scope>test</scope>
                     <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

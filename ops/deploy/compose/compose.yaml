@@ -11,7 +11,7 @@
 name: triadmq
 
 x-triadmq: &triadmq
-  image: triadmq:0.8.0
+  image: triadmq:0.9.0
   # No registry has this image; the service namesrv-0 builds it.
   pull_policy: never
   init: true

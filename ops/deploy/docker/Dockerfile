@@ -1,7 +1,7 @@
 # The TriadMQ image. Build it in an unpacked release:
-#   docker build -f deploy/docker/Dockerfile -t triadmq:0.8.0 .
+#   docker build -f deploy/docker/Dockerfile -t triadmq:0.9.0 .
 # or in a checkout, after ./mvnw -DskipTests package:
-#   docker build -f ops/deploy/docker/Dockerfile -t triadmq:0.8.0 ops
+#   docker build -f ops/deploy/docker/Dockerfile -t triadmq:0.9.0 ops
 
 # Any Debian or Ubuntu image with a JRE 17 or newer works. The tag names Ubuntu 24.04, because a tag without that suffix moves
 # to each new Ubuntu. It names no patch of the JRE, so a rebuild gets security fixes.
@@ -11,14 +11,14 @@ FROM ${BASE_IMAGE} AS release
 # Only named paths are copied, because the context may also hold the keys and passwords of "triad init --secure", and Docker's
 # legacy builder ignores Dockerfile.dockerignore. A release has the paths with brackets, and a checkout has the archive instead.
 # Each COPY needs one source that exists, which is this file.
-COPY deploy/docker/Dockerfile BUIL[D] LICENS[E] NOTIC[E] THIRD-PARTY.tx[t] targe[t]/triadmq-0.8.0.tar.g[z] /context/
+COPY deploy/docker/Dockerfile BUIL[D] LICENS[E] NOTIC[E] THIRD-PARTY.tx[t] targe[t]/triadmq-0.9.0.tar.g[z] /context/
 COPY deploy/docker/Dockerfile bi[n] /context/bin/
 COPY deploy/docker/Dockerfile con[f] /context/conf/
 COPY deploy/docker/Dockerfile li[b] /context/lib/
 COPY deploy/docker/Dockerfile license[s] /context/licenses/
 COPY deploy/docker /context/deploy/docker/
 RUN rm /context/Dockerfile /context/*/Dockerfile && if [ -f /context/BUILD ]; then mv /context /release; else \
-        mkdir /release && tar -xzf /context/triadmq-0.8.0.tar.gz -C /release --strip-components=1; \
+        mkdir /release && tar -xzf /context/triadmq-0.9.0.tar.gz -C /release --strip-components=1; \
     fi && chmod -R a+rX /release
 
 FROM ${BASE_IMAGE}

@@ -75,7 +75,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
             Row.ONCE_1K,
             Row.IDLE);
 
-    private static final String PEER_VERSION = "5.5.0";
+    private static final String PEER_VERSION = "5.5.1";
     private static final String STOCK_CLIENT = "io.triadmq.bench.stock.StockClient";
     private static final String GRPC_CLIENT = "io.triadmq.bench.grpc.GrpcSdkClient";
 

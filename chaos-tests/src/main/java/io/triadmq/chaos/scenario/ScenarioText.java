@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  * rate = 1500                           messages per second of each workload; 2000 by default
  * gap = 12                              seconds that a queue may wait while a majority is healthy; 30 by default
  * client = own                          or stock or grpc; own by default
- * client.version = 4.3.2                of the client stock; 5.5.0 by default
+ * client.version = 4.3.2                of the client stock; 5.5.1 by default
  * workloads = log, offsets, terms       the usual ones by default
  * groups = 2                            broker groups of three; 1 by default
  * heap = 128                            MiB of each broker; 256 by default

@@ -12,7 +12,7 @@ public enum StockVersion {
      */
     V4_3_2("4.3.2", "--add-opens=java.base/java.nio=ALL-UNNAMED"),
     V4_9_8("4.9.8"),
-    V5_5_0("5.5.0");
+    V5_5_1("5.5.1");
 
     private final String number;
     private final List<String> jvmOptions;

@@ -182,7 +182,7 @@ final class ChaosRunIT {
     @Test
     @Tag("long")
     void stockClient_readsTheLogOnThroughAKill() throws Exception {
-        assumeTrue(StockProcess.whyNot(StockVersion.V5_5_0).isEmpty(), "the stock client is not built");
+        assumeTrue(StockProcess.whyNot(StockVersion.V5_5_1).isEmpty(), "the stock client is not built");
         Report report = run(oneKill(), Workloads.named("log"), 400, LoadSpec.ClientKind.STOCK);
         assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
     }

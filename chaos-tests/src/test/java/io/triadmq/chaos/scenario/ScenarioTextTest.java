@@ -72,7 +72,7 @@ final class ScenarioTextTest {
                 "at 4000 kill-leader      | line 2: 4000 s is more than an hour",
                 "flsh = sync              | line 2: unknown key 'flsh'; choose from showed, flush",
                 "flush = maybe            | line 2: flush must be sync or async, got 'maybe'",
-                "client.version = 4       | line 2: no client version '4'; choose from 4.3.2, 4.9.8, 5.5.0",
+                "client.version = 4       | line 2: no client version '4'; choose from 4.3.2, 4.9.8, 5.5.1",
                 "rate = fast              | line 2: rate must be a number from 1 to 1000000, got 'fast'",
                 "rate = 0                 | line 2: rate must be a number from 1 to 1000000, got '0'",
                 "workloads = log, logs    | line 2: no workload 'logs'; choose from log",

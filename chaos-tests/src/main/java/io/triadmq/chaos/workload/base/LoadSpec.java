@@ -39,7 +39,7 @@ public record LoadSpec(
     public static final Duration LONGEST_GAP = Duration.ofSeconds(30);
 
     /** The version that {@code --client stock} uses. A scenario may choose another one. */
-    public static final StockVersion STOCK_VERSION = StockVersion.V5_5_0;
+    public static final StockVersion STOCK_VERSION = StockVersion.V5_5_1;
 
     /** The default size of the largest bodies. */
     public static final int LARGEST_BODY_BYTES = 64 * 1024;

@@ -42,13 +42,13 @@ final class MigrationIT {
     @Test
     @Tag("release")
     void masterAndSlave_moveWithoutLossAndInOrder() throws Exception {
-        run("master-slave", "5.5.0");
+        run("master-slave", "5.5.1");
     }
 
     @Test
     @Tag("long")
     void dledger_movesWithoutLossAndInOrder() throws Exception {
-        run("dledger", "5.5.0");
+        run("dledger", "5.5.1");
     }
 
     @Test
@@ -66,31 +66,31 @@ final class MigrationIT {
     @Test
     @Tag("long")
     void severalGroupsWithCredentials_keepTheOrderThroughAnInterruption() throws Exception {
-        run("several-groups", "5.5.0");
+        run("several-groups", "5.5.1");
     }
 
     @Test
     @Tag("long")
     void switchAfterABrokerGroupWasAdded_keepsTheOrder() throws Exception {
-        run("added-group", "5.5.0");
+        run("added-group", "5.5.1");
     }
 
     @Test
     @Tag("long")
     void unsafeSteps_areRefusedWithTheReason() throws Exception {
-        run("refusals", "5.5.0");
+        run("refusals", "5.5.1");
     }
 
     @Test
     @Tag("long")
     void defaultTimers_loseNothingThroughARollback() throws Exception {
-        run("default-timers", "5.5.0");
+        run("default-timers", "5.5.1");
     }
 
     @Test
     @Tag("release")
     void outboxRows_flowThroughEitherNameServer() throws Exception {
-        run("outbox", "5.5.0");
+        run("outbox", "5.5.1");
     }
 
     private void run(String scenario, String version) throws Exception {

@@ -365,7 +365,7 @@ final class LockedPortsIT {
                 Files.createDirectories(home.resolve("conf")).resolve("tools.yml"),
                 "accessKey: '" + user.accessKey() + "'\nsecretKey: '" + user.secretKey() + "'\n");
         Path libraries =
-                Path.of("../../chaos-tests/clients/mqadmin-5.5.0/target/lib").toAbsolutePath();
+                Path.of("../../chaos-tests/clients/mqadmin-5.5.1/target/lib").toAbsolutePath();
         List<String> options = new ArrayList<>(access.stockOptions());
         options.addAll(List.of("-Duser.home=" + home, "-Drocketmq.home.dir=" + home, "-cp", libraries + "/*"));
         options.add("org.apache.rocketmq.tools.command.MQAdminStartup");

@@ -94,14 +94,14 @@ final class BadMessagesIT {
         assertTrue(metrics(metricsPort).contains("triad_dead_letters_total{consumer_group=\"billing\"} 30"), output);
         assertTrue(output.contains("triad_dead_letters_open{consumer_group=\"billing\"} 30"), output);
 
-        skipInStockConsumer(StockVersion.V5_5_0, false);
+        skipInStockConsumer(StockVersion.V5_5_1, false);
     }
 
     @Test
     @Tag("release")
     void statusPrintsTheSkip_forEachVersionOfRocketMqsConsumer() throws Exception {
         start(ClusterSpec.in(directory.resolve("cluster")).nodesPerGroup(1).nameServers(1));
-        for (StockVersion version : List.of(StockVersion.V4_3_2, StockVersion.V4_9_8, StockVersion.V5_5_0)) {
+        for (StockVersion version : List.of(StockVersion.V4_3_2, StockVersion.V4_9_8, StockVersion.V5_5_1)) {
             skipInStockConsumer(version, true);
         }
     }
@@ -119,7 +119,7 @@ final class BadMessagesIT {
         }
         List<Integer> hungQueues = new CopyOnWriteArrayList<>();
         try (LineProcess consumer =
-                StockProcess.start(StockVersion.V5_5_0, cluster.nameServerAddresses(), directory, "busy", line -> {
+                StockProcess.start(StockVersion.V5_5_1, cluster.nameServerAddresses(), directory, "busy", line -> {
                     if (line.startsWith("HANGS ")) {
                         hungQueues.add(Integer.parseInt(line.substring("HANGS ".length())));
                     }

@@ -46,7 +46,7 @@ final class ConsumerFleet implements AutoCloseable {
     ConsumerFleet(LocalCluster cluster, Path directory) throws IOException {
         this.cluster = cluster;
         this.stock = StockProcess.start(
-                StockVersion.V5_5_0,
+                StockVersion.V5_5_1,
                 cluster.nameServerAddresses(),
                 directory,
                 "driver",

@@ -389,7 +389,7 @@ final class ConsumerStatesInTimeIT {
 
     private LineProcess stock(String group, String topic, String mode) throws IOException {
         LineProcess process = StockProcess.start(
-                StockVersion.V5_5_0, cluster.nameServerAddresses(), directory, group + "-" + mode, line -> {});
+                StockVersion.V5_5_1, cluster.nameServerAddresses(), directory, group + "-" + mode, line -> {});
         started.push(process::kill);
         process.say("listen " + group + " " + topic + " " + mode);
         return process;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every field and attribute in RocketMQ's own classes has a row in {@link SettingSupport}. */
 final class RocketMqFieldsTest {
-    private static final Path LIBRARIES = Path.of("../../chaos-tests/clients/rocketmq-5.5.0/target/lib");
+    private static final Path LIBRARIES = Path.of("../../chaos-tests/clients/rocketmq-5.5.1/target/lib");
 
     @Test
     void everyFieldAndAttribute_hasARow() throws Exception {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /** Gathers what became of each command and request, for the page that tells users. */
 final class CommandChapter {
-    private static final Chapter CHAPTER = new Chapter("Commands of mqadmin 5.5.0");
+    private static final Chapter CHAPTER = new Chapter("Commands of mqadmin 5.5.1");
     private static final String PASS = "pass";
 
     /** In the order of the alphabet, so that a new command moves no others. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every command of the stock tool 5.5.0: what it does here, or a clear word that it is not supported. */
+/** Every command of the stock tool 5.5.1: what it does here, or a clear word that it is not supported. */
 @Tag("release")
 final class MqadminIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);

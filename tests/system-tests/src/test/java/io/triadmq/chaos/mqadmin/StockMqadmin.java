@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * <p>Not thread-safe.
  */
 public final class StockMqadmin implements AutoCloseable {
-    private static final Path HOME = Path.of("../..", "chaos-tests", "clients", "mqadmin-5.5.0", "target")
+    private static final Path HOME = Path.of("../..", "chaos-tests", "clients", "mqadmin-5.5.1", "target")
             .toAbsolutePath();
     private static final long END_SECONDS = 10;
 
@@ -32,7 +32,7 @@ public final class StockMqadmin implements AutoCloseable {
     public StockMqadmin(String nameServers, Path directory) throws IOException {
         if (!Files.isDirectory(HOME.resolve("lib"))) {
             throw new IllegalStateException(
-                    "the stock tool is not built; build chaos-tests/clients/mqadmin-5.5.0 first");
+                    "the stock tool is not built; build chaos-tests/clients/mqadmin-5.5.1 first");
         }
         this.nameServers = nameServers;
         this.directory = Files.createDirectories(directory);

@@ -73,7 +73,7 @@ final class OnceBesideStockIT {
                 .nameServers(cluster.nameServerAddresses())
                 .sendTimeout(TIMEOUT)
                 .build();
-        stock = StockClient.start(StockVersion.V5_5_0, cluster.nameServerAddresses(), directory.resolve("clients"));
+        stock = StockClient.start(StockVersion.V5_5_1, cluster.nameServerAddresses(), directory.resolve("clients"));
         stock.warmUp();
     }
 

@@ -75,7 +75,7 @@ final class OurClientBesideStockIT {
                 .build());
         cluster.awaitReady(CLUSTER_PATIENCE);
         admin = new Admin(cluster.nameServerAddresses(), PATIENCE);
-        for (StockVersion version : List.of(StockVersion.V4_9_8, StockVersion.V5_5_0)) {
+        for (StockVersion version : List.of(StockVersion.V4_9_8, StockVersion.V5_5_1)) {
             StockClient client =
                     StockClient.start(version, cluster.nameServerAddresses(), directory.resolve("clients"));
             CLIENTS.put(version, client);

@@ -281,7 +281,7 @@ final class StockClientsIT {
     @EnumSource(names = "V4_3_2", mode = EnumSource.Mode.EXCLUDE)
     @Tag("release")
     void requests_getTheirReplies_fromConsumersOfAnotherVersion(StockVersion version) throws Exception {
-        StockVersion other = version == StockVersion.V5_5_0 ? StockVersion.V4_9_8 : StockVersion.V5_5_0;
+        StockVersion other = version == StockVersion.V5_5_1 ? StockVersion.V4_9_8 : StockVersion.V5_5_1;
         String topic = newTopic(version);
         CompletableFuture<List<StockMessage>> replies = new CompletableFuture<>();
         Thread requesting = new Thread(() -> {
@@ -309,7 +309,7 @@ final class StockClientsIT {
     @Test
     @Tag("release")
     void timesOfVersion5_areKept_andWhatIsRecalledNeverComes() throws Exception {
-        assertDelivered(StockVersion.V5_5_0, "times", 40);
+        assertDelivered(StockVersion.V5_5_1, "times", 40);
     }
 
     private static void assertDelivered(StockVersion version, String mode, int count) throws Exception {
@@ -403,9 +403,9 @@ final class StockClientsIT {
     @Test
     @Tag("release")
     void consumersOfASharedQueue_allGetSome_andNobodyTheSame() throws Exception {
-        String topic = newTopic(StockVersion.V5_5_0);
+        String topic = newTopic(StockVersion.V5_5_1);
         tool.put(topic, 1);
-        StockClient client = client(StockVersion.V5_5_0);
+        StockClient client = client(StockVersion.V5_5_1);
         List<Future<List<StockMessage>>> consumers = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try {
@@ -439,7 +439,7 @@ final class StockClientsIT {
     @Tag("release")
     void failedMessagesOfASharedTopic_comeAgain() throws Exception {
         String topic = sharedTopic(4);
-        StockClient client = client(StockVersion.V5_5_0);
+        StockClient client = client(StockVersion.V5_5_1);
         List<StockMessage> sent = client.send("sync", topic, "A", "m", 10);
         List<StockMessage.Delivery> received =
                 client.deliveries("clumsy", group(topic), topic, 2 * sent.size(), CONSUME_PATIENCE);
@@ -453,14 +453,14 @@ final class StockClientsIT {
     @Test
     @Tag("release")
     void consumerThatLeavesItToTheBroker_isToldItsQueues() throws Exception {
-        String topic = newTopic(StockVersion.V5_5_0);
-        List<StockMessage> sent = client(StockVersion.V5_5_0).send("sync", topic, "A", "m", COUNT);
-        assertEquals(bodies(sent), bodies(consume(StockVersion.V5_5_0, "shared", topic, "*", COUNT)));
+        String topic = newTopic(StockVersion.V5_5_1);
+        List<StockMessage> sent = client(StockVersion.V5_5_1).send("sync", topic, "A", "m", COUNT);
+        assertEquals(bodies(sent), bodies(consume(StockVersion.V5_5_1, "shared", topic, "*", COUNT)));
     }
 
     /** A topic that its group consumes in mode POP. */
     private static String sharedTopic(int queues) throws Exception {
-        String topic = newTopic(StockVersion.V5_5_0);
+        String topic = newTopic(StockVersion.V5_5_1);
         tool.put(topic, queues);
         tool.share(topic, group(topic));
         return topic;

@@ -31,7 +31,7 @@ final class StockReadingWithoutMajorityIT {
                 LocalCluster.start(ClusterSpec.in(directory.resolve("cluster")).build())) {
             cluster.awaitReady(PATIENCE);
             String nameServers = cluster.nameServerAddresses();
-            try (StockClient newest = StockClient.start(StockVersion.V5_5_0, nameServers, directory.resolve("5"));
+            try (StockClient newest = StockClient.start(StockVersion.V5_5_1, nameServers, directory.resolve("5"));
                     StockClient oldest = StockClient.start(StockVersion.V4_3_2, nameServers, directory.resolve("4"))) {
                 List<StockMessage> consumed = newest.send("sync", TOPIC, "A", "consumed", 8);
                 assertEquals(bodies(consumed), bodies(newest.consume("concurrent", "old", TOPIC, "*", 8, PATIENCE)));

@@ -31,7 +31,7 @@ final class StockSendWithoutMajorityIT {
             cluster.awaitReady(PATIENCE);
             String group = cluster.groups().get(0);
             try (StockClient client = StockClient.start(
-                    StockVersion.V5_5_0,
+                    StockVersion.V5_5_1,
                     cluster.nameServerAddresses(),
                     directory.resolve("client"),
                     "-Ddriver.sendTimeoutMillis=3000")) {

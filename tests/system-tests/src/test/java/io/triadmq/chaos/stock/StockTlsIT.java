@@ -52,8 +52,8 @@ final class StockTlsIT {
                     verified.add(sendsAndPulls(version, secure, ofSecure, access.stockOptions()));
                 }
             }
-            try (StockClient client = StockClient.start(StockVersion.V5_5_0, secure.nameServerAddresses(), directory)) {
-                String failure = assertThrows(AssertionError.class, () -> client.pull("readers", "TV5_5_0"))
+            try (StockClient client = StockClient.start(StockVersion.V5_5_1, secure.nameServerAddresses(), directory)) {
+                String failure = assertThrows(AssertionError.class, () -> client.pull("readers", "TV5_5_1"))
                         .getMessage();
                 assertTrue(failure.contains("accepts only TLS"), failure);
             }

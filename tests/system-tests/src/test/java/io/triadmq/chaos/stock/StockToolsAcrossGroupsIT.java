@@ -123,7 +123,7 @@ final class StockToolsAcrossGroupsIT {
     void producerWithAnOldRoute_failsNoSend_duringOrAfterTheGracePeriod() throws Exception {
         String sends = "try plain Orders 4";
         try (StockClient client =
-                StockClient.start(StockVersion.V5_5_0, cluster.nameServerAddresses(), directory.resolve("client"))) {
+                StockClient.start(StockVersion.V5_5_1, cluster.nameServerAddresses(), directory.resolve("client"))) {
             assertEquals(Set.of(A, B), groups(client.ask(sends)));
             admin.brokerGroups().drain(B, Duration.ofHours(1), List.of());
             assertEquals(4, client.ask(sends).size(), "no send needs a second attempt");
@@ -143,7 +143,7 @@ final class StockToolsAcrossGroupsIT {
         admin.putTopic(TopicSpec.of("Growing", 2), Set.of(A));
         admin.awaitRoute("Growing", Set.of(A));
         try (StockClient client = StockClient.start(
-                        StockVersion.V5_5_0, cluster.nameServerAddresses(), directory.resolve("growing"));
+                        StockVersion.V5_5_1, cluster.nameServerAddresses(), directory.resolve("growing"));
                 Producer producer = Producer.builder("growers")
                         .nameServers(cluster.nameServerAddresses())
                         .sendTimeout(PATIENCE)

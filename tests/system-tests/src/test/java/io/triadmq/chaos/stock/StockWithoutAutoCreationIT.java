@@ -66,7 +66,7 @@ final class StockWithoutAutoCreationIT {
 
     @Test
     void messages_arePrintedByMqadmin() throws Exception {
-        try (StockClient client = client(StockVersion.V5_5_0);
+        try (StockClient client = client(StockVersion.V5_5_1);
                 StockMqadmin tool = new StockMqadmin(cluster.nameServerAddresses(), directory.resolve("tool"))) {
             client.send("sync", "Orders", "A", "printed", 1);
             Pattern printed = Pattern.compile("BODY: printed-0");

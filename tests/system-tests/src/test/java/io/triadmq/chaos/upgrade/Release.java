@@ -26,9 +26,10 @@ public enum Release {
     V0_4_0("e0d672c6", 5),
     V0_5_0("52b526c4", 6),
     V0_6_0("3353e37a", 7),
-    V0_7_0("b11b6abc1", 8);
+    V0_7_0("b11b6abc1", 8),
+    V0_8_0("a0e2b0905", 8);
 
-    public static final Release LAST = V0_7_0;
+    public static final Release LAST = V0_8_0;
 
     /** Names the directory that keeps the builds, so that checkouts can share them. The default is this module's {@code target}. */
     private static final String PROPERTY = "triad.releases";

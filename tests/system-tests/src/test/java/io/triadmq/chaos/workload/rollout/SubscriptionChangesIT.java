@@ -45,7 +45,7 @@ final class SubscriptionChangesIT {
     private static final int KEYS = 8;
 
     enum Client {
-        REMOTING_5_5_0,
+        REMOTING_5_5_1,
         REMOTING_4_9_8,
         REMOTING_4_3_2,
         GRPC_JAVA
@@ -73,7 +73,7 @@ final class SubscriptionChangesIT {
 
     @Test
     void addedTagAndTopic_arriveInKeyOrder_andARemovedTopicCanBeDropped() throws Exception {
-        start(Client.REMOTING_5_5_0, "incompatible", 1);
+        start(Client.REMOTING_5_5_1, "incompatible", 1);
         addTagAndTopic();
         await(application.leave("v2"));
         dropRefunds();
@@ -103,7 +103,7 @@ final class SubscriptionChangesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REMOTING_5_5_0", "REMOTING_4_3_2", "GRPC_JAVA"})
+    @EnumSource(names = {"REMOTING_5_5_1", "REMOTING_4_3_2", "GRPC_JAVA"})
     @Tag("release")
     void refusedMember_getsItsAddedTopicsMessages_whenTheOldMemberHasLeft(Client client) throws Exception {
         start(client, "true", 1);
@@ -186,7 +186,7 @@ final class SubscriptionChangesIT {
 
     private Programs programs(Client client) {
         return switch (client) {
-            case REMOTING_5_5_0 -> remoting(StockVersion.V5_5_0);
+            case REMOTING_5_5_1 -> remoting(StockVersion.V5_5_1);
             case REMOTING_4_9_8 -> remoting(StockVersion.V4_9_8);
             case REMOTING_4_3_2 -> remoting(StockVersion.V4_3_2);
             case GRPC_JAVA ->
