@@ -9,8 +9,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCounted;
 import io.triadmq.protocol.tls.ReloadingSslContext.Loaded;
+import java.nio.ByteBuffer;
 import java.security.PublicKey;
-import java.security.Security;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.interfaces.ECKey;
@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -32,6 +33,15 @@ final class BoringSsl {
 
     private static final List<String> TLS_13_CIPHERS =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+    /** X25519, P-256 and P-384, by their numbers in RFC 8446. */
+    private static final List<Integer> GROUPS = List.of(0x001d, 0x0017, 0x0018);
+
+    /** ECDSA with P-256 and P-384, and RSA-PSS with SHA-256, SHA-384 and SHA-512. */
+    private static final List<Integer> SIGNATURES = List.of(0x0403, 0x0503, 0x0804, 0x0805, 0x0806);
+
+    /** RSA's PKCS #1 with the same three hashes, which signs a handshake only in TLS 1.2. */
+    private static final List<Integer> TLS_12_SIGNATURES = List.of(0x0401, 0x0501, 0x0601);
 
     private static final int MAX_CURVE_BITS = 384;
     private static final int MAX_RSA_BITS = 8192;
@@ -57,17 +67,33 @@ final class BoringSsl {
                 .or(() -> Optional.ofNullable(OpenSsl.unavailabilityCause()).map(Throwable::toString));
     }
 
-    /** Why BoringSSL cannot keep to what the JDK's engine would allow. Its TLS 1.3 ciphers, groups and signatures are fixed. */
-    static Optional<String> obstacle(SSLParameters allowed) {
+    /**
+     * Why BoringSSL cannot keep to what the JDK's engine would allow. Its TLS 1.3 ciphers, groups and signatures are fixed, so
+     * the JDK must allow all of them.
+     */
+    static Optional<String> obstacle(SSLContext jdk, SSLParameters allowed) throws SSLException {
         List<String> protocols = List.of(allowed.getProtocols());
-        boolean narrowed = protocols.isEmpty()
-                || (protocols.contains("TLSv1.3")
-                        && !List.of(allowed.getCipherSuites()).containsAll(TLS_13_CIPHERS))
-                || String.valueOf(Security.getProperty("jdk.tls.disabledAlgorithms"))
-                        .matches("(?is).*(x25519|secp(256|384)r1|rsa_p).*")
-                || Stream.of("namedGroups", "server.SignatureSchemes", "client.SignatureSchemes")
-                        .anyMatch(name -> System.getProperty("jdk.tls." + name) != null);
-        return narrowed ? Optional.of("it cannot be limited to the allowed algorithms") : Optional.empty();
+        ByteBuffer offer = offerOf(jdk, allowed);
+        List<Integer> signatures = ClientHello.signatureAlgorithms(offer);
+        boolean allowsAll = ClientHello.groups(offer).containsAll(GROUPS)
+                && signatures.containsAll(SIGNATURES)
+                && (!protocols.contains("TLSv1.2") || signatures.containsAll(TLS_12_SIGNATURES))
+                && (!protocols.contains("TLSv1.3")
+                        || List.of(allowed.getCipherSuites()).containsAll(TLS_13_CIPHERS));
+        return allowsAll ? Optional.empty() : Optional.of("it cannot be limited to the allowed algorithms");
+    }
+
+    /**
+     * The first record of a client of the JDK. No getter tells which groups and signatures the security policy leaves enabled,
+     * because the JDK applies that policy only in a handshake.
+     */
+    private static ByteBuffer offerOf(SSLContext jdk, SSLParameters allowed) throws SSLException {
+        SSLEngine client = jdk.createSSLEngine();
+        client.setUseClientMode(true);
+        client.setSSLParameters(allowed);
+        ByteBuffer record = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), record);
+        return record.flip();
     }
 
     /** BoringSSL offers neither EdDSA nor P-521 to its peer, and Netty has no setting for that. */

@@ -62,7 +62,17 @@ public final class EngineSelector {
 
     /** @param http2 whether the engines offer {@code h2} by ALPN */
     public static EngineSelector ofServer(ReloadingSslContext context, ClientAuth clientAuth, boolean http2) {
+        ignoreServerNames();
         return new EngineSelector(context, clientAuth, false, http2, TlsPolicy.DEFAULT);
+    }
+
+    /**
+     * A server has one certificate, so it needs no server name (SNI), and BoringSSL ignores the name. The JDK refuses a handshake
+     * whose name is no legal host name. RocketMQ's Go SDK sends its whole list of endpoints, and a container's name may have an
+     * underscore. The JDK has no switch for one engine, and reads this one once, at its first handshake as a server.
+     */
+    private static void ignoreServerNames() {
+        System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
     }
 
     EngineSelector within(TlsPolicy narrower) {
@@ -148,7 +158,7 @@ public final class EngineSelector {
             String obstacle;
             try {
                 SSLParameters allowed = jdkEngine(null, -1).getSSLParameters();
-                obstacle = BoringSsl.obstacle(allowed)
+                obstacle = BoringSsl.obstacle(context.get(), allowed)
                         .or(() -> BoringSsl.obstacle(current))
                         .orElse(null);
                 if (obstacle == null) {

@@ -28,6 +28,8 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -125,6 +127,45 @@ final class TlsPolicyIT {
         } finally {
             server.destroyForcibly().waitFor();
         }
+    }
+
+    /** Prints which implementation a server gets. */
+    static final class PrintEngine {
+        static void main() throws IOException {
+            boolean boringSsl = ServerEngines.testMode().selector(false).boringSsl() != null;
+            System.out.println(boringSsl ? "engine BoringSSL" : "engine JDK");
+        }
+    }
+
+    @ParameterizedTest
+    @EnabledOnOs(OS.LINUX)
+    @CsvSource(delimiter = '|', textBlock = """
+            rsa_pkcs1_sha1 usage HandshakeSignature | other=1                                             | BoringSSL
+            TLSv1.2, secp224r1, x448                | other=1                                             | BoringSSL
+            EC keySize < 384                        | other=1                                             | JDK
+            x25519                                  | other=1                                             | JDK
+            rsa_pkcs1_sha256                        | other=1                                             | JDK
+            RSASSA-PSS                              | other=1                                             | JDK
+            SSLv3                                   | jdk.tls.namedGroups=secp384r1                       | JDK
+            SSLv3                                   | jdk.tls.server.SignatureSchemes=rsa_pss_rsae_sha256 | JDK
+            """)
+    void boringSsl_servesOnlyIfTheJdkAllowsAllItsAlgorithms(String disabled, String property, String engine)
+            throws Exception {
+        Path policy = Files.writeString(directory.resolve("security"), "jdk.tls.disabledAlgorithms=" + disabled);
+        Process jvm = new ProcessBuilder(
+                        JDK.resolve("java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djava.security.properties=" + policy,
+                        "-D" + property,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        PrintEngine.class.getName())
+                .redirectErrorStream(true)
+                .start();
+
+        String output = jvm.inputReader().readAllAsString();
+
+        assertTrue(output.contains("engine " + engine), output);
     }
 
     /** The cipher suite of TLS 1.3 makes the server use the JDK. */

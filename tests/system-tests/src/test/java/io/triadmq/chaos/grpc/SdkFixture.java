@@ -13,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /** Three-node broker groups with access control, and one driver process for each SDK. Thread-safe once started. */
 final class SdkFixture implements AutoCloseable {
@@ -35,8 +36,11 @@ final class SdkFixture implements AutoCloseable {
     }
 
     void start(int brokerGroups) throws Exception {
-        cluster = LocalCluster.start(ClusterSpec.in(directory.resolve("cluster"))
-                .groups(brokerGroups)
+        start(spec -> spec.groups(brokerGroups));
+    }
+
+    void start(UnaryOperator<ClusterSpec.Builder> settings) throws Exception {
+        cluster = LocalCluster.start(settings.apply(ClusterSpec.in(directory.resolve("cluster")))
                 .grpc(true)
                 .brokerProperty("transactionTimeOut", "1000")
                 .brokerProperty("transactionCheckInterval", "1000")
@@ -166,8 +170,9 @@ final class SdkFixture implements AutoCloseable {
         }
 
         void awaitNoBacklog() throws Exception {
-            Operator.await("the acknowledgements", () -> admin.progress(name, name).stream()
-                    .allMatch(queue -> queue.lag() == 0));
+            Operator.await(
+                    "the acknowledgements",
+                    () -> admin.progress(name, name).stream().allMatch(queue -> queue.lag() == 0));
         }
 
         void awaitDeadLetter(String id) throws Exception {
