@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 public final class SiteTakeover {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(90);
 
+    /** How long the command waits for the leaders before it looks again for nodes that are still sealed. */
+    private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(3);
+
     /** A node that has just restarted registers within this time. */
     private static final long REGISTRATION_MILLIS = 2_000;
 
@@ -121,8 +124,9 @@ public final class SiteTakeover {
 
     private SiteSurvey survey(Duration timeout) throws InterruptedException {
         SiteSurvey survey = SiteSurvey.take(client, nameServers, timeout);
-        nodes = client.send(survey.nodes(), node -> Command.request(SiteCode.SURVEY)
-                .with(SiteCode.ARCHIVE, Boolean.toString(node.isIn(zone))));
+        nodes = client.send(
+                survey.nodes(),
+                node -> Command.request(SiteCode.SURVEY).with(SiteCode.ARCHIVE, Boolean.toString(node.isIn(zone))));
         Set<String> lagging = laggingGroups(timeout);
         planners.clear();
         for (String group : survey.groups()) {
@@ -153,8 +157,9 @@ public final class SiteTakeover {
                 .toList();
         return ahead(leaders, inZone).isEmpty()
                 ? Set.of()
-                : ahead(leaders, client.poll(inZone, timeout, now -> ahead(leaders, now)
-                        .isEmpty()));
+                : ahead(
+                        leaders,
+                        client.poll(inZone, timeout, now -> ahead(leaders, now).isEmpty()));
     }
 
     private static Set<String> ahead(List<SiteNode> leaders, List<SiteNode> others) {
@@ -220,8 +225,10 @@ public final class SiteTakeover {
                 .toList();
         List<GroupPlan.Move> moves = only(GroupPlan.Move.class, decided);
         // The operator has accepted only the losses that the plan showed.
-        boolean isWorse = expected.stream().anyMatch(before -> moves.stream()
-                .noneMatch(now -> now.group().equals(before.group()) && (now.isProven() || !before.isProven())));
+        boolean isWorse = expected.stream()
+                .anyMatch(before -> moves.stream()
+                        .noneMatch(
+                                now -> now.group().equals(before.group()) && (now.isProven() || !before.isProven())));
         Optional<String> refusal = isWorse
                 ? Optional.of("the sealed nodes do not confirm the plan; run the command again")
                 : refusal(decided, consent);
@@ -248,8 +255,10 @@ public final class SiteTakeover {
 
     /** Returns the bases that are in the new generation. A base can restart before its answer has left. */
     private List<SiteNode> force(Map<SiteNode, ForceRequest> forces, long id) throws InterruptedException {
-        List<SiteNode> forced = client.send(forces.keySet(), base -> Command.request(SiteCode.FORCE)
-                .withBody(Objects.requireNonNull(forces.get(base)).toJson()));
+        List<SiteNode> forced = client.send(
+                forces.keySet(),
+                base -> Command.request(SiteCode.FORCE)
+                        .withBody(Objects.requireNonNull(forces.get(base)).toJson()));
         if (forced.size() < forces.size()) {
             ClusterException failure = client.failure(
                     "a node has not confirmed its force, so the others stay sealed; run the command again");
@@ -283,9 +292,7 @@ public final class SiteTakeover {
         client.send(invitations.keySet(), node -> SiteClient.follow(Objects.requireNonNull(invitations.get(node))));
         reached(Step.FOLLOWED);
 
-        List<SiteNode> inZone = nodes.stream().filter(node -> node.isIn(zone)).toList();
-        List<SiteNode> leaders = leaders(
-                client.poll(inZone, LEADER_TIMEOUT, now -> leaders(now, current).size() >= current.size()), current);
+        List<SiteNode> leaders = awaitLeaders(current);
         if (!invitations.isEmpty() || !sealed.isEmpty()) {
             // This changes nothing on a leader, and puts the takeover into the audit trail of the new log.
             client.send(
@@ -308,6 +315,46 @@ public final class SiteTakeover {
                     + " leads all other broker groups");
         }
         reached(Step.SERVING);
+    }
+
+    /**
+     * Returns the zone's leaders of the new generations, all of them unless the time is up.
+     *
+     * <p>A voter that is still sealed keeps its broker group without a leader. It may have lost its invitation, or the survey may
+     * have missed it: a NameServer drops the old generation's nodes at the first claim of the new one, and lists each again only at
+     * that node's next claim.
+     */
+    private List<SiteNode> awaitLeaders(List<SiteNode> current) throws InterruptedException {
+        long deadline = System.nanoTime() + LEADER_TIMEOUT.toNanos();
+        Map<String, SiteNode> inZone = new HashMap<>();
+        List<SiteNode> found = nodes;
+        while (true) {
+            found.stream().filter(node -> node.isIn(zone)).forEach(node -> inZone.put(node.address(), node));
+            List<SiteNode> leaders = leaders(
+                    client.poll(
+                            inZone.values(),
+                            SURVEY_INTERVAL,
+                            now -> leaders(now, current).size() >= current.size()),
+                    current);
+            if (leaders.size() >= current.size() || System.nanoTime() - deadline > 0) {
+                return leaders;
+            }
+            found = SiteSurvey.take(client, nameServers, SiteSurvey.QUICK).nodes();
+            for (SiteNode base : current) {
+                inviteSealed(base, found);
+            }
+        }
+    }
+
+    /** Invites only nodes that the run which forced the base has sealed, because only that run's plan covers their logs. */
+    private void inviteSealed(SiteNode base, List<SiteNode> found) throws InterruptedException {
+        SiteState.Takeover takeover = base.state().takeover();
+        if (takeover != null) {
+            List<SiteNode> stillSealed = SiteNode.ofGroup(base.group(), found).stream()
+                    .filter(node -> node.seals().stream().anyMatch(run -> run.id() == base.generation()))
+                    .toList();
+            client.send(stillSealed, _ -> SiteClient.follow(takeover));
+        }
     }
 
     private static List<SiteNode> leaders(List<SiteNode> nodes, List<SiteNode> current) {

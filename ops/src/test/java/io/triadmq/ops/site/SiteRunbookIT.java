@@ -125,6 +125,23 @@ final class SiteRunbookIT {
         triad.await(TAKEOVER, ExitCode.OK, "serving");
     }
 
+    /** A NameServer also omits a running node for a moment: between the new generation's first claim and that node's next one. */
+    @Test
+    void voterThatTheSurveyMissed_joinsTheNewGeneration_whileTheCommandWaits() throws Exception {
+        sites.start(1, 2, Map.of());
+        sites.dieAfter("west", Step.FORCED);
+        awaitProblem("sealed", "triad site takeover west again to finish it");
+        TestNode late = sites.nodes("west").stream()
+                .filter(node -> node.broker().status().role().equals("SEALED"))
+                .findFirst()
+                .orElseThrow();
+        late.kill();
+
+        sites.takeOver("west", Step.FOLLOWED, () -> assertDoesNotThrow(() -> late.start()));
+
+        sites.assertServesAll();
+    }
+
     @Test
     @Tag("release")
     void sitesThatBothTookOver_areDiverged_andNotGone() throws IOException {
