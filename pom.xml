@@ -79,8 +79,7 @@
         <jmh.version>1.37</jmh.version>
         <bouncycastle.version>1.87</bouncycastle.version>
         <jmustache.version>1.17</jmustache.version>
-        <jna.version>5.19.1</jna.version>
-        <!-- Later releases print an unrelated notice into the output of every test run. -->
+        <!-- From 1.10 on, jqwik prints an unrelated notice into the output of every test run. 1.9.3 runs on JUnit 6. -->
         <jqwik.version>1.9.3</jqwik.version>
         <jraft.version>1.4.1</jraft.version>
         <jspecify.version>1.0.1</jspecify.version>
@@ -231,7 +230,6 @@
             <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${dropwizard-metrics.version}</version></dependency>
             <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId><version>${disruptor.version}</version></dependency>
             <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
-            <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>${jna.version}</version></dependency>
             <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
             <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
             <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
@@ -397,6 +395,8 @@
                             <!-- It also sorts the imports and removes unused ones. -->
                             <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
                         </java>
+                        <!-- A file that is unchanged since this commit keeps the layout of an earlier formatter. -->
+                        <ratchetFrom>a0e2b0905</ratchetFrom>
                         <upToDateChecking><enabled>true</enabled></upToDateChecking>
                     </configuration>
                 </plugin>

@@ -16,7 +16,6 @@
     <dependencies>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-ops</artifactId></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-client</artifactId></dependency>
-        <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <!-- For the agent that plants bugs. JRaft brings this version, so it is among the libraries of ops. -->
         <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId></dependency>

@@ -22,7 +22,6 @@
         <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId></dependency>
         <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
         <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-        <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></dependency>
         <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>

@@ -30,9 +30,8 @@
             <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-nameserver</artifactId><optional>true</optional></dependency>
-        <!-- Their native libraries bind to the names of their classes, so they cannot be relocated. -->
+        <!-- Its native library binds to the names of its classes, so it cannot be relocated. -->
         <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
-        <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-test-databases</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
@@ -87,7 +86,6 @@
                                     <exclude>at.yawk.lz4:*</exclude>
                                     <exclude>com.github.luben:*</exclude>
                                     <exclude>org.rocksdb:*</exclude>
-                                    <exclude>net.java.dev.jna:*</exclude>
                                     <exclude>org.slf4j:*</exclude>
                                     <exclude>org.jspecify:*</exclude>
                                     <!-- Annotations that gRPC and Guava do not need at run time. -->

@@ -222,8 +222,9 @@ final class HouseRulesTest {
                         "java.io.RandomAccessFile.(write|setLength|getChannel|getFD)",
                         "java.io.File.(create|delete|mkdir|renameTo|toPath)",
                         "java.nio.channels.(AsynchronousFileChannel|FileChannel.map)",
-                        "com.sun.jna."),
+                        "java.lang.foreign.Linker"),
                 "Allocation",
+                "SystemLibC",
                 "MergedFileWriter");
     }
 
@@ -251,9 +252,11 @@ final class HouseRulesTest {
                 .and()
                 .haveNameNotMatching(".*[.](" + String.join("|", exemptClasses) + ")([$].*)?")
                 .should()
-                .accessTargetWhere(DescribedPredicate.describe("it bypasses the path's file system", access -> forbidden
-                        .matcher(access.getTarget().getFullName())
-                        .lookingAt())));
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "it bypasses the path's file system",
+                        access -> forbidden
+                                .matcher(access.getTarget().getFullName())
+                                .lookingAt())));
     }
 
     @Test
@@ -582,7 +585,8 @@ final class HouseRulesTest {
                 .haveNameNotMatching(".*[.](ConditionKind|NodeCondition|NodeConditions|AnonymousStatus)")
                 .should()
                 .callCodeUnitWhere(DescribedPredicate.describe(
-                        "a condition is made without ConditionKind", call -> call.getTarget()
+                        "a condition is made without ConditionKind",
+                        call -> call.getTarget()
                                 .getFullName()
                                 .matches(".*[.]NodeCondition[.](<init>|error|warning)[(].*")))
                 .check(production);

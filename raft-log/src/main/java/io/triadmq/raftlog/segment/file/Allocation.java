@@ -1,19 +1,17 @@
 package io.triadmq.raftlog.segment.file;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Library;
-import com.sun.jna.Memory;
-import com.sun.jna.Native;
-import com.sun.jna.Platform;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reserves disk blocks for a file, so that a full disk is noticed here and not when a reserved byte is written. New
@@ -21,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * macOS); where that does not work zeros are written.
  */
 public final class Allocation {
-    private static final Logger LOG = LoggerFactory.getLogger(Allocation.class);
     private static final int O_RDONLY = 0;
     private static final int O_WRONLY = 1;
     private static final int SEEK_DATA = 3;
@@ -33,7 +30,7 @@ public final class Allocation {
     private static final int F_ALLOCATEALL = 4;
     private static final int F_PEOFPOSMODE = 3;
     private static final int CHUNK = 1 << 20;
-    private static final @Nullable LibC LIBC = load();
+    private static final @Nullable LibC LIBC = SystemLibC.find().orElse(null);
 
     private Allocation() {}
 
@@ -42,42 +39,17 @@ public final class Allocation {
 
     private static final long UNSUPPORTED = -2;
 
-    /** The calls of the C library that are needed; 64-bit systems, where {@code off_t} is a long. */
-    @SuppressWarnings("checkstyle:MethodName")
-    interface LibC extends Library {
-        int open(String path, int flags);
-
-        int posix_fallocate(int descriptor, long offset, long length);
-
-        /** The exception is how the error number gets here unharmed: what runs between may change it. */
-        long lseek(int descriptor, long offset, int whence) throws LastErrorException;
-
-        /** Variadic as in C, because Apple's ARM processors pass such arguments differently. */
-        int fcntl(int descriptor, int command, Object... arguments);
-
-        int close(int descriptor);
-    }
-
-    private static @Nullable LibC load() {
-        try {
-            return Native.LONG_SIZE == Long.BYTES ? Native.load("c", LibC.class) : null;
-        } catch (UnsatisfiedLinkError | NoClassDefFoundError e) {
-            LOG.warn("segment files are allocated by writing zeros: no C library reachable ({})", e.getMessage());
-            return null;
-        }
-    }
-
     /**
      * Extends the existing file to {@code bytes} with blocks reserved; bytes already in it stay. Not forced.
      *
      * @throws IOException disk full, among others; the file may then have any length
      */
     public static void reserve(Path file, long bytes) throws IOException {
-        reserve(LIBC, Platform.getOSType(), file, bytes);
+        reserve(LIBC, file, bytes);
     }
 
-    static void reserve(@Nullable LibC libc, int system, Path file, long bytes) throws IOException {
-        int error = libc == null ? -1 : fallocate(libc, system, file, bytes);
+    static void reserve(@Nullable LibC libc, Path file, long bytes) throws IOException {
+        int error = libc == null ? -1 : fallocate(libc, file, bytes);
         if (error == ENOSPC || error == EDQUOT) {
             throw new IOException("cannot allocate " + bytes + " bytes for segment " + file + ": "
                     + (error == ENOSPC ? "no space left on device" : "disk quota exceeded"));
@@ -87,21 +59,17 @@ public final class Allocation {
         }
     }
 
-    private static int fallocate(LibC libc, int system, Path file, long bytes) throws IOException {
-        try {
-            int descriptor = libc.open(file.toString(), O_WRONLY);
-            if (descriptor < 0) {
-                return -1;
-            }
-            try {
-                return system == Platform.MAC
-                        ? preallocate(libc, descriptor, file, bytes)
-                        : libc.posix_fallocate(descriptor, 0, bytes);
-            } finally {
-                libc.close(descriptor);
-            }
-        } catch (UnsatisfiedLinkError e) {
+    private static int fallocate(LibC libc, Path file, long bytes) throws IOException {
+        int descriptor = libc.open(file, O_WRONLY);
+        if (descriptor < 0) {
             return -1;
+        }
+        try {
+            return libc.isMacOs()
+                    ? preallocate(libc, descriptor, file, bytes)
+                    : libc.posixFallocate(descriptor, 0, bytes);
+        } finally {
+            libc.close(descriptor);
         }
     }
 
@@ -109,16 +77,16 @@ public final class Allocation {
     private static int preallocate(LibC libc, int descriptor, Path file, long bytes) throws IOException {
         // The request is a struct fstore: flags, position mode, offset, length, and the bytes that were allocated.
         try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw");
-                Memory request = new Memory(32)) {
+                Arena arena = Arena.ofConfined()) {
             long missing = bytes - opened.length();
             if (missing <= 0) {
                 return 0;
             }
-            request.clear();
-            request.setInt(0, F_ALLOCATEALL);
-            request.setInt(4, F_PEOFPOSMODE);
-            request.setLong(16, missing);
-            if (libc.fcntl(descriptor, F_PREALLOCATE, request) == -1 || request.getLong(24) < missing) {
+            MemorySegment request = arena.allocate(32, Long.BYTES);
+            request.set(JAVA_INT, 0, F_ALLOCATEALL);
+            request.set(JAVA_INT, 4, F_PEOFPOSMODE);
+            request.set(JAVA_LONG, 16, missing);
+            if (libc.fcntl(descriptor, F_PREALLOCATE, request) == -1 || request.get(JAVA_LONG, 24) < missing) {
                 return -1;
             }
             opened.setLength(bytes);
@@ -131,11 +99,11 @@ public final class Allocation {
      * the reserved rest of a segment; answers {@code offset} itself where that cannot be asked.
      */
     public static long nextData(Path file, long offset) {
-        return nextData(LIBC, Platform.getOSType(), file, offset);
+        return nextData(LIBC, file, offset);
     }
 
-    static long nextData(@Nullable LibC libc, int system, Path file, long offset) {
-        long found = seek(libc, system, file, offset, SEEK_DATA);
+    static long nextData(@Nullable LibC libc, Path file, long offset) {
+        long found = seek(libc, file, offset, SEEK_DATA);
         return found == UNSUPPORTED ? offset : found;
     }
 
@@ -144,23 +112,25 @@ public final class Allocation {
      * {@link Long#MAX_VALUE} where that cannot be asked.
      */
     public static long nextHole(Path file, long offset) {
-        long found = seek(LIBC, Platform.getOSType(), file, offset, SEEK_HOLE);
+        long found = seek(LIBC, file, offset, SEEK_HOLE);
         return found < 0 ? Long.MAX_VALUE : found;
     }
 
     /** Asks only Linux. macOS swaps the two constants, and a wrong answer would hide entries from recovery. */
-    private static long seek(@Nullable LibC libc, int system, Path file, long offset, int what) {
-        if (libc == null || system != Platform.LINUX) {
+    private static long seek(@Nullable LibC libc, Path file, long offset, int what) {
+        if (libc == null || libc.isMacOs()) {
             return UNSUPPORTED;
         }
-        int descriptor = libc.open(file.toString(), O_RDONLY);
+        int descriptor = libc.open(file, O_RDONLY);
         if (descriptor < 0) {
             return UNSUPPORTED;
         }
         try {
-            return libc.lseek(descriptor, offset, what);
-        } catch (LastErrorException e) {
-            return e.getErrorCode() == ENXIO ? NO_DATA : UNSUPPORTED;
+            long found = libc.lseek(descriptor, offset, what);
+            if (found >= 0) {
+                return found;
+            }
+            return found == -ENXIO ? NO_DATA : UNSUPPORTED;
         } finally {
             libc.close(descriptor);
         }

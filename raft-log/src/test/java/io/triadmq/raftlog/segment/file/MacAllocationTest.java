@@ -1,11 +1,11 @@
 package io.triadmq.raftlog.segment.file;
 
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.sun.jna.Platform;
-import com.sun.jna.Pointer;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class MacAllocationTest {
 
     @Test
     void writtenBytes_areNotSkipped() {
-        assertEquals(1, Allocation.nextData(libc, Platform.MAC, file, 1));
+        assertEquals(1, Allocation.nextData(libc, file, 1));
     }
 
     @ParameterizedTest
@@ -39,7 +39,7 @@ final class MacAllocationTest {
     void reserve_asksForTheMissingBlocks_andExtendsTheFileEitherWay(boolean supported) throws IOException {
         libc.preallocates = supported;
 
-        Allocation.reserve(libc, Platform.MAC, file, 100);
+        Allocation.reserve(libc, file, 100);
 
         assertEquals(List.of(96L), libc.requestedBytes);
         assertArrayEquals(Arrays.copyOf(CONTENT, 100), Files.readAllBytes(file));
@@ -47,24 +47,29 @@ final class MacAllocationTest {
 
     @Test
     void reserve_neverShortensAFile() throws IOException {
-        Allocation.reserve(libc, Platform.MAC, file, 2);
+        Allocation.reserve(libc, file, 2);
 
         assertArrayEquals(CONTENT, Files.readAllBytes(file));
     }
 
-    private static final class MacLibC implements Allocation.LibC {
+    private static final class MacLibC implements LibC {
         private static final int SEEK_HOLE = 3;
 
         final List<Long> requestedBytes = new ArrayList<>();
         boolean preallocates = true;
 
         @Override
-        public int open(String path, int flags) {
+        public boolean isMacOs() {
+            return true;
+        }
+
+        @Override
+        public int open(Path file, int flags) {
             return 7;
         }
 
         @Override
-        public int posix_fallocate(int descriptor, long offset, long length) {
+        public int posixFallocate(int descriptor, long offset, long length) {
             throw new UnsatisfiedLinkError("posix_fallocate");
         }
 
@@ -74,16 +79,13 @@ final class MacAllocationTest {
         }
 
         @Override
-        public int fcntl(int descriptor, int command, Object... arguments) {
-            Pointer request = (Pointer) arguments[0];
-            requestedBytes.add(request.getLong(16));
-            request.setLong(24, preallocates ? request.getLong(16) : 0);
+        public int fcntl(int descriptor, int command, MemorySegment request) {
+            requestedBytes.add(request.get(JAVA_LONG, 16));
+            request.set(JAVA_LONG, 24, preallocates ? request.get(JAVA_LONG, 16) : 0);
             return preallocates ? 0 : -1;
         }
 
         @Override
-        public int close(int descriptor) {
-            return 0;
-        }
+        public void close(int descriptor) {}
     }
 }
