@@ -205,12 +205,11 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
                     links);
         }
         if (peer == null) {
-            int nodes =
-                    switch (name) {
-                        case SINGLE -> 1;
-                        case Report.OURS_TWO_SITES -> 4;
-                        default -> 3;
-                    };
+            int nodes = switch (name) {
+                case SINGLE -> 1;
+                case Report.OURS_TWO_SITES -> 4;
+                default -> 3;
+            };
             Links between = name.equals(Report.OURS_ONE_SITE) ? Links.direct() : links;
             TriadCluster.SetUp setUp =
                     new TriadCluster.SetUp(nodes, isSyncFlush, isSecure(), !isSecure(), settings, between);

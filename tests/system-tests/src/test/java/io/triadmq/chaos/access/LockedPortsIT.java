@@ -144,8 +144,12 @@ final class LockedPortsIT {
             SendResult sent = producer.send(new Message(TOPIC, "", "k", MESSAGE.getBytes(StandardCharsets.UTF_8)));
             position = OffsetMessageId.parse(sent.offsetMsgId()).position();
         }
-        Waiter.within(PATIENCE).until("the message on every broker", () -> brokers().stream()
-                .allMatch(broker -> admin.nodeStatus(broker.address()).endPosition() > position));
+        Waiter.within(PATIENCE)
+                .until(
+                        "the message on every broker",
+                        () -> brokers().stream()
+                                .allMatch(broker ->
+                                        admin.nodeStatus(broker.address()).endPosition() > position));
     }
 
     @AfterAll

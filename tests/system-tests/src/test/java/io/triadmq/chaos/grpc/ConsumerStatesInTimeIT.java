@@ -157,8 +157,9 @@ final class ConsumerStatesInTimeIT {
         awaitState(HUNG, ConsumerState.STUCK, hungSince, Duration.ofMinutes(6));
         assertTrue(status().startsWith("STUCK: "), this::status);
         awaitAlerts("TriadConsumerStuck", HUNG, hungSince);
-        await("the retries", () -> FAILING.stream()
-                .allMatch(group -> survey().entry(group).waitingRetries() == 0));
+        await(
+                "the retries",
+                () -> FAILING.stream().allMatch(group -> survey().entry(group).waitingRetries() == 0));
         awaitState(FAILING, ConsumerState.OK, repair, Duration.ofMinutes(10));
 
         long stop = System.nanoTime();
