@@ -1,7 +1,5 @@
 package io.triadmq.chaos.upgrade;
 
-import static io.triadmq.chaos.upgrade.MixedGroup.Version.CURRENT;
-import static io.triadmq.chaos.upgrade.MixedGroup.Version.RELEASED;
 import static io.triadmq.chaos.upgrade.StandbyPlacement.FAR;
 import static io.triadmq.chaos.upgrade.StandbyPlacement.MAIN;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -44,8 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A standby takes over after a power cut at the main site, which boots again while the link is still cut. Both sites then acknowledge
- * other messages at the same offsets, and the abandoned site has recorded the later loss. Consumers of this build and of the last
- * release read at the abandoned site first.
+ * other messages at the same offsets, and the abandoned site has recorded the later loss. Consumers of this build and of 0.7.0,
+ * which is older than the broker's rule for such positions, read at the abandoned site first.
  */
 @Tag("release")
 final class AbandonedSiteIT {
@@ -69,11 +67,12 @@ final class AbandonedSiteIT {
     void consumersThatReadAtTheAbandonedSite_getEveryMessageOfTheSurvivingSite() throws Exception {
         Optional<String> obstacle = NetworkKind.RELAY.whyNot();
         assumeTrue(obstacle.isEmpty(), obstacle::get);
-        Release.LAST.lib(); // A first build should not run beside the servers.
+        Release.V0_7_0.lib(); // A first build should not run beside the servers.
         try (RelayNetwork network = new RelayNetwork(directory.resolve("hosts"));
                 LocalCluster started = startWithStandby(network);
-                Application current = new Application(CURRENT, started.nameServerAddresses(), TOPIC, directory);
-                Application released = new Application(RELEASED, started.nameServerAddresses(), TOPIC, directory)) {
+                Application current = Application.current(started.nameServerAddresses(), TOPIC, directory);
+                Application released =
+                        new Application(Release.V0_7_0, started.nameServerAddresses(), TOPIC, directory)) {
             applications = List.of(current, released);
             network.locate(APPLICATIONS.get(0), current.pid());
             network.locate(APPLICATIONS.get(1), released.pid());
@@ -142,10 +141,13 @@ final class AbandonedSiteIT {
 
     private NodeStatus status(NodePlan node) {
         List<NodeStatus> answers = new ArrayList<>();
-        Waiter.within(TIMEOUT).until("the status of " + node.name(), () -> cluster.probe()
-                .status(node.controlAddress())
-                .map(answers::add)
-                .isPresent());
+        Waiter.within(TIMEOUT)
+                .until(
+                        "the status of " + node.name(),
+                        () -> cluster.probe()
+                                .status(node.controlAddress())
+                                .map(answers::add)
+                                .isPresent());
         return answers.get(0);
     }
 
@@ -153,13 +155,16 @@ final class AbandonedSiteIT {
     private List<String> send(String zone, String prefix, int count) {
         List<String> bodies =
                 IntStream.range(0, count).mapToObj(i -> prefix + "-" + i).toList();
-        Waiter.within(TIMEOUT).until("a leader at " + zone, () -> cluster.probe()
-                .groupsKnownTo(nameServer(zone))
-                .map(groups -> groups.get(GROUP))
-                .map(members -> members.get(0L))
-                .filter(leader -> sites.nodesAt(zone).stream()
-                        .anyMatch(node -> node.address().equals(leader)))
-                .isPresent());
+        Waiter.within(TIMEOUT)
+                .until(
+                        "a leader at " + zone,
+                        () -> cluster.probe()
+                                .groupsKnownTo(nameServer(zone))
+                                .map(groups -> groups.get(GROUP))
+                                .map(members -> members.get(0L))
+                                .filter(leader -> sites.nodesAt(zone).stream()
+                                        .anyMatch(node -> node.address().equals(leader)))
+                                .isPresent());
         try (Producer producer = Producer.builder("shop")
                 .nameServers(nameServer(zone))
                 .sendTimeout(TIMEOUT)

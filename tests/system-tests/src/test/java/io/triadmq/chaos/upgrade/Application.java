@@ -2,14 +2,12 @@ package io.triadmq.chaos.upgrade;
 
 import io.triadmq.chaos.program.LineProcess;
 import io.triadmq.chaos.program.OwnProgram;
-import io.triadmq.chaos.upgrade.MixedGroup.Version;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,19 +28,24 @@ final class Application implements AutoCloseable {
     private final List<String> redeliveries = new ArrayList<>();
     private boolean stopped;
 
-    Application(Version version, String nameServers, String topic, Path directory) throws Exception {
-        name = version.name().toLowerCase(Locale.ROOT);
+    static Application current(String nameServers, String topic, Path directory) throws Exception {
+        return new Application(null, nameServers, topic, directory);
+    }
+
+    /** @param release whose client the application uses; null for this build's */
+    Application(Release release, String nameServers, String topic, Path directory) throws Exception {
+        name = release == null ? "current" : "released";
         Stream.of(ApplicationProcess.CONCURRENT, ApplicationProcess.ORDERLY, ApplicationProcess.BROADCASTING)
                 .forEach(kind -> consumed.put(name + " " + kind, new HashSet<>()));
         String offsetFile = directory.resolve(name + ".offsets").toString();
         List<String> java = OwnProgram.command(ApplicationProcess.class, name, nameServers, topic, offsetFile);
-        if (version == Version.RELEASED) {
+        if (release != null) {
             Path tests = Path.of(Application.class
                     .getProtectionDomain()
                     .getCodeSource()
                     .getLocation()
                     .toURI());
-            java.set(java.indexOf("-cp") + 1, Release.LAST.classPath() + File.pathSeparator + tests);
+            java.set(java.indexOf("-cp") + 1, release.classPath() + File.pathSeparator + tests);
         }
         process = LineProcess.start(java, directory.resolve(name + ".log"), this::record);
     }

@@ -91,6 +91,12 @@ final class ReleasedStoresIT {
     }
 
     @Test
+    @Tag("release")
+    void backupOfTheSeventhRelease_isRestoredWhole() throws Exception {
+        assertBackupIsRestoredWhole(Release.V0_7_0);
+    }
+
+    @Test
     void backupOfTheLastRelease_isRestoredWhole() throws Exception {
         assertBackupIsRestoredWhole(Release.LAST);
     }
@@ -120,6 +126,12 @@ final class ReleasedStoresIT {
     @Tag("release")
     void archiveOfTheSixthRelease_isRestoredWhole() throws Exception {
         assertArchiveIsRestoredWhole(Release.V0_6_0);
+    }
+
+    @Test
+    @Tag("release")
+    void archiveOfTheSeventhRelease_isRestoredWhole() throws Exception {
+        assertArchiveIsRestoredWhole(Release.V0_7_0);
     }
 
     @Test

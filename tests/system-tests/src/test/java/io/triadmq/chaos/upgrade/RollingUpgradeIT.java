@@ -76,6 +76,12 @@ final class RollingUpgradeIT {
 
     @Test
     @Tag("release")
+    void secureClusterOfTheSeventhRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
+        upgradeArchivedCluster(Release.V0_7_0);
+    }
+
+    @Test
+    @Tag("release")
     void secureClusterOfTheSixthRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
         upgradeArchivedCluster(Release.V0_6_0);
     }
@@ -269,9 +275,11 @@ final class RollingUpgradeIT {
             each.awaitReachable();
         }
         // A broker group sends its topics after its first claim, and every broker group has this one.
-        group.await("the NameServer to know all topics", () -> admin.topic(SystemTopic.SELF_TEST)
-                .filter(topic -> topic.groups().size() == cluster.size())
-                .isPresent());
+        group.await(
+                "the NameServer to know all topics",
+                () -> admin.topic(SystemTopic.SELF_TEST)
+                        .filter(topic -> topic.groups().size() == cluster.size())
+                        .isPresent());
         awaitLoad();
     }
 
@@ -386,8 +394,11 @@ final class RollingUpgradeIT {
             }
             return group.leads(node);
         });
-        group.await("the route to " + id(node), () -> admin.groups().stream().anyMatch(members -> group.address(node)
-                .equals(members.addresses().get(0L))));
+        group.await(
+                "the route to " + id(node),
+                () -> admin.groups().stream()
+                        .anyMatch(members ->
+                                group.address(node).equals(members.addresses().get(0L))));
     }
 
     private void awaitLoad() throws Exception {

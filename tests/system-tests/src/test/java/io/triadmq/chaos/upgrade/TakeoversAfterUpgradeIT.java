@@ -47,8 +47,8 @@ final class TakeoversAfterUpgradeIT {
         try (MixedGroup started = new MixedGroup(directory, Release.LAST.classPath(), false, NODES)) {
             group = started;
             startRelease();
-            try (Application current = new Application(CURRENT, group.nameServer(), TOPIC, directory);
-                    Application released = new Application(RELEASED, group.nameServer(), TOPIC, directory)) {
+            try (Application current = Application.current(group.nameServer(), TOPIC, directory);
+                    Application released = new Application(Release.LAST, group.nameServer(), TOPIC, directory)) {
                 applications = List.of(current, released);
                 applications.forEach(Application::startSending);
                 awaitProgress("the start");
