@@ -32,6 +32,9 @@
 set -euf
 [ "${MVNW_VERBOSE-}" != debug ] || set -x
 
+# TriadMQ: an old Java gets one line, before Maven is downloaded or started.
+(WHAT=mvnw && . "$(dirname "$0")/bin/jvm.sh" && find_java) || exit 1
+
 # TriadMQ: .mvn/verify shortens the output of a test run and counts the tests. It calls this script again.
 case "${MVNW_PLAIN-}: $* " in
 :*" verify "*) exec sh "$(dirname "$0")/.mvn/verify" "$@" ;;

@@ -33,13 +33,14 @@
 @SET __MVNW_PSMODULEP_SAVE=%PSModulePath%
 @SET PSModulePath=
 @FOR /F "usebackq tokens=1* delims==" %%A IN (`powershell -noprofile "& {$scriptDir='%~dp0'; $script='%__MVNW_ARG0_NAME__%'; icm -ScriptBlock ([Scriptblock]::Create((Get-Content -Raw '%~f0'))) -NoNewScope}"`) DO @(
-  IF "%%A"=="MVN_CMD" (set __MVNW_CMD__=%%B) ELSE IF "%%B"=="" (echo %%A) ELSE (echo %%A=%%B)
+  IF "%%A"=="MVN_CMD" (set __MVNW_CMD__=%%B) ELSE IF "%%A"=="MVN_ERROR" (set __MVNW_ERROR__=1& echo %%B 1>&2) ELSE IF "%%B"=="" (echo %%A) ELSE (echo %%A=%%B)
 )
 @SET PSModulePath=%__MVNW_PSMODULEP_SAVE%
 @SET __MVNW_PSMODULEP_SAVE=
 @SET __MVNW_ARG0_NAME__=
 @SET MVNW_USERNAME=
 @SET MVNW_PASSWORD=
+@IF DEFINED __MVNW_ERROR__ exit /b 1
 @IF NOT "%__MVNW_CMD__%"=="" ("%__MVNW_CMD__%" %*)
 @echo Cannot start maven from wrapper >&2 && exit /b 1
 @GOTO :EOF
@@ -48,6 +49,17 @@
 $ErrorActionPreference = "Stop"
 if ($env:MVNW_VERBOSE -eq "true") {
   $VerbosePreference = "Continue"
+}
+
+# TriadMQ: an old Java gets one line, before Maven is downloaded or started. The root POM judges a JDK without a release file.
+$javaHome = $env:JAVA_HOME
+if (!$javaHome -and ($java = Get-Command java -ErrorAction SilentlyContinue)) {
+  $javaHome = Split-Path (Split-Path $java.Source)
+}
+if ($javaHome -and (Test-Path -LiteralPath "$javaHome/release") -and
+    (Get-Content -Raw -LiteralPath "$javaHome/release") -match '(?m)^JAVA_VERSION=.((\d+)[\w.+-]*)' -and [int]$Matches[2] -lt 25) {
+  Write-Output "MVN_ERROR=mvnw: Java 25 or newer is needed, $javaHome is $($Matches[1]); set JAVA_HOME"
+  exit 1
 }
 
 # calculate distributionUrl, requires .mvn/wrapper/maven-wrapper.properties

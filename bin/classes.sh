@@ -110,8 +110,7 @@ choose_classes() { # create | offer | use, [further class path entries, each aft
         printf '%s\n' "-Dtriad.classArchive=$archive"
         is_complete "$archive" || exit 0
         # Java ignores an archive that is corrupt or does not fit, and would say so on standard output.
-        printf '%s\n' "-XX:SharedArchiveFile=$archive" -XX:+VerifySharedSpaces '-Xlog:cds*=off'
-        [ "$JAVA_MAJOR" -lt 25 ] || printf '%s\n' '-Xlog:aot*=off'
+        printf '%s\n' "-XX:SharedArchiveFile=$archive" -XX:+VerifySharedSpaces '-Xlog:cds*=off,aot*=off'
     )
 }
 

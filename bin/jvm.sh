@@ -1,6 +1,7 @@
 # Sourced by the scripts beside it; POSIX sh. Finds the installation and Java, and sizes the JVM.
 # The sourcing script has set SCRIPT (its own path, symlinks resolved) and WHAT (its name in messages).
 
+OLDEST_JAVA=25
 NATIVE_DIR=
 # The options for the class path, one per line; choose_classes in classes.sh sets them.
 CLASS_OPTIONS=
@@ -86,24 +87,28 @@ find_home() {
     export TRIAD_HOME
 }
 
+# Prints the version in the release file of a java command's JDK, or nothing. Asking the JVM would cost 50 ms at every start.
+released_version() { # java
+    release=$(dirname "$(resolve "$1")")/../release
+    [ ! -r "$release" ] || sed -n 's/^JAVA_VERSION="\(.*\)".*/\1/p' "$release"
+}
+
+is_supported_java() { # version, such as 25.0.3 or 1.8.0_402
+    feature=${1%%[!0-9]*}
+    [ "${feature:-0}" -ge "$OLDEST_JAVA" ]
+}
+
 find_java() {
     if [ -n "${JAVA_HOME:-}" ]; then
         JAVA=$JAVA_HOME/bin/java
-        [ -x "$JAVA" ] || die "JAVA_HOME=$JAVA_HOME has no bin/java; point it to a JDK 17 or newer, or unset it"
+        [ -x "$JAVA" ] || die "JAVA_HOME=$JAVA_HOME has no bin/java; point it to Java $OLDEST_JAVA or newer, or unset it"
     else
-        JAVA=$(command -v java) || die "no java found; install a JDK 17 or newer, or set JAVA_HOME"
+        JAVA=$(command -v java) || die "no java found; install Java $OLDEST_JAVA or newer, or set JAVA_HOME"
     fi
-    # Asking the JVM costs 50 ms at every start; the release file beside it says the same.
-    release=$(dirname "$(resolve "$JAVA")")/../release
-    version=
-    [ -r "$release" ] && version=$(sed -n 's/^JAVA_VERSION="\(.*\)".*/\1/p' "$release")
+    version=$(released_version "$JAVA")
     [ -n "$version" ] || version=$(drop_server_options && "$JAVA" -version 2>&1 | sed -n 's/.* version "\([^"]*\)".*/\1/p' | head -n 1)
-    case $version in
-        1.*) JAVA_MAJOR=${version#1.} ;;
-        *) JAVA_MAJOR=$version ;;
-    esac
-    JAVA_MAJOR=${JAVA_MAJOR%%[!0-9]*}
-    [ "${JAVA_MAJOR:-0}" -ge 17 ] || die "Java 17 or newer is needed, $JAVA is ${version:-of unknown version}; set JAVA_HOME"
+    is_supported_java "$version" ||
+        die "Java $OLDEST_JAVA or newer is needed, $JAVA is ${version:-of unknown version}; set JAVA_HOME"
     # Without a locale, as under cron or systemd, Java takes arguments and file names for ASCII.
     if [ "$(locale charmap 2>/dev/null)" = ANSI_X3.4-1968 ]; then
         export LC_ALL=C.UTF-8
@@ -267,15 +272,11 @@ jvm_options() { # heap MiB
     java_options
 }
 
-# Options that depend on the Java version or the machine, for servers and tools alike.
+# Options for servers and tools alike.
 java_options() {
-    # Netty and RocksDB load native libraries, and the store needs Unsafe. Without these options, newer JVMs warn or refuse.
-    [ "$JAVA_MAJOR" -ge 22 ] && printf '%s\n' --enable-native-access=ALL-UNNAMED
-    [ "$JAVA_MAJOR" -ge 23 ] && printf '%s\n' --sun-misc-unsafe-memory-access=allow
-    [ "$JAVA_MAJOR" -ge 25 ] && printf '%s\n' -XX:+UseCompactObjectHeaders
-    printf '%s\n' --add-opens=java.base/java.nio=ALL-UNNAMED
-    # For a user id without an account, as in a container, Java 17 takes "?" for the home directory.
-    [ -z "${HOME:-}" ] || id -un >/dev/null 2>&1 || printf '%s\n' "-Duser.home=$HOME"
+    # Netty and RocksDB load native libraries, and the store needs Unsafe. Without these options, the JVM warns.
+    printf '%s\n' --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+    printf '%s\n' -XX:+UseCompactObjectHeaders --add-opens=java.base/java.nio=ALL-UNNAMED
     native_options
 }
 
@@ -307,19 +308,17 @@ place_native_libraries() { # directories...
     fi
 }
 
-# Netty, JNA, zstd and RocksDB unpack their libraries into the temporary directory, which may be mounted noexec. The nodes of
+# Netty, zstd and RocksDB unpack their libraries into the temporary directory, which may be mounted noexec. The nodes of
 # a local cluster get these options too, and use /tmp even if this process does not.
 native_options() {
     temporary=$(user_option -Djava.io.tmpdir=)
-    properties=triad.native.dir
-    if ! can_run_programs_in /tmp || { [ -n "$temporary" ] && ! can_run_programs_in "$temporary"; }; then
-        properties="$properties io.netty.native.workdir jna.tmpdir ZstdTempFolder"
-        [ -n "$NATIVE_DIR" ] ||
-            find_native_directory ${ROCKSDB_SHAREDLIB_DIR:+"$ROCKSDB_SHAREDLIB_DIR"} ${HOME:+"$HOME/.cache/triadmq"} \
-                "${TRIAD_LOG_DIR:-$TRIAD_HOME/logs}" ${temporary:+"$temporary"}
+    if can_run_programs_in /tmp && { [ -z "$temporary" ] || can_run_programs_in "$temporary"; }; then
+        return 0
     fi
-    [ -n "$NATIVE_DIR" ] || return 0
-    for property in $properties; do
+    [ -n "$NATIVE_DIR" ] ||
+        find_native_directory ${ROCKSDB_SHAREDLIB_DIR:+"$ROCKSDB_SHAREDLIB_DIR"} ${HOME:+"$HOME/.cache/triadmq"} \
+            "${TRIAD_LOG_DIR:-$TRIAD_HOME/logs}" ${temporary:+"$temporary"} || return 0
+    for property in triad.native.dir io.netty.native.workdir ZstdTempFolder; do
         printf '%s\n' "-D$property=$NATIVE_DIR"
     done
 }

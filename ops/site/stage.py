@@ -138,15 +138,11 @@ def unpack_javadoc(repository: Path, destination: Path) -> navigation.Navigation
 
 
 def repair_javadoc(directory: Path) -> None:
-    """Javadoc 17 links to an anchor that it does not write, and imports fonts that it does not copy."""
-    repairs = {
-        "constant-values.html": ('href="#io.triadmq"', 'href="#"'),
-        "stylesheet.css": ("@import url('resources/fonts/dejavu.css');", ""),
-    }
-    for name, (broken, repaired) in repairs.items():
-        file = directory / name
-        if file.is_file():
-            file.write_text(file.read_text(encoding="utf-8").replace(broken, repaired), encoding="utf-8")
+    """Maven runs Javadoc with --no-fonts, but the stylesheet still imports them."""
+    file = directory / "resource-files/stylesheet.css"
+    if file.is_file():
+        text = file.read_text(encoding="utf-8")
+        file.write_text(text.replace("@import url('fonts/dejavu.css');", ""), encoding="utf-8")
 
 
 def main() -> None:

@@ -19,8 +19,6 @@
     </properties>
 
     <dependencies>
-        <!-- Only JvmWithoutUnsafe needs it. JRaft brings it to the modules that use that class. -->
-        <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>provided</scope></dependency>
         <!-- Only Waiter and PropertySeed need them. The parent POM gives them to the tests of every module. -->
         <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>provided</scope></dependency>

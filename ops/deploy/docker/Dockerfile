@@ -3,7 +3,7 @@
 # or in a checkout, after ./mvnw -DskipTests package:
 #   docker build -f ops/deploy/docker/Dockerfile -t triadmq:0.9.0 ops
 
-# Any Debian or Ubuntu image with a JRE 17 or newer works. The tag names Ubuntu 24.04, because a tag without that suffix moves
+# Any Debian or Ubuntu image with a JRE 25 or newer works. The tag names Ubuntu 24.04, because a tag without that suffix moves
 # to each new Ubuntu. It names no patch of the JRE, so a rebuild gets security fixes.
 ARG BASE_IMAGE=eclipse-temurin:25-jre-noble
 

@@ -29,6 +29,9 @@ final class NameServerProcessIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx64m",
                 "-XX:TieredStopAtLevel=1",
+                // As in bin/jvm.sh.
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-Dtriad.logs=" + directory.resolve("logs"),
                 "-cp",
                 System.getProperty("java.class.path"),

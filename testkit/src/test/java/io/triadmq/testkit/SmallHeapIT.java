@@ -89,11 +89,6 @@ final class SmallHeapIT {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx64m",
                         "-XX:+ExitOnOutOfMemoryError",
-                        // Up to JDK 21, threads in zlib can delay a collection so often that the JVM gives up with free
-                        // memory.
-                        "-XX:+IgnoreUnrecognizedVMOptions",
-                        "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:GCLockerRetryAllocationCount=1000",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class RocketMqCluster implements Cluster {
     static final String GROUP = "broker-a";
 
-    /** What runserver.sh and runbroker.sh give a JVM, but the heap; the last line lets it run on Java 17. */
+    /** What runserver.sh and runbroker.sh give a JVM, but the heap; the last three options open the JDK modules that it uses. */
     private static final List<String> JVM_FLAGS = List.of(
             "-XX:+UseG1GC",
             "-XX:G1HeapRegionSize=16m",

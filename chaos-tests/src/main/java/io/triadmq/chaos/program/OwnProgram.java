@@ -1,5 +1,6 @@
 package io.triadmq.chaos.program;
 
+import io.triadmq.ops.cluster.JvmSpec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class OwnProgram {
     public static List<String> command(Class<?> main, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(JvmSpec.ACCESS_OPTIONS);
         command.addAll(securityOptions());
         command.addAll(List.of(
                 "-Xmx128m",

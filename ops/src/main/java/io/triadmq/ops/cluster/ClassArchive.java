@@ -1,7 +1,6 @@
 package io.triadmq.ops.cluster;
 
 import io.triadmq.broker.config.DevelopmentMode;
-import io.triadmq.ops.process.JavaRelease;
 import io.triadmq.ops.text.Texts;
 import java.io.File;
 import java.io.IOException;
@@ -9,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -97,12 +95,7 @@ record ClassArchive(Path file, Path javaHome, String classPath) {
             if (!ClassArchiveCache.isComplete(real) || !ClassArchiveCache.isProtected(real)) {
                 return List.of();
             }
-            List<String> options = new ArrayList<>(
-                    List.of("-XX:SharedArchiveFile=" + real, "-XX:+VerifySharedSpaces", "-Xlog:cds*=off"));
-            if (JavaRelease.featureVersion(javaHome) >= 25) {
-                options.add("-Xlog:aot*=off");
-            }
-            return options;
+            return List.of("-XX:SharedArchiveFile=" + real, "-XX:+VerifySharedSpaces", "-Xlog:cds*=off,aot*=off");
         } catch (IOException missing) {
             return List.of();
         }

@@ -53,7 +53,7 @@ record ClassArchiveDump(Path javaHome, String classPath) implements ClassArchive
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+PerfDisableSharedMem",
                 "-XX:ErrorFile=" + work.resolve("crash.log")));
-        command.addAll(NodeCommand.platformOptions(javaHome));
+        command.addAll(NodeCommand.platformOptions());
         command.addAll(arguments);
         Path output = work.resolve("output.txt");
         ProcessBuilder builder =

@@ -19,6 +19,10 @@ import java.util.stream.Stream;
  */
 public record JvmSpec(
         Path javaHome, String classPath, int brokerHeapMiB, int nameServerHeapMiB, List<String> arguments) {
+    /** Without these options, the JVM warns when a server or a tool loads a native library or uses {@code sun.misc.Unsafe}. */
+    public static final List<String> ACCESS_OPTIONS =
+            List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+
     /** Enough for demonstrations and tests; a broker in production gets a quarter of its machine. */
     private static final int DEFAULT_BROKER_HEAP_MIB = 256;
 

@@ -1,6 +1,5 @@
 package io.triadmq.ops.cluster;
 
-import io.triadmq.ops.process.JavaRelease;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ final class NodeCommand {
 
     /** The system properties that say where native libraries are unpacked. Nodes inherit them from this process. */
     private static final List<String> NATIVE_PROPERTIES =
-            List.of(NATIVE_DIRECTORY, "io.netty.native.workdir", "jna.tmpdir", "ZstdTempFolder");
+            List.of(NATIVE_DIRECTORY, "io.netty.native.workdir", "ZstdTempFolder");
 
     private NodeCommand() {}
 
@@ -33,7 +32,7 @@ final class NodeCommand {
         command.addAll(List.of("-XX:FreqInlineSize=100", "-XX:MaxInlineLevel=9", "-XX:InlineSmallCode=1000"));
         command.add("-Djdk.nio.maxCachedBufferSize=262144");
         command.add("-Dio.netty.leakDetection.level=disabled");
-        command.addAll(platformOptions(jvm.javaHome()));
+        command.addAll(platformOptions());
         command.addAll(ClassArchive.of(jvm).map(ClassArchive::options).orElse(List.of()));
         command.add("-Dtriad.node=" + node.name());
         command.add("-Dtriad.logs=" + node.directory());
@@ -112,19 +111,10 @@ final class NodeCommand {
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory).resolve(tool)));
     }
 
-    /** The options that depend on the Java version or the machine. */
-    static List<String> platformOptions(Path javaHome) {
-        int feature = JavaRelease.featureVersion(javaHome);
-        List<String> options = new ArrayList<>();
-        if (feature >= 22) {
-            options.add("--enable-native-access=ALL-UNNAMED");
-        }
-        if (feature >= 23) {
-            options.add("--sun-misc-unsafe-memory-access=allow");
-        }
-        if (feature >= 25) {
-            options.add("-XX:+UseCompactObjectHeaders");
-        }
+    /** The options of {@code java_options} in {@code bin/jvm.sh}. A class archive fits only the JVMs that have them. */
+    static List<String> platformOptions() {
+        List<String> options = new ArrayList<>(JvmSpec.ACCESS_OPTIONS);
+        options.add("-XX:+UseCompactObjectHeaders");
         options.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
         for (String name : NATIVE_PROPERTIES) {
             if (System.getProperty(name) != null) {

@@ -17,7 +17,8 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Decrypts private keys as OpenSSL writes them. JDK 17 cannot read PBES2 (RFC 8018), OpenSSL's default, by itself.
+ * Decrypts private keys as OpenSSL writes them. The JDK reads PBES2 (RFC 8018) only with AES-128 and AES-256, not with AES-192
+ * or Triple DES. It does not read keys with a {@code DEK-Info} header.
  *
  * <p>An unsupported scheme ends in {@link NoSuchAlgorithmException}. A wrong password ends in another exception or, rarely,
  * in bytes that are no key.

@@ -4,7 +4,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 
 /**
- * Checks that this JVM allows the memory access of {@code sun.misc.Unsafe}, which JDK 23 and later can deny.
+ * Checks that this JVM allows the memory access of {@code sun.misc.Unsafe}, which an option can deny.
  *
  * <p>JRaft needs Disruptor 3 and protobuf 3, and neither works when the access is denied. The broker also uses {@code Unsafe}
  * through JCTools and Protostuff. Each of these libraries fails in a static initializer, with an error that names no remedy, and
@@ -30,7 +30,7 @@ public final class UnsafeAccess {
         } catch (ReflectiveOperationException missing) {
             throw new UnsafeUnavailableException(
                     "this JVM lacks the memory access of sun.misc.Unsafe, which TriadMQ's store needs;"
-                            + " use Java 17 to 25 with the module jdk.unsupported",
+                            + " use Java 25 with the module jdk.unsupported",
                     missing);
         }
     }

@@ -51,8 +51,8 @@ public final class StorePlatform {
     }
 
     /**
-     * The scripts set {@code triad.native.dir} for a server, and for any program when the temporary directory is mounted noexec. It
-     * precedes {@code ROCKSDB_SHAREDLIB_DIR}, because Java 17 garbles a variable if {@code file.encoding} differs from the locale's charset.
+     * The scripts set {@code ROCKSDB_SHAREDLIB_DIR} for a server, and {@code triad.native.dir} for any program when the temporary
+     * directory is mounted noexec.
      *
      * <p>Processes can share the directory, and RocksDB always uses the same file name. A process crashes if another one replaces
      * the file that it is loading, so each process unpacks into a subdirectory of its own.

@@ -8,7 +8,7 @@ package io.triadmq.chaos.run.load;
  * @param stolen the time in which the hypervisor ran another virtual machine, although this one had work
  */
 record CpuTime(long capacity, long used, long stolen) {
-    /** {@code USER_HZ} is 100 on all Linux platforms that run a JDK 17. */
+    /** {@code USER_HZ} is 100 on all Linux platforms that run a JDK. */
     static final long NANOS_PER_TICK = 10_000_000;
 
     /**

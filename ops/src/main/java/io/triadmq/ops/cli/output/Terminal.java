@@ -46,20 +46,10 @@ public final class Terminal {
         stream.flush();
     }
 
-    /**
-     * Whether the output is a terminal. From JDK 22 on a console can exist without one, and JDK 17 lacks {@code
-     * isTerminal}.
-     */
-    @SuppressWarnings("SystemConsoleNull")
+    /** Whether the input and the output are a terminal. With {@code -Djdk.console}, a console can exist without one. */
+    @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again when a stream is redirected.
     public static boolean isInteractive() {
         Console console = System.console();
-        if (console == null || "dumb".equals(System.getenv("TERM"))) {
-            return false;
-        }
-        try {
-            return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
-        } catch (ReflectiveOperationException olderJdk) {
-            return true;
-        }
+        return console != null && console.isTerminal() && !"dumb".equals(System.getenv("TERM"));
     }
 }

@@ -21,6 +21,7 @@ import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.nameserver.access.SignatureGate;
 import io.triadmq.ops.cluster.ClusterSpec;
+import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.security.ClientAccess;
@@ -414,6 +415,7 @@ final class LockedPortsIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1"));
+        command.addAll(1, JvmSpec.ACCESS_OPTIONS);
         command.addAll(start);
         command.addAll(arguments);
         command.addAll(List.of("-n", cluster.nameServerAddresses()));

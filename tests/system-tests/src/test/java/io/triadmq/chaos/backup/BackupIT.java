@@ -255,6 +255,7 @@ final class BackupIT {
                 jvm.classPath(),
                 "io.triadmq.ops.cli.Triad",
                 "backup"));
+        command.addAll(1, JvmSpec.ACCESS_OPTIONS);
         Stream.of(arguments).map(Object::toString).forEach(command::add);
         Path result = directory.resolve("triad.json");
         Path output = directory.resolve("triad.out");

@@ -81,7 +81,7 @@ final class AwkwardHostIT {
         sendRestartAndRestore(USUAL);
     }
 
-    /** Java 17 reads environment variables in the charset of {@code file.encoding}, and file names in that of the locale. */
+    /** The script gives the broker a path that is not ASCII in an environment variable. */
     @Test
     @Tag("release")
     void broker_startsWithAnotherFileEncoding_andAnOrdinaryTemporaryDirectory() throws Exception {
@@ -152,8 +152,10 @@ final class AwkwardHostIT {
         send(List.of(broker));
         start("/opt/old/bin/triad", "backup", "create", "broker-a", "--to", HOME + "/backup")
                 .succeed();
-        Program.await("the archive", List.of(broker), () -> host.shell("find " + HOME + "/archive")
-                .contains(".manifest"));
+        Program.await(
+                "the archive",
+                List.of(broker),
+                () -> host.shell("find " + HOME + "/archive").contains(".manifest"));
         broker.stop();
         assertTrue(host.shell("ls " + HOME + "/*store/commitlog/log").contains("٠".repeat(20)));
 

@@ -102,8 +102,11 @@ final class MissingCodecIT {
 
             repair(temporary);
 
-            Program.await("all messages", List.of(application), () -> KINDS.stream()
-                    .allMatch(kind -> received(application, kind).size() >= 4));
+            Program.await(
+                    "all messages",
+                    List.of(application),
+                    () -> KINDS.stream()
+                            .allMatch(kind -> received(application, kind).size() >= 4));
             List<String> all = Stream.of("ZLIB", "ZSTD", "LZ4", "own")
                     .map(text -> text + " after 0 failures")
                     .toList();
@@ -210,6 +213,7 @@ final class MissingCodecIT {
                 "-Dtriad.log.level=WARN",
                 "-cp",
                 System.getProperty("java.class.path")));
+        command.addAll(1, JvmSpec.ACCESS_OPTIONS);
         command.addAll(List.of(arguments));
         return Program.start(directory, command);
     }

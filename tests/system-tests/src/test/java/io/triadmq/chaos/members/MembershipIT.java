@@ -131,8 +131,10 @@ final class MembershipIT {
         Files.move(wiped.storeDirectory(), directory.resolve("replaced-disk"));
         cluster.startNode(wiped.name());
         String command = "node remove " + GROUP + " " + lost.nodeId();
-        await("the advice", () -> status(wiped).conditions().stream()
-                .anyMatch(condition -> condition.advice().contains("`triad " + command + "`")));
+        await(
+                "the advice",
+                () -> status(wiped).conditions().stream()
+                        .anyMatch(condition -> condition.advice().contains("`triad " + command + "`")));
         send(1);
 
         Ended removed = triad("", command.split(" "));
@@ -151,8 +153,9 @@ final class MembershipIT {
 
     private void removeRunning(NodePlan node) throws Exception {
         changes.remove(GROUP, node.nodeId());
-        await(node.name() + " to say so", () -> Files.readString(node.outputFile())
-                .contains("was removed from broker group"));
+        await(
+                node.name() + " to say so",
+                () -> Files.readString(node.outputFile()).contains("was removed from broker group"));
         assertEquals("REMOVED", status(node).role());
         RequestFailedException refusal =
                 assertThrows(RequestFailedException.class, () -> admin.nodes().numbers(node.address()));
@@ -323,6 +326,7 @@ final class MembershipIT {
                 "-cp",
                 jvm.classPath(),
                 "io.triadmq.ops.cli.Triad"));
+        command.addAll(1, JvmSpec.ACCESS_OPTIONS);
         command.addAll(List.of(arguments));
         command.addAll(List.of("-n", cluster.nameServerAddresses()));
         Path out = directory.resolve("triad.out");

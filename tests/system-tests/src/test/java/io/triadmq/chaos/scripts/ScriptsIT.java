@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.triadmq.chaos.scripts.Installation.Result;
+import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.ops.doctor.Heap;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class ScriptsIT {
 
     @Test
     void mqadmin_isTriad() throws Exception {
-        Path java = Installation.fakeJava(directory.resolve("printing"), "17.0.1");
+        Path java = Installation.fakeJava(directory.resolve("printing"), "25.0.1");
         Path link = Files.createSymbolicLink(directory.resolve("mqadmin"), installation.script("mqadmin"));
         Result result = Installation.run(
                 Map.of("JAVA_HOME", java.toString()), "sh", link.toString(), "clusterList", "-n", "a:1;b:2");
@@ -128,25 +129,46 @@ final class ScriptsIT {
                 installation.script("mqnamesrv").toString());
         assertEquals(1, result.exitCode());
         assertEquals(1, result.lines().size(), result.output());
-        assertTrue(result.output().contains("point it to a JDK 17 or newer"), result.output());
+        assertTrue(result.output().contains("point it to Java 25 or newer"), result.output());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.8.0_402", "11.0.22"})
-    void oldJava_isRefusedByItsVersion(String version) throws Exception {
+    @CsvSource({
+        "bin/mqbroker, mqbroker, 1.8.0_402",
+        "bin/mqbroker, mqbroker, 24.0.2",
+        "bin/mqbroker, mqbroker, 17.0.15",
+        "bin/mqnamesrv, mqnamesrv, 17.0.15",
+        "bin/triad status, triad, 17.0.15",
+        "bin/triad config check missing, triad, 17.0.15",
+        "bin/mqadmin topicList, triad, 17.0.15",
+        "bin/tools.sh Own, tools.sh, 17.0.15",
+        "bin/triad-class-archive, triad-class-archive, 17.0.15",
+        "examples/run quickstart, examples/run, 17.0.15",
+        "triad status, triad, 17.0.15",
+        "mvnw, mvnw, 17.0.15",
+        "mvnw verify, mvnw, 17.0.15"
+    })
+    void oldJava_isOneLineWithBothVersions(String line, String name, String version) throws Exception {
         Path java = Installation.fakeJava(directory.resolve("old"), version);
-        Result result = Installation.run(
-                Map.of("JAVA_HOME", java.toString()),
-                installation.script("mqbroker").toString());
+        // These scripts make the installation look like a checkout that has not been built.
+        Files.createDirectory(installation.home().resolve("examples"));
+        for (String script : List.of("triad", "mvnw", "examples/run")) {
+            Files.copy(Path.of("../..", script), installation.home().resolve(script));
+        }
+        String[] words = line.split(" ", -1);
+        words[0] = installation.home().resolve(words[0]).toString();
+
+        Result result = Installation.run(Map.of("JAVA_HOME", java.toString()), words);
+
         assertEquals(1, result.exitCode());
-        assertTrue(result.output().contains("Java 17 or newer is needed"), result.output());
-        assertTrue(result.output().contains(version), result.output());
+        assertEquals(
+                List.of(name + ": Java 25 or newer is needed, " + java + "/bin/java is " + version + "; set JAVA_HOME"),
+                result.lines());
     }
 
     @Test
     void userOptions_comeLastAndReplaceTheCollector() throws Exception {
-        List<String> arguments =
-                arguments("mqbroker", "17.0.1", Map.of("JAVA_OPT_EXT", "-Xms128m -Xmx128m -XX:+UseParallelGC"));
+        List<String> arguments = arguments("mqbroker", Map.of("JAVA_OPT_EXT", "-Xms128m -Xmx128m -XX:+UseParallelGC"));
         assertTrue(arguments.lastIndexOf("-Xms128m") > lastWithPrefix(arguments, "-Xms", "-Xms128m"));
         assertTrue(arguments.contains("-XX:+UseParallelGC"));
         assertFalse(arguments.contains("-XX:+UseSerialGC"));
@@ -156,7 +178,7 @@ final class ScriptsIT {
     @ParameterizedTest
     @ValueSource(strings = {"268435456", "256m", "262144k"})
     void maxPossibleHeap_isTheHeap(String size) throws Exception {
-        List<String> arguments = arguments("mqbroker", "17.0.1", Map.of("MAX_POSSIBLE_HEAP", size));
+        List<String> arguments = arguments("mqbroker", Map.of("MAX_POSSIBLE_HEAP", size));
         assertTrue(arguments.contains("-Xmx256m"), arguments.toString());
     }
 
@@ -171,7 +193,7 @@ final class ScriptsIT {
     })
     void heapInTheUsersOptions_sizesTheRest_andTheToolsKnowIt(String variable, String options, long heapMiB)
             throws Exception {
-        List<String> arguments = arguments("mqbroker", "17.0.1", Map.of(variable, options));
+        List<String> arguments = arguments("mqbroker", Map.of(variable, options));
 
         String collector = heapMiB < 1024 ? "-XX:+UseSerialGC" : "-XX:+UseG1GC";
         assertTrue(
@@ -206,8 +228,8 @@ final class ScriptsIT {
         String shared = "-Dname='a  -javaagent:b' -Xmx200m";
         String all = "-Dcom.sun.management.jmxremote.port=9010 \"-javaagent:/a b/exporter.jar=9404\" " + shared
                 + " -agentlib:jdwp=server=y -Xlog:gc*:file=gc.log -XX:StartFlightRecording -XX:+AlwaysPreTouch";
-        Path java = Installation.fakeJava(directory.resolve("printing"), "17.0.1");
-        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Path java = Installation.fakeJava(directory.resolve("printing"), "25.0.1");
+        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
         Files.writeString(java.resolve("bin/java"), "#!/bin/sh\nprintenv " + variable + "\n");
         String[] words = line.split(" ", -1);
         words[0] = installation.script(words[0]).toString();
@@ -251,31 +273,21 @@ final class ScriptsIT {
     void brokersOnOneHost_shareTheDefaultHeap() throws Exception {
         long memoryMiB =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize() >> 20;
-        List<String> arguments =
-                arguments("mqbroker", "17.0.1", Map.of("MAX_POSSIBLE_HEAP", "", "TRIAD_BROKERS_ON_HOST", "8"));
+        List<String> arguments = arguments("mqbroker", Map.of("MAX_POSSIBLE_HEAP", "", "TRIAD_BROKERS_ON_HOST", "8"));
         assertTrue(
                 arguments.contains("-Xmx" + Math.max(128, Math.min(4096, memoryMiB / 32)) + "m"), arguments.toString());
     }
 
-    @Test
-    void newJava_isToldWhatItWantsToKnow_andOldIsNot() throws Exception {
-        assertTrue(arguments("mqbroker", "25", Map.of()).contains("--enable-native-access=ALL-UNNAMED"));
-        assertFalse(arguments("mqbroker", "17.0.1", Map.of()).contains("--enable-native-access=ALL-UNNAMED"));
-    }
-
-    @Test
-    void programsThatOpenAStore_mayUseUnsafe_fromTheFirstJavaThatKnowsTheOption() throws Exception {
-        String option = "--sun-misc-unsafe-memory-access=allow";
-        for (String script : List.of("mqbroker", "triad")) {
-            assertTrue(arguments(script, "23", Map.of()).contains(option), script);
-            assertFalse(arguments(script, "22", Map.of()).contains(option), script);
-        }
+    @ParameterizedTest
+    @ValueSource(strings = {"mqbroker", "mqnamesrv", "triad"})
+    void programs_mayLoadNativeLibrariesAndUseUnsafe(String script) throws Exception {
+        assertTrue(arguments(script, Map.of()).containsAll(JvmSpec.ACCESS_OPTIONS));
     }
 
     @Test
     void servers_keepNoLargeBuffersPerThread() throws Exception {
         for (String script : List.of("mqbroker", "mqnamesrv")) {
-            assertTrue(arguments(script, "17.0.1", Map.of()).contains("-Djdk.nio.maxCachedBufferSize=262144"), script);
+            assertTrue(arguments(script, Map.of()).contains("-Djdk.nio.maxCachedBufferSize=262144"), script);
         }
     }
 
@@ -323,7 +335,7 @@ final class ScriptsIT {
     }
 
     private String nativeLibraries(Map<String, String> environment, String... arguments) throws Exception {
-        Path java = Installation.fakeJava(directory.resolve("printing"), "17.0.1");
+        Path java = Installation.fakeJava(directory.resolve("printing"), "25.0.1");
         Files.writeString(java.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$ROCKSDB_SHAREDLIB_DIR\"\n");
         Map<String, String> all = new HashMap<>(environment);
         all.put("JAVA_HOME", java.toString());
@@ -337,7 +349,7 @@ final class ScriptsIT {
 
     @Test
     void arguments_reachTheServerUnchanged() throws Exception {
-        Path java = Installation.fakeJava(directory.resolve("jdk"), "17.0.1");
+        Path java = Installation.fakeJava(directory.resolve("jdk"), "25.0.1");
         Result result = Installation.run(
                 Map.of("JAVA_HOME", java.toString()),
                 installation.script("mqbroker").toString(),
@@ -376,9 +388,9 @@ final class ScriptsIT {
         assertTrue(result.output().startsWith("mqshutdown: no mqbroker of "), result.output());
     }
 
-    private List<String> arguments(String script, String javaVersion, Map<String, String> environment)
+    private List<String> arguments(String script, Map<String, String> environment)
             throws IOException, InterruptedException {
-        Path java = Installation.fakeJava(directory.resolve("jdk-" + javaVersion), javaVersion);
+        Path java = Installation.fakeJava(directory.resolve("jdk"), "25.0.1");
         Map<String, String> all = new HashMap<>(environment);
         all.put("JAVA_HOME", java.toString());
         Result result = Installation.run(all, installation.script(script).toString());

@@ -182,6 +182,7 @@ final class StockRestoreIT {
                 jvm.classPath(),
                 "io.triadmq.ops.cli.Triad",
                 "backup"));
+        command.addAll(1, JvmSpec.ACCESS_OPTIONS);
         command.addAll(List.of(arguments));
         Path output = directory.resolve("triad.out");
         Process process = new ProcessBuilder(command)

@@ -140,10 +140,12 @@ final class MixedGroup implements AutoCloseable {
                                     .code()
                             == ResponseCode.SUCCESS);
         }
-        await("the NameServer to know the group", () -> probe.groupsKnownTo(nameServer())
-                .map(groups -> groups.get(groupName))
-                .filter(members -> members.containsKey(0L))
-                .isPresent());
+        await(
+                "the NameServer to know the group",
+                () -> probe.groupsKnownTo(nameServer())
+                        .map(groups -> groups.get(groupName))
+                        .filter(members -> members.containsKey(0L))
+                        .isPresent());
     }
 
     Producer producer() {
@@ -232,7 +234,7 @@ final class MixedGroup implements AutoCloseable {
     }
 
     private List<String> java(Version version) {
-        return new ArrayList<>(List.of(
+        List<String> command = new ArrayList<>(List.of(
                 jvm.javaHome().resolve("bin/java").toString(),
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
@@ -242,6 +244,8 @@ final class MixedGroup implements AutoCloseable {
                 "-Djava.io.tmpdir=" + directory,
                 "-cp",
                 version == Version.RELEASED ? releasedClassPath : jvm.classPath()));
+        command.addAll(1, JvmSpec.ACCESS_OPTIONS);
+        return command;
     }
 
     /** Runs a command of {@code triad} against this group. */
@@ -289,10 +293,12 @@ final class MixedGroup implements AutoCloseable {
         long committed = awaitStatus(leader()).committedIndex();
         for (int node = 0; node < nodes; node++) {
             int member = node;
-            await(id(node) + " to catch up", () -> status(member)
-                    .filter(status -> status.serving() || status.role().equals("FOLLOWER"))
-                    .filter(status -> status.leaderId() != null && status.appliedIndex() >= committed)
-                    .isPresent());
+            await(
+                    id(node) + " to catch up",
+                    () -> status(member)
+                            .filter(status -> status.serving() || status.role().equals("FOLLOWER"))
+                            .filter(status -> status.leaderId() != null && status.appliedIndex() >= committed)
+                            .isPresent());
         }
     }
 
@@ -313,9 +319,10 @@ final class MixedGroup implements AutoCloseable {
         await("a catalog with an owner", () -> {
             Map<String, Optional<CatalogStatus>> copies = admin.catalog().status();
             return copies.containsKey(groupName)
-                    && copies.values().stream().allMatch(copy -> copy.filter(status -> status.ownership() != null
-                                    && status.members().containsAll(copies.keySet()))
-                            .isPresent());
+                    && copies.values().stream()
+                            .allMatch(copy -> copy.filter(status -> status.ownership() != null
+                                            && status.members().containsAll(copies.keySet()))
+                                    .isPresent());
         });
     }
 
