@@ -11,6 +11,8 @@ install -d -o 3000 -g 0 -m 775 /home/rocketmq /home/rocketmq/store /home/rocketm
 chmod 711 /root
 
 cd /opt/triadmq
+# A base image with an old Java must fail the build, not the container that replaces a running node.
+WHAT=setup.sh sh -c '. bin/jvm.sh && find_java'
 # A command that bypasses the entrypoint still writes to the volumes.
 ln -s /home/rocketmq/store data
 ln -s /home/rocketmq/logs logs

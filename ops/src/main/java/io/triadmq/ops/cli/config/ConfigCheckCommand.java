@@ -39,7 +39,8 @@ import picocli.CommandLine.Spec;
             "Check broker configuration files.",
             "The check is stricter than a broker's start: unknown keys, unsupported keys and values"
                     + " out of range are errors.",
-            "It also shows where the store is and whether it is empty. Exit code 2 when a file has an error."
+            "It also shows where the store is and whether it is empty. Exit code 2 when a file has an error.",
+            "Exit code 1 when a systemd unit or a running server of the file's installation has a Java that is too old."
         },
         footer = "triad config check broker.conf",
         mixinStandardHelpOptions = true)

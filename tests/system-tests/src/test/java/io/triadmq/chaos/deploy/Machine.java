@@ -15,7 +15,8 @@ import java.util.Map;
  * A server or container made of network, mount, host name and process namespaces, with the release in /opt/triadmq.
  *
  * <p>It shares the programs in /usr with this machine, and has its own /etc, /home, /opt, /root, /run, /tmp, /var/lib and
- * /var/log. Its first process reads a pipe from this JVM, so all its processes end when this JVM does.
+ * /var/log. Its first process reads a pipe from this JVM, so all its processes end when this JVM does. A drop-in gives
+ * all systemd units the tests' Java.
  */
 final class Machine implements AutoCloseable {
     static final String BIN = "/opt/triadmq/bin/";
@@ -33,6 +34,8 @@ final class Machine implements AutoCloseable {
             rm -f etc/hosts etc/resolv.conf etc/nsswitch.conf
             echo '127.0.0.1 localhost' >etc/hosts
             printf 'hosts: files\\npasswd: files\\ngroup: files\\n' >etc/nsswitch.conf
+            mkdir -p etc/systemd/system/service.d
+            printf '[Service]\\nEnvironment="JAVA_HOME=%s"\\n' "$3" >etc/systemd/system/service.d/00-java.conf
             for own in etc home opt root run var/lib var/log tmp; do mount -n --no-canonicalize --bind "$own" "/$own"; done
             echo "$2" >/proc/sys/kernel/hostname
             ip link set lo up
@@ -49,7 +52,7 @@ final class Machine implements AutoCloseable {
         this.directory = Files.createDirectories(directory);
         List<String> command = new ArrayList<>(
                 List.of("unshare", "--net", "--mount", "--uts", "--pid", "--fork", "--kill-child", "--mount-proc"));
-        command.addAll(List.of("sh", "-c", BOOT, "boot", release.home().toString(), name));
+        command.addAll(List.of("sh", "-c", BOOT, "boot", release.home().toString(), name, UnpackedRelease.JAVA_HOME));
         this.init = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

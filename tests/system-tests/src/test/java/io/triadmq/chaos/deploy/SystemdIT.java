@@ -7,10 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 final class SystemdIT {
     private static final List<String> HOSTS = List.of("mq1", "mq2", "mq3");
-    private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
 
     @TempDir
     static Path unpacked;
@@ -48,7 +45,7 @@ final class SystemdIT {
             Map<String, String> environment =
                     Map.of("NAMESRV_ADDR", "127.0.0.1:9876", "TRIAD_JDBC_URL", "jdbc:postgresql://127.0.0.1/shop");
 
-            Program relay = server.start("61234:61234", "/", environment, words(unit, "ExecStart"));
+            Program relay = server.start("61234:61234", "/", environment, Unit.words(unit, "ExecStart"));
 
             relay.awaitOutput("the relay keeps trying");
             assertEquals(503, server.httpStatus("http://127.0.0.1:5559/readyz"));
@@ -68,8 +65,8 @@ final class SystemdIT {
             List<Program> brokers = new ArrayList<>();
             for (Machine server : servers) {
                 server.shell("sh /tmp/" + server.name() + "/install.sh");
-                startUnit(server, "namesrv");
-                brokers.add(startUnit(server, "broker-a-n" + brokers.size()));
+                new Unit(server, "namesrv").start();
+                brokers.add(new Unit(server, "broker-a-n" + brokers.size()).start());
             }
             assertEquals("", servers.get(0).shell("systemd-analyze verify /etc/systemd/system/triadmq-*.service"));
             for (String host : HOSTS) {
@@ -108,12 +105,15 @@ final class SystemdIT {
             lan.renumber(server);
             server.shell("sh /tmp/mq1/install.sh");
             assertEquals("", server.shell("systemd-analyze verify /etc/systemd/system/triadmq-*.service"));
-            startUnit(server, "broker-a-n0").awaitOutput("boot success");
+            new Unit(server, "broker-a-n0").start().awaitOutput("boot success");
             assertTrue(Files.isDirectory(server.file("/var/lib/my queue/broker-a-n0/commitlog")));
-            startUnit(server, "namesrv").awaitOutput("boot success");
-            String prepared = runExecStop(server, "broker-a-n0", Map.of("MAINPID", "1"));
+            new Unit(server, "namesrv").start().awaitOutput("boot success");
+            String prepared = new Unit(server, "broker-a-n0").runExecStop(Map.of("MAINPID", "1"));
             assertTrue(prepared.contains("ready to stop: n0 is the only voter"), prepared);
-            assertEquals("", runExecStop(server, "broker-a-n0", Map.of()), "after a crash, systemd sets no MAINPID");
+            assertEquals(
+                    "",
+                    new Unit(server, "broker-a-n0").runExecStop(Map.of()),
+                    "after a crash, systemd sets no MAINPID");
 
             Path installed = Files.writeString(server.file("/etc/my queue/broker-a-n0.properties"), "edited");
             String refusal = server.start("sh", "/tmp/mq1/install.sh").endWith(1);
@@ -143,10 +143,10 @@ final class SystemdIT {
             server.shell("echo boot success >/tmp/up; " + install);
 
             server.shell("echo '127.0.0.1 localhost' >/etc/hosts");
-            String late = startUnit(server, "broker-a-n0").endWith(70);
+            String late = new Unit(server, "broker-a-n0").start().endWith(70);
             assertTrue(late.contains("'mq1', which cannot be resolved"), late);
             String unit = server.shell("cat /etc/systemd/system/triadmq-broker-a-n0.service");
-            assertEquals(List.of("1", "2"), words(unit, "RestartPreventExitStatus"));
+            assertEquals(List.of("1", "2"), Unit.words(unit, "RestartPreventExitStatus"));
         }
     }
 
@@ -189,39 +189,5 @@ final class SystemdIT {
         Program.start(directory, "cp", "-r", "cluster/" + server.name(), server.file("/tmp") + "/")
                 .succeed();
         return server;
-    }
-
-    /** Runs the ExecStart of an enabled unit, with its User and Environment. */
-    private static Program startUnit(Machine server, String node) throws IOException, InterruptedException {
-        String unit = server.shell("cat /etc/systemd/system/multi-user.target.wants/triadmq-" + node + ".service");
-        Map<String, String> environment = new HashMap<>();
-        for (String variable : words(unit, "Environment")) {
-            String[] parts = variable.split("=", 2);
-            environment.put(parts[0], parts[1]);
-        }
-        String user = words(unit, "User").get(0);
-        return server.start(user + ":" + user, "/", environment, words(unit, "ExecStart"));
-    }
-
-    /** Runs the ExecStop of an enabled unit as its User, and returns the output. A shell splits the line as systemd does. */
-    private static String runExecStop(Machine server, String node, Map<String, String> environment)
-            throws IOException, InterruptedException {
-        String unit = server.shell("cat /etc/systemd/system/multi-user.target.wants/triadmq-" + node + ".service");
-        String line = unit.lines()
-                .filter(each -> each.startsWith("ExecStop=-"))
-                .findFirst()
-                .orElseThrow()
-                .substring("ExecStop=-".length());
-        String user = words(unit, "User").get(0);
-        return server.start(user + ":" + user, "/", environment, List.of("sh", "-c", line.replace("$$", "$")))
-                .succeed();
-    }
-
-    private static List<String> words(String unit, String key) {
-        return unit.lines()
-                .filter(line -> line.startsWith(key + "="))
-                .flatMap(line -> WORD.matcher(line.substring(key.length() + 1)).results())
-                .map(word -> word.group(1) != null ? word.group(1) : word.group(2))
-                .toList();
     }
 }
