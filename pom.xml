@@ -175,6 +175,8 @@
                 <exclusions>
                     <!-- raft-log has its own transport. Bolt would bring Hessian, which deserializes Java objects. -->
                     <exclusion><groupId>com.alipay.sofa</groupId><artifactId>bolt</artifactId></exclusion>
+                    <!-- Only JRaft's own log storages use it, and raft-log has its own. -->
+                    <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></exclusion>
                     <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
                 </exclusions>
             </dependency>
