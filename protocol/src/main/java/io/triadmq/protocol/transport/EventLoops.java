@@ -15,14 +15,20 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** Epoll where the native library loads, NIO elsewhere. */
+/** Epoll where the JVM allows native access and the native library loads, NIO elsewhere. */
 public final class EventLoops {
     private static final int CLOSE_SECONDS = 2;
+
+    /**
+     * Without {@code --enable-native-access}, loading the library would make an application's JVM print a warning. The choice is made
+     * once, because the JVM enables the access when another library causes that warning, and a channel must match its event loop.
+     */
+    private static final boolean EPOLL = Epoll.class.getModule().isNativeAccessEnabled() && Epoll.isAvailable();
 
     private EventLoops() {}
 
     static boolean epoll() {
-        return Epoll.isAvailable();
+        return EPOLL;
     }
 
     public static EventLoopGroup start(String threadName, int threads) {
