@@ -56,8 +56,11 @@ final class DocSnippetsTest {
 
     /** This is text and not a class, because a build that skips the tests compiles them without the starter. */
     private static final String SPRING_BEAN = """
+            import com.fasterxml.jackson.databind.ObjectMapper;
             import io.triadmq.spring.*;
+            import io.triadmq.spring.json.JsonConverter;
             import java.net.ConnectException;
+            import org.springframework.beans.factory.support.StaticListableBeanFactory;
             import org.springframework.context.annotation.Bean;
             import org.springframework.context.event.EventListener;
             import org.springframework.dao.DuplicateKeyException;

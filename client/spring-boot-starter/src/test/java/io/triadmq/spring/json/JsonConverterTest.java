@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.jsontype.impl.LaissezFaireSubTypeValidator;
+import io.triadmq.spring.Logs;
 import io.triadmq.spring.PayloadConverter;
 import java.io.IOException;
 import java.time.Instant;
@@ -51,6 +53,41 @@ final class JsonConverterTest {
                 List.of("java.util.Date", 1),
                 converter.fromBody("[\"java.util.Date\",1]".getBytes(UTF_8), Object.class));
         assertThrows(IOException.class, () -> converter.fromBody("{\"order_id\":7} {}".getBytes(UTF_8), Order.class));
+    }
+
+    @Test
+    void jackson2MapperBesideJackson3_isNamedInAWarning() throws IOException {
+        assertUnusedWithWarning(Map.of("own", snakeCase(), "jacksonJsonMapper", new JsonMapper()), "Jackson 3");
+    }
+
+    @Test
+    void twoJackson2MappersWithoutAPrimary_areNamedInAWarning() throws IOException {
+        assertUnusedWithWarning(Map.of("own", snakeCase(), "other", snakeCase()), "default mapper");
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void onlyMapper_causesNoWarning(Object mapper) {
+        try (Logs logs = new Logs()) {
+            JsonConverter.of(new StaticListableBeanFactory(Map.of("mapper", mapper)));
+
+            assertEquals(List.of(), logs.containing("PayloadConverter"));
+        }
+    }
+
+    private static void assertUnusedWithWarning(Map<String, Object> beans, String used) throws IOException {
+        try (Logs logs = new Logs()) {
+            PayloadConverter converter = JsonConverter.of(new StaticListableBeanFactory(beans));
+
+            assertEquals("{\"orderId\":7}", new String(converter.toBody(new Order(7)), UTF_8));
+            List<String> warnings = logs.containing("PayloadConverter");
+            assertEquals(1, warnings.size(), warnings::toString);
+            assertTrue(warnings.getFirst().matches(".*" + used + ".*\\bown\\b.*"), warnings::toString);
+        }
+    }
+
+    private static ObjectMapper snakeCase() {
+        return new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
     }
 
     @Test
