@@ -86,16 +86,17 @@
         <junit.version>6.1.3</junit.version>
         <logback.version>1.6.10</logback.version>
         <lz4.version>1.17.1</lz4.version>
-        <!-- The line that Spring Boot 3.5 manages. -->
-        <micrometer.version>1.15.12</micrometer.version>
+        <!-- The version that Spring Boot manages. -->
+        <micrometer.version>1.18.1</micrometer.version>
         <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
         <netty.version>4.2.22.Final</netty.version>
         <nullaway.version>0.14.4</nullaway.version>
         <opentelemetry.version>1.69.1</opentelemetry.version>
         <palantir.version>2.103.0</palantir.version>
         <pico.version>2.1.1</pico.version>
-        <!-- The line that Spring Boot 3.5 manages. -->
-        <spring.version>6.2.19</spring.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
+        <!-- The version that Spring Boot manages. -->
+        <spring.version>7.1.1</spring.version>
         <tomcat-jdbc.version>11.0.30</tomcat-jdbc.version>
         <uplot.version>1.6.30</uplot.version>
         <picocli.version>4.7.7</picocli.version>

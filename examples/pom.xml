@@ -14,7 +14,6 @@
     <description>Short programs that use the client. See README.md.</description>
 
     <properties>
-        <spring-boot.version>3.5.16</spring-boot.version>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
     </properties>

@@ -11,7 +11,7 @@
 
     <artifactId>triadmq-testkit</artifactId>
     <name>TriadMQ :: testkit</name>
-    <description>A JUnit 5 extension that runs a broker or a three-node broker group in the test's JVM.</description>
+    <description>A JUnit Jupiter extension that runs a broker or a three-node broker group in the test's JVM.</description>
 
     <properties>
         <!-- More than elsewhere: the tests mostly wait for databases and timeouts, and later modules wait for them. -->
@@ -55,8 +55,8 @@
                 <configuration><forceCreation>true</forceCreation></configuration>
             </plugin>
             <!--
-                The servers need Netty 4.2 and protobuf 3. An application's build may force other versions: Spring Boot 3
-                manages Netty 4.1. So the servers use the Netty inside triadmq-protocol-shaded, and private copies of the rest,
+                The servers need Netty 4.2 and protobuf 3. An application's build may force other versions: Spring Boot
+                manages both. So the servers use the Netty inside triadmq-protocol-shaded, and private copies of the rest,
                 including the Netty modules that only gRPC and the metrics port need.
             -->
             <plugin>

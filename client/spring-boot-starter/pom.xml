@@ -12,15 +12,13 @@
 
     <artifactId>triadmq-spring-boot-starter</artifactId>
     <name>TriadMQ :: spring-boot-starter</name>
-    <description>TriadTemplate and @TriadListener for Spring Boot 3.5 and 4. A send joins the database transaction.</description>
+    <description>TriadTemplate and @TriadListener for Spring Boot 4. A send joins the database transaction.</description>
 
     <!-- No Spring Boot BOM: it would replace the Netty that the servers need in the tests. An application's BOM overrides these. -->
     <properties>
-        <!-- The starter compiles against the oldest lines that it supports. PublishedStarterIT runs it on the newest Spring Boot. -->
-        <hibernate.version>6.6.59.Final</hibernate.version>
-        <jackson3.version>3.1.10</jackson3.version>
-        <spring-boot.version>3.5.16</spring-boot.version>
-        <spring-boot4.version>4.1.4</spring-boot4.version>
+        <!-- The versions that Spring Boot manages. -->
+        <hibernate.version>7.4.18.Final</hibernate.version>
+        <jackson3.version>3.1.9</jackson3.version>
     </properties>
 
     <dependencies>
@@ -42,19 +40,12 @@
         <dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><version>${spring.version}</version><optional>true</optional></dependency>
         <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><optional>true</optional></dependency>
         <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><optional>true</optional></dependency>
-        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-actuator</artifactId><version>${spring-boot.version}</version><optional>true</optional></dependency>
-        <!-- Spring Boot 4 has other packages for health and JSON. -->
-        <dependency>
-            <groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot4.version}</version>
-            <optional>true</optional>
-            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
+        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot.version}</version><optional>true</optional></dependency>
         <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3.version}</version><optional>true</optional></dependency>
 
         <dependency><groupId>org.aspectj</groupId><artifactId>aspectjweaver</artifactId><version>1.9.27</version><scope>test</scope></dependency>
-        <!-- The MyBatis lines for Spring 6. -->
-        <dependency><groupId>org.mybatis</groupId><artifactId>mybatis</artifactId><version>3.5.20</version><scope>test</scope></dependency>
-        <dependency><groupId>org.mybatis</groupId><artifactId>mybatis-spring</artifactId><version>3.0.6</version><scope>test</scope></dependency>
+        <dependency><groupId>org.mybatis</groupId><artifactId>mybatis</artifactId><version>3.6.0</version><scope>test</scope></dependency>
+        <dependency><groupId>org.mybatis</groupId><artifactId>mybatis-spring</artifactId><version>4.1.0</version><scope>test</scope></dependency>
         <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>test</scope></dependency>
@@ -79,6 +70,24 @@
                         <path><groupId>org.springframework.boot</groupId><artifactId>spring-boot-configuration-processor</artifactId><version>${spring-boot.version}</version></path>
                     </annotationProcessorPaths>
                 </configuration>
+                <!-- SupportedBoot tells an application on an older Java what it needs, so that Java must be able to load the class. -->
+                <executions>
+                    <execution>
+                        <id>default-compile</id>
+                        <configuration><excludes><exclude>**/SupportedBoot.java</exclude></excludes></configuration>
+                    </execution>
+                    <execution>
+                        <id>version-check</id>
+                        <goals><goal>compile</goal></goals>
+                        <configuration>
+                            <includes><include>**/SupportedBoot.java</include></includes>
+                            <release>17</release>
+                            <!-- Otherwise the processor would replace the description of the properties. -->
+                            <proc>none</proc>
+                            <implicit>none</implicit>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>

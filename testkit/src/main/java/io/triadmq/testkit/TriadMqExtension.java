@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Runs an {@link EmbeddedCluster} around JUnit 5 tests. Put it in a field with {@code @RegisterExtension}.
+ * Runs an {@link EmbeddedCluster} around JUnit Jupiter tests. Put it in a field with {@code @RegisterExtension}.
  *
  * <p>In a static field, the tests of the class share one cluster and its data, and killed nodes are restarted before each
  * test. In an instance field, each test gets a new cluster.

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.dao.DataAccessException;
@@ -360,8 +360,10 @@ class StarterIT {
             triad.sendAsync("Events", "key", new Event("rolled back")).join();
             status.setRollbackOnly();
         });
-        in("jdbc", status -> triad.sendAsync("Events", "key", new Event("committed"))
-                .join());
+        in(
+                "jdbc",
+                status ->
+                        triad.sendAsync("Events", "key", new Event("committed")).join());
 
         assertEquals(List.of("committed"), delivered());
     }

@@ -11,7 +11,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** Decoupling in Spring Boot 3: the shop publishes an order, and does not know the service that writes the invoice. */
+/** Decoupling in Spring Boot: the shop publishes an order, and does not know the service that writes the invoice. */
 @SpringBootApplication(proxyBeanMethods = false)
 public class ShopApplication {
     public static void main(String[] arguments) {

@@ -1,4 +1,4 @@
-/** The client in a Spring Boot 3 application. */
+/** The client in a Spring Boot application. */
 @NullMarked
 package io.triadmq.examples.spring;
 

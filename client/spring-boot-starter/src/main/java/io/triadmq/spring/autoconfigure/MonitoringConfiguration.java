@@ -12,12 +12,11 @@ import io.triadmq.spring.transaction.Databases;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -63,9 +62,9 @@ final class MonitoringConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
     @ConditionalOnExpression(HEALTH_ENABLED)
-    static final class Boot3Health {
+    static final class HealthCheck {
         @Bean
         @ConditionalOnMissingBean(name = "triadmqHealthIndicator")
         HealthIndicator triadmqHealthIndicator(Admin admin, ListenerContainer listeners, Databases databases) {
@@ -73,25 +72,6 @@ final class MonitoringConfiguration {
             return () -> {
                 ClusterHealth cluster = health.get();
                 return Health.status(cluster.up() ? "UP" : "DOWN")
-                        .withDetails(cluster.details())
-                        .build();
-            };
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-    @ConditionalOnMissingClass("org.springframework.boot.actuate.health.HealthIndicator")
-    @ConditionalOnExpression(HEALTH_ENABLED)
-    static final class Boot4Health {
-        @Bean
-        @ConditionalOnMissingBean(name = "triadmqHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator triadmqHealthIndicator(
-                Admin admin, ListenerContainer listeners, Databases databases) {
-            ApplicationHealth health = new ApplicationHealth(admin, listeners, databases);
-            return () -> {
-                ClusterHealth cluster = health.get();
-                return org.springframework.boot.health.contributor.Health.status(cluster.up() ? "UP" : "DOWN")
                         .withDetails(cluster.details())
                         .build();
             };

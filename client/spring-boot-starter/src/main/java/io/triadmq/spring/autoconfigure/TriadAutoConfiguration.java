@@ -31,7 +31,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
@@ -40,7 +39,6 @@ import org.springframework.util.StringUtils;
 
 /** The starter's beans. None of them needs the cluster to start. */
 @AutoConfiguration
-@Conditional(SupportedBoot.class)
 @ConditionalOnProperty(name = "triadmq.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(TriadProperties.class)
 @Import({MonitoringConfiguration.class, TestContextConfiguration.class})

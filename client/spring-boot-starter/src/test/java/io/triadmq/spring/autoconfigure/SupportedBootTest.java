@@ -4,34 +4,33 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Map;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.BeansException;
+import org.springframework.boot.Banner;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootVersion;
-import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.core.env.MapPropertySource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.DefaultResourceLoader;
 
+/** PublishedStarterIT starts a real application on Spring Boot 3, also on Java 17. */
 final class SupportedBootTest {
     @Test
     void oldSpring_failsTheStartWithBothVersions() {
-        String error = assertThrows(BeansException.class, () -> startOnOldSpring("true"))
-                .getMostSpecificCause()
+        String error = assertThrows(IllegalStateException.class, () -> startOnOldSpring("true"))
                 .getMessage();
 
-        assertTrue(error.contains("needs Spring Boot 3.5") && error.contains(SpringBootVersion.getVersion()), error);
+        assertTrue(error.contains("needs Spring Boot 4") && error.contains(SpringBootVersion.getVersion()), error);
     }
 
     @Test
     void disabledStarter_acceptsAnySpring() {
-        try (AnnotationConfigApplicationContext context = startOnOldSpring("false")) {
+        try (ConfigurableApplicationContext context = startOnOldSpring("false")) {
             assertFalse(context.containsBean("triadTemplate"));
         }
     }
 
-    private static AnnotationConfigApplicationContext startOnOldSpring(String enabled) {
-        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-        context.setClassLoader(new ClassLoader(SupportedBootTest.class.getClassLoader()) {
+    private static ConfigurableApplicationContext startOnOldSpring(String enabled) {
+        ClassLoader oldSpring = new ClassLoader(SupportedBootTest.class.getClassLoader()) {
             @Override
             public Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
                 if (name.equals(SupportedBoot.REQUIRED_CLASS)) {
@@ -39,12 +38,12 @@ final class SupportedBootTest {
                 }
                 return super.loadClass(name, resolve);
             }
-        });
-        context.getEnvironment()
-                .getPropertySources()
-                .addFirst(new MapPropertySource("test", Map.of("triadmq.enabled", enabled)));
-        new AnnotatedBeanDefinitionReader(context).register(TriadAutoConfiguration.class);
-        context.refresh();
-        return context;
+        };
+        SpringApplication application =
+                new SpringApplication(new DefaultResourceLoader(oldSpring), TriadAutoConfiguration.class);
+        application.setBannerMode(Banner.Mode.OFF);
+        // Boot's listeners would reconfigure the logging of the later tests in this JVM.
+        application.setListeners(List.of());
+        return application.run("--triadmq.enabled=" + enabled);
     }
 }
