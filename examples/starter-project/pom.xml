@@ -16,6 +16,12 @@
 
     <properties>
         <java.version>25</java.version>
+        <!-- For the tests only. The testkit's broker loads native libraries and uses sun.misc.Unsafe.
+             The second line is for Mockito, which Spring's tests load as an agent. -->
+        <argLine>
+            --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+            -XX:+EnableDynamicAgentLoading -Xshare:off
+        </argLine>
     </properties>
 
     <repositories>
@@ -73,17 +79,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <!-- The testkit's broker needs sun.misc.Unsafe, which newer JDKs warn of or deny. Older ones do not know the option. -->
-        <profile>
-            <id>allow-unsafe</id>
-            <activation>
-                <jdk>[23,)</jdk>
-            </activation>
-            <properties>
-                <argLine>--sun-misc-unsafe-memory-access=allow</argLine>
-            </properties>
-        </profile>
-    </profiles>
 </project>

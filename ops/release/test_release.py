@@ -120,9 +120,10 @@ class ReleaseTest(unittest.TestCase):
 
         for mode in ("TRIADMQ_TRANSACTION_OUTBOX=false", "TRIADMQ_TRANSACTION_OUTBOX=true"):
             with self.subTest(mode):
-                self.execute("env", mode, CHECKOUT / "mvnw", "-B", "-ntp", local_repository, "test", directory=project)
+                command = ("env", mode, CHECKOUT / "mvnw", "-B", "-ntp", local_repository, "test")
+                output = self.execute(*command, directory=project, with_errors=True)
 
-                self.assert_passed(project / "target/surefire-reports")
+                self.assert_passed(project / "target/surefire-reports", output)
 
     def test_repository_installs_and_uploads_every_artifact(self) -> None:
         local = self.directory / "installed"
@@ -139,14 +140,15 @@ class ReleaseTest(unittest.TestCase):
     def test_starter_project_passes_with_gradle_and_an_empty_cache(self) -> None:
         project = self.archive / "examples/starter-project"
 
-        self.execute(
-            "gradle", "--no-daemon", "--gradle-user-home", self.directory / "gradle", "test", directory=project
-        )
+        command = ("gradle", "--no-daemon", "--gradle-user-home", self.directory / "gradle", "test")
+        output = self.execute(*command, directory=project, with_errors=True)
 
-        self.assert_passed(project / "build/test-results/test")
+        self.assert_passed(project / "build/test-results/test", output)
 
-    def assert_passed(self, reports: Path) -> None:
+    def assert_passed(self, reports: Path, output: str) -> None:
+        """The tests have passed, and no JVM has printed a warning."""
         suite = ElementTree.parse(reports / "TEST-shop.OrdersTest.xml").getroot()
+        self.assertNotRegex(output + "".join(suite.itertext()), "WARNING: |VM warning: ")
         self.assertNotEqual("0", suite.attrib["tests"])
         self.assertEqual(["0", "0", "0"], [suite.attrib[count] for count in ("failures", "errors", "skipped")])
 
@@ -158,10 +160,10 @@ class ReleaseTest(unittest.TestCase):
         return cls.files / f"triadmq-{cls.version}{suffix}"
 
     @classmethod
-    def execute(cls, *command: str | Path, directory: Path | None = None) -> str:
+    def execute(cls, *command: str | Path, directory: Path | None = None, with_errors: bool = False) -> str:
         result = subprocess.run(
             command, cwd=directory or cls.directory, env=cls.environment, capture_output=True, text=True, timeout=1200
         )
         if result.returncode != 0:
             raise AssertionError(f"{command} failed:\n{result.stdout[-6000:]}{result.stderr[-6000:]}")
-        return result.stdout
+        return result.stdout + result.stderr if with_errors else result.stdout

@@ -1,6 +1,8 @@
 package io.triadmq.chaos.published;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -21,6 +23,9 @@ import java.util.stream.Stream;
  */
 final class MavenApplications {
     static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
+
+    private static final String OUTPUT = "output.log";
+    private static final Pattern JVM_WARNING = Pattern.compile("WARNING: |VM warning: ");
 
     private final Path directory;
     private final Path repository;
@@ -58,11 +63,26 @@ final class MavenApplications {
                 "-Dmdep.outputFile=classpath.txt");
     }
 
-    /** Runs {@code mvn test} on the sources in the directory. The servers' own artifacts are not installed. */
-    void test(String pom) throws IOException, InterruptedException {
+    /** Runs Maven on the sources in the directory, and expects no warning from a JVM. The servers' own artifacts are not installed. */
+    void build(String pom, String... arguments) throws IOException, InterruptedException {
         installModules(List.of("protocol-shaded", "client", "testkit", "spring-boot-starter"));
         writePom(directory, "application", pom);
-        runMaven("test", "-DargLine=-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+        runMaven(arguments);
+    }
+
+    /** The JVM's warnings about native access, {@code sun.misc.Unsafe} and dynamic agents all begin alike. */
+    static void assertNoJvmWarning(String output) {
+        assertFalse(JVM_WARNING.matcher(output).find(), output);
+    }
+
+    /** The properties that a page's POM shows, without their enclosing element. */
+    static String propertiesOn(Path page) throws IOException {
+        return firstMatch(page, "<properties>(.*?)</properties>");
+    }
+
+    /** The version of Spring Boot that this build uses. */
+    static String springBootVersion() throws IOException {
+        return firstMatch(CHECKOUT.resolve("pom.xml"), "<spring-boot.version>(.*?)<");
     }
 
     /** The first dependency that a page shows. */
@@ -125,24 +145,37 @@ final class MavenApplications {
                         + "</artifactId><version>1</version>" + rest + "</project>");
     }
 
-    private void runMaven(String goal, String option) throws IOException, InterruptedException {
-        Path log = directory.resolve("maven.log");
-        Process maven = new ProcessBuilder(
-                        CHECKOUT.resolve("mvnw").toString(),
-                        "-B",
-                        "-q",
-                        "-Dmaven.repo.local=" + repository,
-                        goal,
-                        option)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+    private void runMaven(String... arguments) throws IOException, InterruptedException {
+        Process maven = maven(arguments).start();
         try {
             assertTrue(maven.waitFor(5, TimeUnit.MINUTES), "Maven does not end");
-            assertEquals(0, maven.exitValue(), Files.readString(log));
+            assertEquals(0, maven.exitValue(), output());
+            assertNoJvmWarning(output());
         } finally {
             maven.destroyForcibly();
         }
+    }
+
+    ProcessBuilder maven(String... arguments) {
+        ProcessBuilder maven =
+                command(CHECKOUT.resolve("mvnw").toString(), "-B", "-q", "-Dmaven.repo.local=" + repository);
+        maven.command().addAll(List.of(arguments));
+        return maven;
+    }
+
+    /** A command that runs in the directory, and writes to {@link #output}. */
+    ProcessBuilder command(String... words) {
+        ProcessBuilder command = new ProcessBuilder(words)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve(OUTPUT).toFile());
+        // Not as -DargLine, which would replace the options that the manual sets.
+        command.environment().put("JAVA_TOOL_OPTIONS", "-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+        return command;
+    }
+
+    /** What the last command has printed so far. */
+    String output() throws IOException {
+        return new String(Files.readAllBytes(directory.resolve(OUTPUT)), UTF_8);
     }
 }

@@ -34,10 +34,11 @@ final class PublishedClientIT {
     private static final String SPRING_BOOT = """
             <parent>
               <groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId>
-              <version>3.5.16</version><relativePath/>
+              <version>%s</version><relativePath/>
             </parent>
+            <properties><netty.version>4.1.135.Final</netty.version></properties>
             <dependencies>
-              %s
+              %%s
               <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
             </dependencies>
             """;
@@ -66,7 +67,13 @@ final class PublishedClientIT {
                 .nodesPerGroup(1)
                 .jvm(jvm)
                 .build());
-        maven.resolve(Map.of("spring", SPRING_BOOT, "rocketmq", ROCKETMQ, "alone", "<dependencies>%s</dependencies>"));
+        maven.resolve(Map.of(
+                "spring",
+                SPRING_BOOT.formatted(MavenApplications.springBootVersion()),
+                "rocketmq",
+                ROCKETMQ,
+                "alone",
+                "<dependencies>%s</dependencies>"));
         cluster.awaitReady(PATIENCE);
     }
 
@@ -114,6 +121,7 @@ final class PublishedClientIT {
                 ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-cp", libraries, source.toString()));
 
+        // Without a flag, the client must load no native library. With the flag, it must find its relocated one.
         List<String> hello = run(project, libraries, "Hello");
         assertTrue(
                 hello.contains("hello") && hello.stream().anyMatch(line -> line.startsWith("stored: ")),
@@ -124,14 +132,19 @@ final class PublishedClientIT {
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        List<String> trees =
-                run(project, libraries + File.pathSeparator + tests, JsonTreeUser.class.getName(), application);
+        List<String> trees = run(
+                project,
+                libraries + File.pathSeparator + tests,
+                "--enable-native-access=ALL-UNNAMED",
+                JsonTreeUser.class.getName(),
+                application);
         assertTrue(
                 trees.containsAll(
                         List.of("same settings: true", "queue has an offset: true", "epoll: " + Epoll.isAvailable())),
                 trees::toString);
     }
 
+    /** Runs a program, which may begin with options of the JVM, and expects no warning from the JVM. */
     private static List<String> run(Path project, String libraries, String... program) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -147,7 +160,8 @@ final class PublishedClientIT {
         Process process = builder.start();
         try {
             boolean ended = process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            assertTrue(ended && process.exitValue() == 0, program[0] + " said: " + Files.readString(output));
+            assertTrue(ended && process.exitValue() == 0, List.of(program) + " said: " + Files.readString(output));
+            MavenApplications.assertNoJvmWarning(Files.readString(output));
             return Files.readAllLines(output);
         } finally {
             process.destroyForcibly();

@@ -23,8 +23,9 @@ final class PublishedTestkitIT {
     private static final String SPRING_BOOT = """
             <parent>
               <groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId>
-              <version>3.5.16</version><relativePath/>
+              <version>%s</version><relativePath/>
             </parent>
+            <properties><netty.version>4.1.135.Final</netty.version>%s</properties>
             <dependencies>
               <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
               <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>2.5.0</version></dependency>
@@ -71,7 +72,7 @@ final class PublishedTestkitIT {
     Path directory;
 
     @Test
-    void failoverTestOfThePageAndTheGrpcSdk_passUnderSpringBootsManagedVersions() throws Exception {
+    void failoverTestOfThePageAndTheGrpcSdk_passWithoutAJvmWarningUnderSpringBootsManagedVersions() throws Exception {
         Files.writeString(
                 Files.createDirectories(directory.resolve("src/test/java")).resolve("FailoverTest.java"),
                 MavenApplications.firstMatch(PAGE, "```java\n([^`]*class FailoverTest[^`]*)```"));
@@ -81,9 +82,13 @@ final class PublishedTestkitIT {
                 "<configuration><root level='OFF'/></configuration>");
 
         new MavenApplications(directory)
-                .test(SPRING_BOOT.formatted(
-                        MavenApplications.dependencyOn(CHECKOUT.resolve("docs/develop/java-client.md"))
-                                + MavenApplications.dependencyOn(PAGE)));
+                .build(
+                        SPRING_BOOT.formatted(
+                                MavenApplications.springBootVersion(),
+                                MavenApplications.propertiesOn(PAGE),
+                                MavenApplications.dependencyOn(CHECKOUT.resolve("docs/develop/java-client.md"))
+                                        + MavenApplications.dependencyOn(PAGE)),
+                        "test");
 
         for (String test : List.of("FailoverTest", "GrpcTest")) {
             String report = Files.readString(directory.resolve("target/surefire-reports/" + test + ".txt"));
