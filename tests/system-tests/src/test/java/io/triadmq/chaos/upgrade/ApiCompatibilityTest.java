@@ -147,9 +147,9 @@ final class ApiCompatibilityTest {
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setOutputOnlyModifications(true);
         options.setNoAnnotations(true);
-        // The client's optional dependencies, and those of the starter.
+        // The client's optional dependencies, those of the starter, and the JNA of 0.8.0.
         options.addIgnoreMissingClassRegularExpression(
-                "(io\\.(micrometer|opentelemetry)|org\\.(springframework|hibernate)|jakarta|tools\\.jackson)\\..*");
+                "(io\\.(micrometer|opentelemetry)|org\\.(springframework|hibernate)|jakarta|tools\\.jackson|com\\.sun\\.jna)\\..*");
         released.forEach(jar -> options.getOldArchives().add(new JApiCmpArchive(jar.toFile(), "released")));
         current.forEach(jar -> options.getNewArchives().add(new JApiCmpArchive(jar.toFile(), "current")));
         JarArchiveComparatorOptions comparison = JarArchiveComparatorOptions.of(options);
