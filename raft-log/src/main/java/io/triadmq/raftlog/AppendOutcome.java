@@ -40,12 +40,10 @@ public sealed interface AppendOutcome<R> {
     /** Handles all three; a new case breaks every caller at compile time. */
     default <T> T match(
             Function<Applied<R>, T> applied, Function<Refused<R>, T> refused, Function<Unknown<R>, T> unknown) {
-        if (this instanceof Applied<R> a) {
-            return applied.apply(a);
-        }
-        if (this instanceof Refused<R> r) {
-            return refused.apply(r);
-        }
-        return unknown.apply((Unknown<R>) this);
+        return switch (this) {
+            case Applied<R> it -> applied.apply(it);
+            case Refused<R> it -> refused.apply(it);
+            case Unknown<R> it -> unknown.apply(it);
+        };
     }
 }

@@ -91,16 +91,18 @@ public final class EndTransactionCall {
             Call call, String topic, long position, String messageId, int resolution) {
         return halves.find(position)
                 .handle((found, failure) -> {
-                    if (found instanceof HalfTopics.Open open) {
-                        call.require(Resources.topic(open.topic(), Need.Action.PUB));
-                    } else if (found instanceof HalfTopics.Absent) {
-                        // Not proposed: another producer's half message could be stored there before the command.
-                        throw new CallRefusal(Code.INVALID_TRANSACTION_ID, HalfTopics.Absent.describe(position));
-                    } else if (failure != null) {
+                    if (failure != null) {
                         throw new CallRefusal(
                                 Code.INTERNAL_SERVER_ERROR,
                                 "cannot look up the half message now; nothing was executed: "
                                         + CallHandler.causeOf(failure).getMessage());
+                    }
+                    switch (found) {
+                        case HalfTopics.Open open -> call.require(Resources.topic(open.topic(), Need.Action.PUB));
+                        case HalfTopics.Closed _ -> {}
+                        // Not proposed: another producer's half message could be stored there before the command.
+                        case HalfTopics.Absent _ ->
+                            throw new CallRefusal(Code.INVALID_TRANSACTION_ID, HalfTopics.Absent.describe(position));
                     }
                     return position;
                 })
@@ -129,14 +131,15 @@ public final class EndTransactionCall {
     }
 
     private static EndTransactionResponse response(TransactionResult result, int resolution) {
-        if (result instanceof TransactionResult.Resolved first
-                && first.committed() != (resolution == SysFlag.TRANSACTION_COMMIT)) {
-            return EndTransactionResponse.newBuilder()
-                    .setStatus(Statuses.of(
-                            Code.INVALID_TRANSACTION_ID,
-                            "the transaction was " + (first.committed() ? "committed" : "rolled back") + " before"))
-                    .build();
-        }
-        return ENDED;
+        return switch (result) {
+            case TransactionResult.Resolved first
+            when first.committed() != (resolution == SysFlag.TRANSACTION_COMMIT) ->
+                EndTransactionResponse.newBuilder()
+                        .setStatus(Statuses.of(
+                                Code.INVALID_TRANSACTION_ID,
+                                "the transaction was " + (first.committed() ? "committed" : "rolled back") + " before"))
+                        .build();
+            case TransactionResult.Resolved _, TransactionResult.Accepted _ -> ENDED;
+        };
     }
 }

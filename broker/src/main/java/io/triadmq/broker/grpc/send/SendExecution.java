@@ -120,14 +120,20 @@ public final class SendExecution {
                     null,
                     /* oneWay= */ false,
                     call.user());
-            // The cast is safe. Only the sequence-numbered sends of TriadMQ's client have other results.
             produce.send(
                     request,
-                    outcome -> answer.complete(
-                            outcome.map(result -> response(messages, type, (ProduceResult.Stored) result))));
+                    outcome -> answer.complete(outcome.map(result -> response(messages, type, stored(result)))));
         } catch (RuntimeException e) {
             answer.completeExceptionally(e);
         }
+    }
+
+    private static ProduceResult.Stored stored(ProduceResult result) {
+        return switch (result) {
+            case ProduceResult.Stored stored -> stored;
+            case ProduceResult.SequenceGap _, ProduceResult.Fenced _ ->
+                throw new IllegalStateException("a gRPC send has no sequence number, but its result is " + result);
+        };
     }
 
     private SendMessageResponse response(List<Message> messages, MessageType type, ProduceResult.Stored stored) {

@@ -64,8 +64,11 @@ final class EndTransactionHandler implements RequestHandler {
                     // needs no such guard, because its position comes from the current log.
                     fields.booleanOr("fromTransactionCheck", false) ? null : fields.get("msgId"),
                     resolution,
-                    outcome -> responder.respond(Responses.of(request, outcome, result -> ended(request, result)
-                            .with(TransactionField.BATCHES, transactions.takesBatches() ? "true" : null))));
+                    outcome -> responder.respond(Responses.of(
+                            request,
+                            outcome,
+                            result -> ended(request, result)
+                                    .with(TransactionField.BATCHES, transactions.takesBatches() ? "true" : null))));
         }
     }
 
@@ -83,8 +86,10 @@ final class EndTransactionHandler implements RequestHandler {
                         return results;
                     })));
         }
-        var unused = all.thenAccept(outcome -> responder.respond(
-                Responses.of(request, outcome, results -> Command.response(request, ResponseCode.SUCCESS)
+        var _ = all.thenAccept(outcome -> responder.respond(Responses.of(
+                request,
+                outcome,
+                results -> Command.response(request, ResponseCode.SUCCESS)
                         .with("commitOrRollback", join(results, TransactionResult.Resolved::sysFlag))
                         .with("queueOffset", join(results, TransactionResult.Resolved::queueOffset)))));
     }
@@ -95,16 +100,19 @@ final class EndTransactionHandler implements RequestHandler {
     }
 
     private static Command begun(Command request, TransactionResult result) {
-        return result instanceof TransactionResult.Resolved
-                ? Command.response(request, TriadCode.TRANSACTION_ENDED, "a check came before the transaction began")
-                : Command.response(request, ResponseCode.SUCCESS);
+        return switch (result) {
+            case TransactionResult.Accepted _ -> Command.response(request, ResponseCode.SUCCESS);
+            case TransactionResult.Resolved _ ->
+                Command.response(request, TriadCode.TRANSACTION_ENDED, "a check came before the transaction began");
+        };
     }
 
     static Command ended(Command request, TransactionResult result) {
         Command response = Command.response(request, ResponseCode.SUCCESS);
-        if (result instanceof TransactionResult.Resolved resolved) {
-            response.with("commitOrRollback", resolved.sysFlag()).with("queueOffset", resolved.queueOffset());
-        }
-        return response;
+        return switch (result) {
+            case TransactionResult.Accepted _ -> response;
+            case TransactionResult.Resolved resolved ->
+                response.with("commitOrRollback", resolved.sysFlag()).with("queueOffset", resolved.queueOffset());
+        };
     }
 }

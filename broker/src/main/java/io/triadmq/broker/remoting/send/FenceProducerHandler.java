@@ -43,14 +43,15 @@ final class FenceProducerHandler implements RequestHandler {
     }
 
     private static Command encode(Command request, FenceResult result) {
-        if (result instanceof FenceResult.Started started) {
-            return Command.response(request, ResponseCode.SUCCESS)
-                    .with("lastEpoch", started.lastEpoch())
-                    .with("lastSeq", started.lastSequence())
-                    .with("places", OffsetRuns.format(started.queueOffsets()));
-        }
-        int epoch = ((FenceResult.Superseded) result).currentEpoch();
-        return Command.response(request, TriadCode.PRODUCER_FENCED, "the producer's epoch on this queue is " + epoch)
-                .with("epoch", epoch);
+        return switch (result) {
+            case FenceResult.Started started ->
+                Command.response(request, ResponseCode.SUCCESS)
+                        .with("lastEpoch", started.lastEpoch())
+                        .with("lastSeq", started.lastSequence())
+                        .with("places", OffsetRuns.format(started.queueOffsets()));
+            case FenceResult.Superseded(int epoch) ->
+                Command.response(request, TriadCode.PRODUCER_FENCED, "the producer's epoch on this queue is " + epoch)
+                        .with("epoch", epoch);
+        };
     }
 }

@@ -62,35 +62,33 @@ final class SendHandler implements RequestHandler {
         return layout;
     }
 
-    /** Tests for success first, because {@link Responses#of} allocates a function per case. */
+    /** Only failures go to {@link Responses#of}, because it allocates a function per case. */
     private static Command encode(Command request, Outcome<ProduceResult> outcome) {
-        return outcome instanceof Outcome.Done<ProduceResult> done
-                ? encode(request, done.value())
-                : Responses.of(request, outcome);
+        return switch (outcome) {
+            case Outcome.Done(ProduceResult.Stored stored) -> encode(request, stored);
+            case Outcome.Done(ProduceResult.SequenceGap(long expected)) ->
+                Command.response(request, TriadCode.SEQUENCE_GAP, "expected sequence " + expected)
+                        .with("expected", expected);
+            case Outcome.Done(ProduceResult.Fenced(long epoch)) ->
+                Command.response(request, TriadCode.PRODUCER_FENCED, "the producer's epoch is " + epoch)
+                        .with("epoch", epoch);
+            case Outcome.Refused<?> _, Outcome.NotLeader<?> _, Outcome.Unknown<?> _ -> Responses.of(request, outcome);
+        };
     }
 
-    private static Command encode(Command request, ProduceResult result) {
-        if (result instanceof ProduceResult.Stored stored) {
-            Command response = Command.response(request, ResponseCode.SUCCESS)
-                    .with("msgId", stored.messageIds())
-                    .with("queueId", stored.queueId())
-                    .with("queueOffset", stored.queueOffset())
-                    .with("transactionId", stored.uniqueKey())
-                    .with("recallHandle", stored.recallHandle())
-                    .with("MSG_REGION", "DefaultRegion")
-                    .with("TRACE_ON", "true");
-            if (!stored.waiting().isEmpty()) {
-                long[] indexes = stored.waiting().stream().mapToLong(i -> i).toArray();
-                response.with(SendField.WAITING, OffsetRuns.format(indexes));
-            }
-            return stored.duplicate() ? response.with(SendField.DUPLICATE, "true") : response;
+    private static Command encode(Command request, ProduceResult.Stored stored) {
+        Command response = Command.response(request, ResponseCode.SUCCESS)
+                .with("msgId", stored.messageIds())
+                .with("queueId", stored.queueId())
+                .with("queueOffset", stored.queueOffset())
+                .with("transactionId", stored.uniqueKey())
+                .with("recallHandle", stored.recallHandle())
+                .with("MSG_REGION", "DefaultRegion")
+                .with("TRACE_ON", "true");
+        if (!stored.waiting().isEmpty()) {
+            long[] indexes = stored.waiting().stream().mapToLong(i -> i).toArray();
+            response.with(SendField.WAITING, OffsetRuns.format(indexes));
         }
-        if (result instanceof ProduceResult.SequenceGap gap) {
-            return Command.response(request, TriadCode.SEQUENCE_GAP, "expected sequence " + gap.expected())
-                    .with("expected", gap.expected());
-        }
-        long epoch = ((ProduceResult.Fenced) result).currentEpoch();
-        return Command.response(request, TriadCode.PRODUCER_FENCED, "the producer's epoch is " + epoch)
-                .with("epoch", epoch);
+        return stored.duplicate() ? response.with(SendField.DUPLICATE, "true") : response;
     }
 }

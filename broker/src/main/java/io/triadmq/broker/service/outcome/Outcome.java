@@ -40,13 +40,12 @@ public sealed interface Outcome<T> {
             Function<Refused<T>, R> refused,
             Function<NotLeader<T>, R> notLeader,
             Function<Unknown<T>, R> unknown) {
-        if (this instanceof Done<T> it) {
-            return done.apply(it.value());
-        }
-        if (this instanceof Refused<T> it) {
-            return refused.apply(it);
-        }
-        return this instanceof NotLeader<T> it ? notLeader.apply(it) : unknown.apply((Unknown<T>) this);
+        return switch (this) {
+            case Done<T>(T value) -> done.apply(value);
+            case Refused<T> it -> refused.apply(it);
+            case NotLeader<T> it -> notLeader.apply(it);
+            case Unknown<T> it -> unknown.apply(it);
+        };
     }
 
     /** Continues with the result of an executed request; every other case stays as it is. */

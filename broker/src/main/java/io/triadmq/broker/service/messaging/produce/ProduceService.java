@@ -102,18 +102,20 @@ public final class ProduceService {
             return;
         }
         topics.createForSend(name, header.defaultTopic(), header.defaultTopicQueues(), creation -> {
-            if (creation instanceof Outcome.Done<TopicSettings> created) {
-                // The topic may have got other queues than the producer has guessed.
-                Outcome<ProduceResult> fenced = fence.admit(
-                        header.topic(),
-                        header.queueId(),
-                        header.choice(),
-                        () -> store(request, created.value(), topics.afterAnnouncement(done), done));
-                if (fenced != null) {
-                    done.accept(fenced);
+            switch (creation) {
+                case Outcome.Done(TopicSettings created) -> {
+                    // The topic may have got other queues than the producer has guessed.
+                    Outcome<ProduceResult> fenced = fence.admit(
+                            header.topic(),
+                            header.queueId(),
+                            header.choice(),
+                            () -> store(request, created, topics.afterAnnouncement(done), done));
+                    if (fenced != null) {
+                        done.accept(fenced);
+                    }
                 }
-            } else {
-                done.accept(creation.failure());
+                case Outcome.Refused<?> _, Outcome.NotLeader<?> _, Outcome.Unknown<?> _ ->
+                    done.accept(creation.failure());
             }
         });
     }

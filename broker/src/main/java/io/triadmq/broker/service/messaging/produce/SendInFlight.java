@@ -62,12 +62,10 @@ final class SendInFlight extends AtomicBoolean implements Consumer<AppendOutcome
         if (!compareAndSet(false, true)) {
             return;
         }
-        if (outcome instanceof AppendOutcome.Applied<SendResult> applied) {
-            report(applied.result());
-        } else if (outcome instanceof AppendOutcome.Refused<SendResult> refused) {
-            done.accept(context.outcomes.refused(refused));
-        } else {
-            done.accept(new Outcome.Unknown<>(((AppendOutcome.Unknown<SendResult>) outcome).detail()));
+        switch (outcome) {
+            case AppendOutcome.Applied<SendResult> applied -> report(applied.result());
+            case AppendOutcome.Refused<SendResult> refused -> done.accept(context.outcomes.refused(refused));
+            case AppendOutcome.Unknown<SendResult> unknown -> done.accept(new Outcome.Unknown<>(unknown.detail()));
         }
     }
 

@@ -70,24 +70,31 @@ public final class PlainSender implements MessageSink {
 
     private void accept(PendingSend message, int number, long begun, AttemptResult answer) {
         KeyRouter.Dispatch keyed = message.dispatch();
-        if (answer instanceof AttemptResult.Stored stored) {
-            message.succeed(stored, 0);
-            finish(message);
-        } else if (answer instanceof AttemptResult.Retry retry) {
-            again(message, number, ClientRuntime.monotonicMillis() - begun, retry);
-        } else if (answer instanceof AttemptResult.Moved moved && keyed != null) {
-            keyed.correct(moved.layout());
-            if (inFlight.remove(message)) {
-                keyed.sendAgain();
+        switch (answer) {
+            case AttemptResult.Stored stored -> {
+                message.succeed(stored, 0);
+                finish(message);
             }
-        } else if (answer instanceof AttemptResult.Rejected rejected) {
-            refuse(message, Reason.REJECTED, rejected.code(), rejected.why());
-        } else {
-            message.fail(new SendUnknownException("message " + message.msgId() + " may be stored in "
-                    + message.queue().describe() + ": "
-                    + (answer instanceof AttemptResult.Lost lost ? lost.why() : answer)));
-            finish(message);
+            case AttemptResult.Retry retry -> again(message, number, ClientRuntime.monotonicMillis() - begun, retry);
+            case AttemptResult.Moved moved
+            when keyed != null -> {
+                keyed.correct(moved.layout());
+                if (inFlight.remove(message)) {
+                    keyed.sendAgain();
+                }
+            }
+            case AttemptResult.Rejected(int code, String why) -> refuse(message, Reason.REJECTED, code, why);
+            case AttemptResult.Lost(String why) -> failAsUnknown(message, why);
+            // These answer a layout or a sequence number, which this request did not have.
+            case AttemptResult.Moved _, AttemptResult.Gap _, AttemptResult.Fenced _ ->
+                failAsUnknown(message, answer.toString());
         }
+    }
+
+    private void failAsUnknown(PendingSend message, String why) {
+        message.fail(new SendUnknownException("message " + message.msgId() + " may be stored in "
+                + message.queue().describe() + ": " + why));
+        finish(message);
     }
 
     /** @param took milliseconds; the next attempt may take as long, and one that the deadline cuts off would end as unknown */

@@ -6,6 +6,7 @@ import io.triadmq.client.produce.internal.send.AttemptResult;
 import io.triadmq.client.produce.internal.send.AttemptResult.Fenced;
 import io.triadmq.client.produce.internal.send.AttemptResult.Gap;
 import io.triadmq.client.produce.internal.send.AttemptResult.Lost;
+import io.triadmq.client.produce.internal.send.AttemptResult.Moved;
 import io.triadmq.client.produce.internal.send.AttemptResult.Rejected;
 import io.triadmq.client.produce.internal.send.AttemptResult.Retry;
 import io.triadmq.client.produce.internal.send.AttemptResult.Stored;
@@ -126,25 +127,48 @@ final class SendPipeline {
         if (request.isRetired()) {
             return;
         }
-        if (answer instanceof Stored stored) {
-            retireStored(request, stored, now);
-        } else {
-            if (answer instanceof Retry retry) {
+        if (provesNothingStored(answer)) {
+            request.clearAttempt();
+        }
+        switch (answer) {
+            case Stored stored -> retireStored(request, stored, now);
+            case Rejected rejected -> reject(request, rejected, now);
+            case Retry retry -> {
                 outcomes.attemptFailed(retry.code(), retry.why());
-            } else if (answer instanceof Lost lost) {
-                outcomes.attemptFailed(SendRefusedException.NO_CODE, lost.why());
+                if (failIfCurrent(request, attempt)) {
+                    backOff(request, retry.busy(), isOverQuota(retry), now);
+                }
             }
-            KeyRouter.Dispatch keyed = request.dispatch();
-            if (answer instanceof AttemptResult.Moved moved && keyed != null) {
-                keyed.correct(moved.layout());
+            case Lost(String why) -> {
+                outcomes.attemptFailed(SendRefusedException.NO_CODE, why);
+                if (failIfCurrent(request, attempt)) {
+                    backOff(request, /* busy= */ false, /* overQuota= */ false, now);
+                }
             }
-            if (provesNothingStored(answer)) {
-                request.clearAttempt();
+            case Gap(long expected) -> {
+                if (failIfCurrent(request, attempt)) {
+                    if (expected < request.baseAtTransmit()) {
+                        // The broker has expired this idle producer's state, so start a new epoch.
+                        startFencing(epoch + 1, now);
+                    } else {
+                        backOff(request, /* busy= */ false, /* overQuota= */ false, now);
+                    }
+                }
             }
-            if (answer instanceof Rejected rejected) {
-                reject(request, rejected, now);
-            } else if (mode == Mode.SENDING && attempt == request.attempt()) {
-                fail(request, answer, now);
+            case Fenced(int currentEpoch) -> {
+                if (failIfCurrent(request, attempt)) {
+                    startFencing(Math.max(epoch, currentEpoch) + 1, now);
+                }
+            }
+            case Moved moved -> {
+                KeyRouter.Dispatch keyed = request.dispatch();
+                if (keyed != null) {
+                    keyed.correct(moved.layout());
+                }
+                if (failIfCurrent(request, attempt)) {
+                    // The fence tells which messages earlier attempts have stored. The others return to the router.
+                    startFencing(epoch + 1, now);
+                }
             }
         }
         pump(now);
@@ -156,11 +180,15 @@ final class SendPipeline {
      * reports such an attempt as unknown.
      */
     private static boolean provesNothingStored(AttemptResult answer) {
-        return isOverQuota(answer) || (!(answer instanceof Lost) && !(answer instanceof Retry retry && retry.busy()));
+        return switch (answer) {
+            case Stored _, Lost _ -> false;
+            case Retry retry -> !retry.busy() || isOverQuota(retry);
+            case Gap _, Fenced _, Moved _, Rejected _ -> true;
+        };
     }
 
-    private static boolean isOverQuota(AttemptResult answer) {
-        return answer instanceof Retry retry && retry.code() == ResponseCode.FLOW_CONTROL;
+    private static boolean isOverQuota(Retry retry) {
+        return retry.code() == ResponseCode.FLOW_CONTROL;
     }
 
     /** Handles the result of a fence request. */
@@ -168,24 +196,38 @@ final class SendPipeline {
         if (mode != Mode.FENCING || newEpoch != fenceEpoch) {
             return;
         }
-        if (answer instanceof FenceAnswer.Done done) {
-            detectLostState(done);
-            openEpoch(done, now);
-        } else if (attempt == fenceAttempt) {
-            fenceOpen = false;
-            failures++;
-            retryAt = now + Backoff.pauseMillis(failures, /* busy= */ false);
-            if (answer instanceof FenceAnswer.Overtaken overtaken) {
-                fenceEpoch = overtaken.currentEpoch() + 1;
-            } else if (answer instanceof FenceAnswer.Rejected rejected && rejected.saysNoTopic()) {
+        switch (answer) {
+            case FenceAnswer.Done done -> {
+                detectLostState(done);
+                openEpoch(done, now);
+            }
+            // The failure of an earlier attempt says nothing about the current one.
+            case FenceAnswer _ when attempt != fenceAttempt -> {}
+            case FenceAnswer.Overtaken(int currentEpoch) -> {
+                fenceFailed(now);
+                fenceEpoch = currentEpoch + 1;
+            }
+            case FenceAnswer.Rejected rejected
+            when rejected.saysNoTopic() -> {
+                fenceFailed(now);
                 continueWithoutTopic(now);
-            } else if (answer instanceof FenceAnswer.Rejected rejected) {
-                giveUp(Refusal.rejected(rejected.code(), rejected.why()), rejected.why());
-            } else if (answer instanceof FenceAnswer.Retry retry) {
-                outcomes.attemptFailed(SendRefusedException.NO_CODE, retry.why());
+            }
+            case FenceAnswer.Rejected(int code, String why) -> {
+                fenceFailed(now);
+                giveUp(Refusal.rejected(code, why), why);
+            }
+            case FenceAnswer.Retry(String why) -> {
+                fenceFailed(now);
+                outcomes.attemptFailed(SendRefusedException.NO_CODE, why);
             }
         }
         pump(now);
+    }
+
+    private void fenceFailed(long now) {
+        fenceOpen = false;
+        failures++;
+        retryAt = now + Backoff.pauseMillis(failures, /* busy= */ false);
     }
 
     /**
@@ -341,20 +383,21 @@ final class SendPipeline {
         }
     }
 
-    private void fail(PipelineRequest request, AttemptResult answer, long now) {
-        request.fail();
-        if (answer instanceof Fenced fenced) {
-            startFencing(Math.max(epoch, fenced.currentEpoch()) + 1, now);
-        } else if (answer instanceof AttemptResult.Moved) {
-            // The fence tells which messages earlier attempts have stored. The others return to the router.
-            startFencing(epoch + 1, now);
-        } else if (answer instanceof Gap gap && gap.expected() < request.baseAtTransmit()) {
-            // The broker has expired this idle producer's state, so start a new epoch.
-            startFencing(epoch + 1, now);
-        } else if (request == inFlight.first()) {
-            throttled = isOverQuota(answer);
+    /** Marks the request as failed, and returns true, unless a later attempt or a fence has taken this attempt's place. */
+    private boolean failIfCurrent(PipelineRequest request, int attempt) {
+        boolean current = mode == Mode.SENDING && attempt == request.attempt();
+        if (current) {
+            request.fail();
+        }
+        return current;
+    }
+
+    /** Only the oldest request sets the pause, because the others are resent with it. */
+    private void backOff(PipelineRequest request, boolean busy, boolean overQuota, long now) {
+        if (request == inFlight.first()) {
+            throttled = overQuota;
             failures++;
-            retryAt = now + Backoff.pauseMillis(failures, answer instanceof Retry retry && retry.busy());
+            retryAt = now + Backoff.pauseMillis(failures, busy);
         }
     }
 
