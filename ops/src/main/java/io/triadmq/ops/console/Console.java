@@ -48,6 +48,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -65,8 +66,16 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Console implements AutoCloseable {
-    /** Requests block on brokers, for seconds if a node is frozen, and each open page of every team polls. */
-    private static final int THREADS = 64;
+    /**
+     * Each request has a virtual thread, which waits for seconds if a node is frozen. Each open page of every team polls. This cap
+     * bounds the memory of the pages in progress, and the requests that they send to the brokers.
+     */
+    private static final int MAX_REQUESTS = 256;
+
+    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A frozen identity provider leaves most of the cap to the other requests. */
+    private static final int MAX_PROVIDER_CALLS = 32;
 
     private final HttpServer server;
     private final ExecutorService threads;
@@ -78,7 +87,8 @@ public final class Console implements AutoCloseable {
     private Console(ConsoleConfig config, HttpServer server, ClusterClient cluster) {
         this.server = server;
         this.cluster = cluster;
-        this.threads = Executors.newFixedThreadPool(THREADS, task -> new Thread(task, "console"));
+        this.threads = Executors.newThreadPerTaskExecutor(
+                Thread.ofVirtual().name("console").factory());
         this.sessions = new Sessions(Clock.systemUTC());
         String adminPassword = Objects.requireNonNullElseGet(config.adminPassword(), Secrets::random);
         this.signInToken = config.adminPassword() == null ? adminPassword : null;
@@ -94,9 +104,9 @@ public final class Console implements AutoCloseable {
                 sessions,
                 new SignInThrottle(Clock.systemUTC()));
         SsoConfig sso = config.sso();
-        // A frozen identity provider leaves half of the threads to the other requests.
-        SingleSignOn singleSignOn =
-                sso == null ? null : new SingleSignOn(sso, new OidcProvider(sso, THREADS / 2), cluster, sessions);
+        SingleSignOn singleSignOn = sso == null
+                ? null
+                : new SingleSignOn(sso, new OidcProvider(sso, MAX_PROVIDER_CALLS), cluster, sessions);
         Map<String, Page> pages = pages(
                 templates,
                 new SignInPage(signIn, singleSignOn, sessions, cookie, config.adminPassword() == null, templates));
@@ -106,6 +116,7 @@ public final class Console implements AutoCloseable {
                 server.createContext("/", new Reception(pages, templates, cluster, sessions, cookie, allowsGuests));
         boolean onlyLocalNames = config.password() == null && config.adminPassword() == null && sso == null;
         all.getFilters().add(new SameSiteFilter(onlyLocalNames, sso == null ? null : sso.publicUrl()));
+        all.getFilters().add(new RequestCap(MAX_REQUESTS, QUEUE_TIMEOUT));
         if (config.password() != null) {
             all.setAuthenticator(new PasswordCheck(config.password(), signIn));
         }

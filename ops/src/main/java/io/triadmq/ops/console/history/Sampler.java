@@ -13,16 +13,13 @@ import io.triadmq.ops.cluster.Visibility;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.ResponseCode;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * user may see, because each refusal would go to the audit trail. Thread-safe. */
 public final class Sampler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Sampler.class);
-    private static final long PERIOD_MILLIS = 5_000;
+    private static final Duration PAUSE = Duration.ofSeconds(5);
     /** The lists of all topics and consumer groups can be long, so only every 6th round reads them. */
     private static final int ROUNDS_PER_LISTING = 6;
 
@@ -39,13 +36,11 @@ public final class Sampler implements AutoCloseable {
     private final NodeProbe probe;
     private final boolean signs;
     private final Clock clock;
-    private final AtomicBoolean started = new AtomicBoolean();
     private final Samples samples = new Samples();
     private final StepArchive steps = new StepArchive();
     private final Watchlist topics = new Watchlist();
     private final Watchlist consumerGroups = new Watchlist();
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "console-sampler"));
+    private final PollingThread thread = new PollingThread("console-sampler", PAUSE, this::round);
 
     // Only the sampler's thread uses these two fields.
     private final Rates rates = new Rates();
@@ -61,9 +56,7 @@ public final class Sampler implements AutoCloseable {
 
     /** Does nothing if the sampler runs already. */
     public void start() {
-        if (started.compareAndSet(false, true)) {
-            var unused = thread.scheduleWithFixedDelay(this::round, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-        }
+        thread.start();
     }
 
     public Samples samples() {
@@ -97,7 +90,7 @@ public final class Sampler implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (TriadClientException e) {
             LOG.debug("sampling failed, so the charts will have a gap: {}", e.getMessage());
-        } catch (RuntimeException e) { // an uncaught exception would cancel the schedule
+        } catch (RuntimeException e) { // an uncaught exception would end the thread
             LOG.warn("cannot sample the cluster", e);
         }
         rates.endRound();
@@ -189,6 +182,6 @@ public final class Sampler implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        thread.close();
     }
 }

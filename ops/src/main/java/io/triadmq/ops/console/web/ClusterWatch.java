@@ -4,12 +4,12 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMembers;
 import io.triadmq.ops.cluster.NodeProbe;
 import io.triadmq.ops.cluster.Visibility;
+import io.triadmq.ops.console.history.PollingThread;
 import io.triadmq.protocol.command.NodeStatus;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
 
-    private static final long PERIOD_MILLIS = 5_000;
+    private static final Duration PAUSE = Duration.ofSeconds(5);
 
     /** How long the first page waits for the first read. */
     private static final long FIRST_READ_MILLIS = 2_000;
@@ -30,8 +30,7 @@ final class ClusterWatch implements AutoCloseable {
     private final Admin admin;
     private final NodeProbe probe;
     private final CountDownLatch firstRead = new CountDownLatch(1);
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "console-watch"));
+    private final PollingThread thread = new PollingThread("console-watch", PAUSE, this::refresh);
 
     // Both keep their last values while the cluster does not answer.
     private volatile String name = "";
@@ -44,7 +43,7 @@ final class ClusterWatch implements AutoCloseable {
     }
 
     void start() {
-        var unused = thread.scheduleWithFixedDelay(this::refresh, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        thread.start();
     }
 
     /** Empty until a broker group has registered. Clusters that share NameServers are all named. */
@@ -78,7 +77,7 @@ final class ClusterWatch implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException e) { // an uncaught exception would cancel the schedule
+        } catch (RuntimeException e) { // an uncaught exception would end the thread
             LOG.debug("the cluster's name and the user's rights stay as they were: {}", e.getMessage());
         } finally {
             firstRead.countDown();
@@ -97,6 +96,6 @@ final class ClusterWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        thread.close();
     }
 }
