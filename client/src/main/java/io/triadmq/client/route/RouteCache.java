@@ -95,6 +95,10 @@ public final class RouteCache {
     private final Set<String> removed = ConcurrentHashMap.newKeySet();
 
     private final Map<String, Attempt<Optional<TopicRoute>>> inFlight = new ConcurrentHashMap<>();
+
+    /** The uncached lookups in flight. Each thread that waits for a topic polls, so the threads share these requests. */
+    private final Map<String, Attempt<Command>> peeks = new ConcurrentHashMap<>();
+
     private final Set<String> troubled = ConcurrentHashMap.newKeySet();
     private final Set<MissingGroups.TopicInGroup> lookedFor = ConcurrentHashMap.newKeySet();
 
@@ -203,13 +207,26 @@ public final class RouteCache {
 
     /** Waits for a NameServer's answer, and does not cache it. */
     private Command peek(String topic, long timeoutMillis) {
-        CompletableFuture<Command> answer = lookups.run(
-                timeoutEach -> {
-                    long slowAt = clock.getAsLong() + timeoutEach.toMillis();
-                    return new Attempt<>(nameServers.ask(() -> routeRequest(topic), timeoutEach), slowAt);
-                },
-                Duration.ofMillis(timeoutMillis));
+        CompletableFuture<Command> answer =
+                lookups.run(timeoutEach -> startOrJoinPeek(topic, timeoutEach), Duration.ofMillis(timeoutMillis));
         return await(answer, topic, timeoutMillis);
+    }
+
+    private Attempt<Command> startOrJoinPeek(String topic, Duration timeoutEach) {
+        Attempt<Command> mine = new Attempt<>(new CompletableFuture<>(), clock.getAsLong() + timeoutEach.toMillis());
+        Attempt<Command> other = peeks.putIfAbsent(topic, mine);
+        if (other != null) {
+            return other;
+        }
+        var _ = nameServers.ask(() -> routeRequest(topic), timeoutEach).whenComplete((answer, failure) -> {
+            peeks.remove(topic, mine);
+            if (failure == null) {
+                mine.result().complete(answer);
+            } else {
+                mine.result().completeExceptionally(failure);
+            }
+        });
+        return mine;
     }
 
     /**

@@ -12,6 +12,7 @@ import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.client.testing.FakeCluster;
+import io.triadmq.client.testing.VirtualThreads;
 import io.triadmq.protocol.command.RequestCode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -52,6 +53,39 @@ class PullConsumerTest extends OrdersFixture {
             }
             assertEquals(500, consumer.position(queue(0)));
             assertEquals(0, consumer.poll(Duration.ofMillis(50)).size());
+        }
+    }
+
+    @Test
+    void thousandsOfWaitingPolls_eachGetsAnotherMessage() throws Exception {
+        try (PullConsumer consumer = builder().maxPollMessages(1).build()) {
+            consumer.assign(List.of(queue(0)));
+            try (var polls = VirtualThreads.start(2_000, _ -> consumer.poll(Duration.ofHours(1)))) {
+                polls.awaitParked();
+                send(0, 0, 2_000);
+
+                assertEquals(
+                        2_000,
+                        polls.results().stream()
+                                .map(messages -> messages.getFirst().queueOffset())
+                                .distinct()
+                                .count());
+            }
+        }
+    }
+
+    @Test
+    void close_endsThousandsOfWaitingPolls() {
+        PullConsumer consumer = builder().build();
+        consumer.assign(List.of(queue(0)));
+        try (var polls = VirtualThreads.start(
+                2_000, _ -> assertThrows(TriadClientException.class, () -> consumer.poll(Duration.ofHours(1))))) {
+            polls.awaitParked();
+            consumer.close();
+
+            for (int i = 0; i < 2_000; i++) {
+                assertEquals("the consumer is closed", polls.result(i).join().getMessage());
+            }
         }
     }
 

@@ -17,11 +17,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -36,6 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe; the lock guards the state and is not held while the application is called.
  */
+@SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself.
 public final class PolledQueues {
     private static final Logger LOG = LoggerFactory.getLogger(PolledQueues.class);
 
@@ -54,6 +60,12 @@ public final class PolledQueues {
 
     /** The queues that polls skip. */
     private final Set<MessageQueue> paused = new HashSet<>();
+
+    /**
+     * The polls that wait, oldest first. An event wakes only one, and each poll that ends wakes the next. So a fetch costs the
+     * same however many threads poll.
+     */
+    private final SequencedSet<CompletableFuture<Boolean>> waiters = new LinkedHashSet<>();
 
     /** Whether messages or assignments have changed since a poll last checked. */
     private boolean changed;
@@ -91,7 +103,13 @@ public final class PolledQueues {
 
     private synchronized void wake() {
         changed = true;
-        Environment.current().notifyAll(this);
+        wakeOne();
+    }
+
+    private synchronized void wakeOne() {
+        if (!waiters.isEmpty()) {
+            waiters.removeFirst().complete(true);
+        }
     }
 
     /** Returns the underlying assignment, which the rebalancer changes. */
@@ -185,14 +203,23 @@ public final class PolledQueues {
 
     /** As {@code PullConsumer.poll}, until {@link Environment#nanoTime} is {@code end}. */
     public List<ReceivedMessage> poll(int max, long end) {
+        try {
+            return awaitMessages(max, end);
+        } finally {
+            wakeOne(); // this poll may have left messages or a rebalance
+        }
+    }
+
+    private List<ReceivedMessage> awaitMessages(int max, long end) {
         List<ReceivedMessage> messages = new ArrayList<>();
         while (true) {
             applyRebalance();
+            CompletableFuture<Boolean> woken;
+            long left;
             synchronized (this) {
                 requireOpen();
                 takeInTurn(max, messages);
-                long left = TimeUnit.NANOSECONDS.toMillis(
-                        end - Environment.current().nanoTime());
+                left = TimeUnit.NANOSECONDS.toMillis(end - Environment.current().nanoTime());
                 if (messages.isEmpty() && left <= 0) {
                     known.values().stream()
                             .filter(queue -> !paused.contains(queue.queue()))
@@ -201,14 +228,30 @@ public final class PolledQueues {
                 if (!messages.isEmpty() || left <= 0) {
                     return messages;
                 }
-                try {
-                    if (!changed || notifying) {
-                        Environment.current().waitOn(this, left);
-                    }
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                    return messages;
+                if (changed && !notifying) {
+                    continue;
                 }
+                woken = new CompletableFuture<>();
+                waiters.add(woken);
+            }
+            if (!await(woken, left)) {
+                return messages;
+            }
+        }
+    }
+
+    /** Returns false if the thread is interrupted. */
+    private boolean await(CompletableFuture<Boolean> woken, long millis) {
+        try {
+            return Environment.current().get(woken, millis, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException _) {
+            return true;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        } finally {
+            synchronized (this) {
+                waiters.remove(woken);
             }
         }
     }
@@ -247,7 +290,6 @@ public final class PolledQueues {
         notifyListener(entered, each -> each.taken(entered));
         synchronized (this) {
             notifying = false;
-            Environment.current().notifyAll(this);
         }
     }
 
@@ -255,6 +297,7 @@ public final class PolledQueues {
         if (listener == null || queues.isEmpty()) {
             return;
         }
+        wakeOne(); // the listener may take long, and other queues may have messages
         try {
             what.accept(listener);
         } catch (Throwable e) { // an Error of the listener's code must not keep a queue from its next owner
@@ -269,6 +312,8 @@ public final class PolledQueues {
     public synchronized void close() {
         closed = true;
         known.values().forEach(PolledQueue::leave);
-        Environment.current().notifyAll(this);
+        while (!waiters.isEmpty()) {
+            wakeOne();
+        }
     }
 }

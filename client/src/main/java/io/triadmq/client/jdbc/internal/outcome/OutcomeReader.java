@@ -13,10 +13,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -106,10 +104,10 @@ public final class OutcomeReader implements AutoCloseable {
     private final Deque<PendingQuery> undecided = new ArrayDeque<>();
 
     /** At most one for each thread of the application. */
-    private final Queue<PendingRead<?>> reads = new ConcurrentLinkedQueue<>();
+    private final WaitQueue<PendingRead<?>> reads = new WaitQueue<>();
 
     /** The sends that wait for the connection. A round serves one, so that they delay no check for long. */
-    private final Queue<CompletableFuture<SendConnections.Loan>> loans = new ConcurrentLinkedQueue<>();
+    private final WaitQueue<CompletableFuture<SendConnections.Loan>> loans = new WaitQueue<>();
 
     private final Thread thread;
 
@@ -162,19 +160,30 @@ public final class OutcomeReader implements AutoCloseable {
     public <T> @Nullable T read(Read<T> read) {
         PendingRead<T> pending = new PendingRead<>(read, new CompletableFuture<>());
         reads.add(pending);
-        boolean unused = arrived.offer(WAKE_UP);
+        wakeUp();
         T result = pending.result
                 .completeOnTimeout(null, READ_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
-        reads.removeIf(each -> each.result.isDone());
+        reads.remove(pending);
         return result;
     }
 
     /** Offers the reserved connection to the loan soon. Without a reserved connection, the loan stays incomplete. */
     void requestLoan(CompletableFuture<SendConnections.Loan> loan) {
-        loans.removeIf(CompletableFuture::isDone);
         loans.add(loan);
-        boolean unused = arrived.offer(WAKE_UP);
+        wakeUp();
+    }
+
+    /** The loan's sender waits no longer. */
+    void withdrawLoan(CompletableFuture<SendConnections.Loan> loan) {
+        loans.remove(loan);
+    }
+
+    /** Any entry of {@link #arrived} starts a round. One wake-up for each waiting thread would leave no room for queries. */
+    private void wakeUp() {
+        if (arrived.isEmpty()) {
+            boolean unused = arrived.offer(WAKE_UP);
+        }
     }
 
     /**
@@ -219,7 +228,7 @@ public final class OutcomeReader implements AutoCloseable {
         CompletableFuture<Boolean> heartbeat = new CompletableFuture<>();
         CompletableFuture<Boolean> earlier = requestedHeartbeat.compareAndExchange(null, heartbeat);
         if (earlier == null) {
-            boolean unused = arrived.offer(WAKE_UP);
+            wakeUp();
         }
         return Objects.requireNonNullElse(earlier, heartbeat);
     }
@@ -396,7 +405,7 @@ public final class OutcomeReader implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        boolean unused = arrived.offer(WAKE_UP);
+        wakeUp();
         try {
             thread.join(CLOSE_WAIT_MILLIS);
         } catch (InterruptedException e) {

@@ -4,11 +4,11 @@ import io.triadmq.client.internal.sql.ConnectionLease;
 import io.triadmq.client.route.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -36,17 +36,24 @@ public final class SendConnections {
     private final DataSource pool;
     private final OutcomeReader reader;
 
-    /** At most one for each thread of the application. */
-    private final Queue<CompletableFuture<Loan>> waiting = new ConcurrentLinkedQueue<>();
+    /** The loans that their senders wait for. */
+    private final Set<CompletableFuture<Loan>> waiting = ConcurrentHashMap.newKeySet();
 
-    /** A wait for a pool cannot be given up, so these threads wait instead of the sender. They end when idle. */
+    /** Those of them for which no borrowing thread has asked the pool yet. */
+    private final WaitQueue<CompletableFuture<Loan>> queued = new WaitQueue<>();
+
+    /**
+     * A wait for a pool cannot be given up, so these threads wait instead of the sender. They end when idle. Each task serves
+     * {@link #queued} until it is empty, so a further task is not needed while one waits for each thread.
+     */
     private final ThreadPoolExecutor borrowers = new ThreadPoolExecutor(
             BORROWING_THREADS,
             BORROWING_THREADS,
             THREAD_IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            DaemonThreads.named("triad-jdbc-borrow"));
+            new ArrayBlockingQueue<>(BORROWING_THREADS),
+            DaemonThreads.named("triad-jdbc-borrow"),
+            new ThreadPoolExecutor.DiscardPolicy());
 
     public SendConnections(DataSource pool, OutcomeReader reader) {
         this.pool = pool;
@@ -55,12 +62,13 @@ public final class SendConnections {
     }
 
     /** Waits until either connection is free, or the pool gives up. */
+    @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself.
     public Loan borrow() throws SQLException {
         CompletableFuture<Loan> loan = new CompletableFuture<>();
-        Runnable fromPool = () -> borrowFromPool(loan);
         waiting.add(loan);
+        queued.add(loan);
         try {
-            borrowers.execute(fromPool);
+            borrowers.execute(this::serveQueued);
             return await(loan);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
@@ -73,8 +81,9 @@ public final class SendConnections {
             Thread.currentThread().interrupt();
             throw new SQLException("interrupted while waiting for a database connection", e);
         } finally {
-            waiting.removeIf(CompletableFuture::isDone);
-            borrowers.remove(fromPool);
+            waiting.remove(loan);
+            queued.remove(loan);
+            reader.withdrawLoan(loan);
         }
     }
 
@@ -84,6 +93,14 @@ public final class SendConnections {
         } catch (TimeoutException poolIsBusy) {
             reader.requestLoan(loan);
             return loan.get();
+        }
+    }
+
+    private void serveQueued() {
+        for (CompletableFuture<Loan> loan = queued.poll(); loan != null; loan = queued.poll()) {
+            if (!loan.isDone()) {
+                borrowFromPool(loan);
+            }
         }
     }
 

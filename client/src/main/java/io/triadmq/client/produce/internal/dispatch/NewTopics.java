@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +32,15 @@ final class NewTopics {
 
     private static final long POLL_MILLIS = 20;
 
+    private record TopicInGroup(String topic, String brokerGroup) {}
+
+    /** @param deadline when the retries end, in monotonic milliseconds */
+    private record Call(CompletableFuture<Command> answer, long deadline) {}
+
     private final ClientRuntime runtime;
+
+    /** Thousands of threads may send a topic's first messages at once. They share one request to each broker group. */
+    private final Map<TopicInGroup, Call> inFlight = new ConcurrentHashMap<>();
 
     NewTopics(ClientRuntime runtime) {
         this.runtime = runtime;
@@ -47,8 +56,7 @@ final class NewTopics {
         Duration timeout = Duration.ofMillis(Math.max(1, Math.min(TIMEOUT_MILLIS, millis / 2)));
         Map<String, CompletableFuture<Command>> answers = new HashMap<>();
         for (MessageQueue queue : queues) {
-            answers.computeIfAbsent(queue.brokerName(), name -> runtime.calls()
-                    .call(runtime.routes().group(name), () -> request(topic), timeout));
+            answers.computeIfAbsent(queue.brokerName(), name -> startOrJoin(new TopicInGroup(topic, name), timeout));
         }
         Set<String> made = new HashSet<>();
         for (Map.Entry<String, CompletableFuture<Command>> each : answers.entrySet()) {
@@ -57,17 +65,39 @@ final class NewTopics {
                     made.add(each.getKey());
                 }
             } catch (RequestFailedException e) {
-                LOG.warn(
-                        "topic {} does not get queues in {} (triad topic create --group adds them): {}",
-                        topic,
-                        each.getKey(),
-                        e.getMessage());
+                LOG.debug("broker group {} has not confirmed topic {}: {}", each.getKey(), topic, e.getMessage());
             }
         }
         if (made.size() > 1) {
             awaitRoute(topic, made, Math.min(latest, ClientRuntime.monotonicMillis() + TIMEOUT_MILLIS));
         }
         return !made.isEmpty();
+    }
+
+    /** Joins a request in flight, unless its retries end before half of the timeout. */
+    private CompletableFuture<Command> startOrJoin(TopicInGroup target, Duration timeout) {
+        long now = ClientRuntime.monotonicMillis();
+        Call mine = new Call(new CompletableFuture<>(), now + timeout.toMillis());
+        Call shared = inFlight.merge(
+                target, mine, (other, _) -> other.deadline >= now + timeout.toMillis() / 2 ? other : mine);
+        if (shared.equals(mine)) {
+            var _ = runtime.calls()
+                    .call(runtime.routes().group(target.brokerGroup), () -> request(target.topic), timeout)
+                    .whenComplete((answer, failure) -> {
+                        inFlight.remove(target, mine);
+                        if (failure == null) {
+                            mine.answer.complete(answer);
+                        } else {
+                            LOG.warn(
+                                    "topic {} does not get queues in {} (triad topic create --group adds them): {}",
+                                    target.topic,
+                                    target.brokerGroup,
+                                    failure.getMessage());
+                            mine.answer.completeExceptionally(failure);
+                        }
+                    });
+        }
+        return shared.answer;
     }
 
     /** A leader confirms a topic after 500 ms even if the NameServers lack it still, as happens on a node that has just started. */

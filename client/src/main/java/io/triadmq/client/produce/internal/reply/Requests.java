@@ -41,7 +41,10 @@ import org.slf4j.LoggerFactory;
 public final class Requests {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
 
-    /** More would only wait for consumers that are far behind, and each reply may have some megabytes. */
+    /**
+     * More asynchronous requests would only wait for consumers that are far behind, and each reply may have some megabytes. A
+     * request whose caller waits does not count, because the application's threads already limit those.
+     */
     private static final int MAX_WAITING = 10_000;
 
     /** Limits the size of a decompressed body. Brokers accept 4 MiB by default. */
@@ -100,6 +103,12 @@ public final class Requests {
                     future.complete(reply);
                 }
             } finally {
+                releaseRoom();
+            }
+        }
+
+        void releaseRoom() {
+            if (!callerWaits) {
                 room.release();
             }
         }
@@ -139,7 +148,7 @@ public final class Requests {
                     message,
                     new IllegalArgumentException("a message whose sender waits for a reply cannot be delayed"));
         }
-        if (!room.tryAcquire()) {
+        if (!callerWaits && !room.tryAcquire()) {
             throw refuse(
                     message,
                     new SendRefusedException(
@@ -159,7 +168,7 @@ public final class Requests {
             });
         } catch (RuntimeException e) {
             if (added.leave()) {
-                room.release();
+                added.releaseRoom();
             }
             throw e instanceof RejectedExecutionException
                     ? new SendRefusedException(Reason.CLOSED, SendRefusedException.NO_CODE, "the producer is closed")

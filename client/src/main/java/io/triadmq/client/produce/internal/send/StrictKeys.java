@@ -11,6 +11,10 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +51,10 @@ public final class StrictKeys {
 
         @Nullable
         MessageQueue queue;
+
+        /** Completes when none is launched any more. Null while no send waits for that. */
+        @Nullable
+        CompletableFuture<Boolean> drained;
     }
 
     private final Map<Key, Unfinished> unfinished = new HashMap<>();
@@ -126,26 +134,42 @@ public final class StrictKeys {
          * @throws SendRefusedException at the send's deadline, or when the thread is interrupted
          */
         public void awaitTurn(MessageSink sink, PendingSend send) {
+            for (CompletableFuture<Boolean> busy = tryLaunch(sink, send); busy != null; busy = tryLaunch(sink, send)) {
+                if (!await(busy, send.deadline() - ClientRuntime.monotonicMillis())) {
+                    throw new SendRefusedException(
+                            Reason.TIMED_OUT,
+                            SendRefusedException.NO_CODE,
+                            "the earlier sends of key " + key.value + " have no outcome yet");
+                }
+            }
+        }
+
+        /** Returns null if the send may start. Otherwise the result completes when the other pipeline has no send of the key. */
+        private @Nullable CompletableFuture<Boolean> tryLaunch(MessageSink sink, PendingSend send) {
             synchronized (StrictKeys.this) {
-                while (sends.launched > 0
+                if (sends.launched > 0
                         && !(sink.equals(sends.sink) && send.queue().equals(sends.queue))) {
-                    long left = send.deadline() - ClientRuntime.monotonicMillis();
-                    if (left <= 0 || Thread.currentThread().isInterrupted()) {
-                        throw new SendRefusedException(
-                                Reason.TIMED_OUT,
-                                SendRefusedException.NO_CODE,
-                                "the earlier sends of key " + key.value + " have no outcome yet");
+                    if (sends.drained == null) {
+                        sends.drained = new CompletableFuture<>();
                     }
-                    try {
-                        Environment.current().waitOn(StrictKeys.this, left);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
+                    return sends.drained;
                 }
                 sends.sink = sink;
                 sends.queue = send.queue();
                 sends.launched++;
                 launched = true;
+                return null;
+            }
+        }
+
+        private static boolean await(CompletableFuture<Boolean> drained, long millis) {
+            try {
+                return millis > 0 && Environment.current().get(drained, millis, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                return false;
+            } catch (ExecutionException | TimeoutException _) {
+                return false;
             }
         }
 
@@ -183,8 +207,9 @@ public final class StrictKeys {
                 // A launched send is mostly the oldest, and any other the newest.
                 if (launched) {
                     sends.tickets.removeFirstOccurrence(this);
-                    if (--sends.launched == 0) {
-                        Environment.current().notifyAll(StrictKeys.this);
+                    if (--sends.launched == 0 && sends.drained != null) {
+                        sends.drained.complete(true); // only wakes the waiters of this key
+                        sends.drained = null;
                     }
                 } else {
                     sends.tickets.removeLastOccurrence(this);

@@ -1,9 +1,11 @@
 package io.triadmq.client.produce.internal.dispatch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.route.ClientRuntime;
+import io.triadmq.client.testing.VirtualThreads;
 import io.triadmq.protocol.body.BrokerData;
 import io.triadmq.protocol.body.QueueData;
 import io.triadmq.protocol.body.TopicRouteData;
@@ -19,9 +21,11 @@ import io.triadmq.protocol.transport.Responder;
 import io.triadmq.protocol.transport.RpcServerConfig;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +44,11 @@ final class NewTopicsTest {
 
     /** How many more answers about the topic omit the second broker group. */
     private final AtomicInteger incompleteAnswers = new AtomicInteger();
+
+    private final AtomicInteger lookups = new AtomicInteger();
+
+    /** The brokers confirm the topic when this has completed. */
+    private volatile CompletableFuture<Boolean> confirming = CompletableFuture.completedFuture(true);
 
     private String nameServer = "";
 
@@ -69,13 +78,33 @@ final class NewTopicsTest {
         assertEquals(List.of("broker-a"), groupsOfTheFirstSend());
     }
 
-    private List<String> groupsOfTheFirstSend() {
+    @Test
+    void firstSendsOfThousandsOfThreads_shareTheirRequests() throws Exception {
+        int threads = 2_000;
+        confirming = new CompletableFuture<>();
         try (ClientRuntime runtime = new ClientRuntime(nameServer)) {
             QueueChooser chooser = new QueueChooser(runtime, ClientRuntime::monotonicMillis, () -> 0);
-            return chooser.queuesToSendTo(TOPIC, ClientRuntime.monotonicMillis() + 50_000).stream()
-                    .map(MessageQueue::brokerName)
-                    .toList();
+            try (var senders = VirtualThreads.start(threads, _ -> groupsOfASend(chooser))) {
+                senders.awaitParked();
+                confirming.complete(true);
+
+                assertEquals(Collections.nCopies(threads, List.of("broker-a", "broker-b")), senders.results());
+            }
         }
+        assertTrue(confirmations.get() < threads, confirmations + " requests to create the topic");
+        assertTrue(lookups.get() < threads, lookups + " route lookups");
+    }
+
+    private List<String> groupsOfTheFirstSend() {
+        try (ClientRuntime runtime = new ClientRuntime(nameServer)) {
+            return groupsOfASend(new QueueChooser(runtime, ClientRuntime::monotonicMillis, () -> 0));
+        }
+    }
+
+    private static List<String> groupsOfASend(QueueChooser chooser) {
+        return chooser.queuesToSendTo(TOPIC, ClientRuntime.monotonicMillis() + 50_000).stream()
+                .map(MessageQueue::brokerName)
+                .toList();
     }
 
     private String startServer() throws IOException {
@@ -84,8 +113,10 @@ final class NewTopicsTest {
                 RequestRouter.builder()
                         .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, this::route)
                         .on(TriadCode.MAKE_TOPIC, (connection, request, responder) -> {
-                            confirmations.incrementAndGet();
-                            responder.respond(Command.response(request, ResponseCode.SUCCESS));
+                            var _ = confirming.thenRun(() -> {
+                                confirmations.incrementAndGet();
+                                responder.respond(Command.response(request, ResponseCode.SUCCESS));
+                            });
                         })
                         .build(),
                 ConnectionListener.NONE);
@@ -94,6 +125,7 @@ final class NewTopicsTest {
     }
 
     private void route(Connection connection, Command request, Responder responder) {
+        lookups.incrementAndGet();
         boolean ofTopic = request.fields().required("topic").equals(TOPIC);
         if (ofTopic && confirmations.get() == 0) {
             responder.respond(Command.response(request, ResponseCode.TOPIC_NOT_EXIST, "no route"));
