@@ -62,7 +62,7 @@ public final class Against implements Callable<Integer> {
             paramLabel = "ROW",
             defaultValue = "sync-128-1k,async-1k,consume-1k",
             description = "Those of bench/run, but for idle, failover, query-flood, many-topics, many-clients,"
-                    + " deep-backlog and grpc-receive-1k (default: ${DEFAULT-VALUE}).")
+                    + " deep-backlog, virtual-sync-1k and grpc-receive-1k (default: ${DEFAULT-VALUE}).")
     private List<String> rows = new ArrayList<>();
 
     @Option(names = "--client", paramLabel = "NAME", description = "Only this one: stock or own.")

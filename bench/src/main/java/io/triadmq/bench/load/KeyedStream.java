@@ -72,10 +72,19 @@ final class KeyedStream implements Workload {
         this.topic = command.text("topic");
         this.template = Bodies.random(command.number("bytes"));
         this.synchronous = command.values().containsKey("threads");
-        this.sends = synchronous
-                ? new SyncSends(
-                        due -> send(due, error -> {}), new Meter(), Schedule.unlimited(), command.number("threads"))
-                : new AsyncSends(this::send, new Meter(), Schedule.unlimited(), command.number("inFlight"));
+        this.sends = senders(command);
+    }
+
+    private Workload senders(Fields command) {
+        if (!synchronous) {
+            return new AsyncSends(this::send, new Meter(), Schedule.unlimited(), command.number("inFlight"));
+        }
+        SyncSends.Send send = due -> send(due, _ -> {});
+        int threads = command.number("threads");
+        // The baseline of bench/against may lack the constructor with a builder.
+        return command.values().containsKey("virtual")
+                ? new SyncSends(send, new Meter(), Schedule.unlimited(), threads, Thread.ofVirtual())
+                : new SyncSends(send, new Meter(), Schedule.unlimited(), threads);
     }
 
     @Override

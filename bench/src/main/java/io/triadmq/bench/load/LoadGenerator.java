@@ -111,7 +111,7 @@ public final class LoadGenerator {
                 if (current != null) {
                     current.stop();
                 }
-                return ok.with("messages", meter.messages());
+                return ok.with("messages", meter.messages()).with("errors", meter.errors());
             }
             default -> throw new IllegalArgumentException("unknown command " + command);
         }

@@ -39,6 +39,7 @@ public enum Row {
     KEYED_64_128B("keyed-64-128b", "keyed, consumed in order, 64 queues, 128 B", 128),
     KEYED_1000_128B("keyed-1000-128b", "keyed, consumed in order, 1,000 queues, 128 B", 128),
     KEYED_SYNC_1K("keyed-sync-1k", "keyed, sync, 128 threads, consumed in order, 1 KiB", 1024),
+    VIRTUAL_SYNC_1K("virtual-sync-1k", "keyed, sync, 10,000 virtual threads, consumed in order, 1 KiB", 1024),
     IDLE("idle", "nobody sends or consumes, 30 s", 1024),
     /** Late, and in no {@link PreWarm}: after transactions, a thread of RocketMQ's broker spins, which slows down later rows. */
     TX_1K("tx-1k", "transactions that commit, 128 threads, 1 KiB", 1024),
@@ -164,11 +165,15 @@ public enum Row {
     }
 
     /**
-     * Whether it needs pipelined sends in order, {@code once} or a {@code PullConsumer}. TriadMQ runs such a row with its own
-     * client only, and RocketMQ does not run it.
+     * Whether it needs pipelined sends in order, {@code once}, a {@code PullConsumer} or thousands of waiting senders. TriadMQ runs
+     * such a row with its own client only, and RocketMQ does not run it.
      */
     public boolean exceedsStockClient() {
-        return this == KEYED_64_128B || this == KEYED_1000_128B || this == LONE_READER_1K || appliesOnce();
+        return this == KEYED_64_128B
+                || this == KEYED_1000_128B
+                || this == LONE_READER_1K
+                || this == VIRTUAL_SYNC_1K
+                || appliesOnce();
     }
 
     /** Whether it is measured in passes over a whole backlog. */
@@ -203,6 +208,7 @@ public enum Row {
         return this != IDLE
                 && this != FAILOVER
                 && this != QUERY_FLOOD
+                && this != VIRTUAL_SYNC_1K
                 && this != MANY_TOPICS
                 && this != GRPC_RECEIVE_1K
                 && !isScale();
@@ -284,6 +290,8 @@ public enum Row {
             case KEYED_64_128B, KEYED_1000_128B ->
                 start.with("workload", "keyed-stream").with("inFlight", 1024);
             case KEYED_SYNC_1K -> start.with("workload", "keyed-stream").with("threads", 128);
+            case VIRTUAL_SYNC_1K ->
+                start.with("workload", "keyed-stream").with("threads", 10_000).with("virtual", true);
             case ORDERED_ASYNC_1K -> async(start, 0).with("key", "order-1");
             case NARROW_JSON_1K -> async(start, 0).with("json", true);
             case FIXED_RATE_1K -> start.with("workload", "independent").with("perSecond", 3_000);

@@ -257,6 +257,7 @@ public final class Session implements AutoCloseable {
             case MANY_TOPICS -> measureManyTopics(topic, generator, result);
             case QUERY_FLOOD ->
                 new QueryFloodMeasurement(cluster, this, generator, clients.get(0), effort.window()).run(topic, result);
+            case VIRTUAL_SYNC_1K -> new VirtualThreadsMeasurement(this, generator, topic, effort.window()).run(result);
             case MANY_CLIENTS ->
                 new ManyClientsMeasurement(triad(), ManyClientsMeasurement.GROUPS)
                         .run(topic, effort.warmUp(), effort.window().multipliedBy(2), result);

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.triadmq.ops.load.Fields;
 import io.triadmq.ops.load.Meter;
 import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -43,6 +46,30 @@ class KeyedStreamTest {
         assertTrue(failure.getMessage().startsWith("out of order: message 2 of key-"), failure.toString());
     }
 
+    @Test
+    void virtualSenders_runOnVirtualThreadsAndCount() throws Exception {
+        Set<Boolean> virtual = ConcurrentHashMap.newKeySet();
+        MessagingClient client = delivering(body -> {
+            virtual.add(Thread.currentThread().isVirtual());
+            LockSupport.parkNanos(1_000); // as a send waits for its response
+            return body;
+        });
+        KeyedStream stream = new KeyedStream(
+                client,
+                meter,
+                Fields.of("start")
+                        .with("topic", "t")
+                        .with("bytes", 128)
+                        .with("threads", 1_000)
+                        .with("virtual", true));
+        stream.start();
+        stream.stop();
+
+        assertEquals(Set.of(true), virtual);
+        assertTrue(meter.messages() >= 2_000);
+        assertEquals(0, meter.errors());
+    }
+
     /** A client that delivers each message on its sender's thread. */
     private static MessagingClient delivering(UnaryOperator<byte[]> change) {
         return new ScriptedClient("") {
@@ -58,6 +85,11 @@ class KeyedStreamTest {
             public void sendInOrder(String topic, String key, byte[] body, Consumer<Throwable> done) {
                 consumer.accept(change.apply(body));
                 done.accept(null);
+            }
+
+            @Override
+            public void sendInOrder(String topic, String key, byte[] body) {
+                consumer.accept(change.apply(body));
             }
         };
     }

@@ -8,6 +8,7 @@ public final class SyncSends implements Workload {
     private final Meter meter;
     private final Schedule schedule;
     private final int count;
+    private final Thread.Builder builder;
     private final Threads threads;
 
     /** Sends one message, and returns when it is acknowledged. */
@@ -16,6 +17,12 @@ public final class SyncSends implements Workload {
     }
 
     public SyncSends(Send send, Meter meter, Schedule schedule, int threads) {
+        this(send, meter, schedule, threads, Thread.ofPlatform().daemon());
+    }
+
+    /** @param builder decides between platform and virtual threads */
+    public SyncSends(Send send, Meter meter, Schedule schedule, int threads, Thread.Builder builder) {
+        this.builder = builder;
         this.send = send;
         this.meter = meter;
         this.schedule = schedule;
@@ -25,7 +32,7 @@ public final class SyncSends implements Workload {
 
     @Override
     public void start() {
-        threads.start("send", count, () -> {
+        threads.start(builder, "send", count, () -> {
             OptionalLong due = schedule.take();
             if (due.isPresent()) {
                 send.run(due.getAsLong());

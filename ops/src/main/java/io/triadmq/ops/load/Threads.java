@@ -28,11 +28,13 @@ public final class Threads {
     }
 
     public void start(String name, int count, Step step) {
+        start(Thread.ofPlatform().daemon(), name, count, step);
+    }
+
+    void start(Thread.Builder builder, String name, int count, Step step) {
+        builder.name(name + "-", 0);
         for (int i = 0; i < count; i++) {
-            Thread thread = new Thread(() -> repeat(step), name + "-" + i);
-            thread.setDaemon(true);
-            threads.add(thread);
-            thread.start();
+            threads.add(builder.start(() -> repeat(step)));
         }
     }
 
