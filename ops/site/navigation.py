@@ -3,10 +3,9 @@
 import posixpath
 import re
 from dataclasses import dataclass
-from typing import TypeAlias
 
 # Zensical's form: each entry maps one title to a page or to further entries.
-Navigation: TypeAlias = list[dict[str, "str | Navigation"]]
+type Navigation = list[dict[str, str | Navigation]]
 
 HEADING = re.compile(r"(#{2,6}) +(.+)")
 ROW_OR_ITEM = re.compile(r" *(\||- |\d+\. )")

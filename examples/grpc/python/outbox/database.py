@@ -2,13 +2,12 @@
 
 import os
 import sys
-from typing import TypeAlias
 from urllib.parse import unquote, urlsplit
 
 import psycopg
 import pymysql
 
-Connection: TypeAlias = "psycopg.Connection | pymysql.Connection[pymysql.cursors.Cursor]"
+type Connection = psycopg.Connection | pymysql.Connection[pymysql.cursors.Cursor]
 
 TEXT = os.environ.get("DATABASE_URL", "")
 URL = urlsplit(TEXT)
