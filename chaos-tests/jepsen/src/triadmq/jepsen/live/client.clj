@@ -5,8 +5,7 @@
 
 (defrecord Client [producer-kind producer consumer]
   client/Client
-  ;; Jepsen keeps one idle client for each node during the whole test. The delay keeps those out of the consumer group, where
-  ;; they would own queues and never poll.
+  ;; Jepsen also opens clients only to set up and tear down. The delay keeps those out of the consumer group.
   (open! [this test _node]
     (assoc this :producer ((:open producer-kind) test), :consumer (delay (consumer/open test))))
 

@@ -28,17 +28,34 @@
            (gen/stagger 1/2 (repeat {:f :commit}))
            (gen/stagger 15 (repeat {:f :crash}))))
 
+(defn- reads-and-appends
+  "Transactions of one step on a fixed set of keys. Elle's generator replaces a key after a random number of writes, and the new
+  key would have no queue."
+  []
+  (map (fn [value]
+         (let [k (long (rand-int cluster/queue-count))]
+           {:f :txn, :value [(rand-nth [[:r k nil] [:append k value]])]}))
+       (range)))
+
 (defn- ordered-log
-  "Jepsen's own generator. Consumers assign themselves queues, and at the end each reads all queues from the beginning."
+  "Built from the parts of kafka/workload. Consumers assign themselves queues, and at the end each reads all queues from the beginning."
   [options]
-  (-> (kafka/workload {:sub-via            #{:assign}
-                       :key-count          cluster/queue-count
-                       :key-dist           :uniform
-                       ;; Jepsen would replace a full key with a new one, which has no queue.
-                       :max-writes-per-key Integer/MAX_VALUE})
-      (assoc :client (client/client producer/pipelining))
-      (update :generator #(paced options (gen/map burst %)))
-      (update :final-generator (partial gen/filter #(not= :debug-topic-partitions (:f %))))))
+  (let [max-offsets (atom (sorted-map))]
+    {:client          (client/client producer/pipelining)
+     :sub-via         #{:assign}
+     :checker         (kafka/checker)
+     :generator       (->> (reads-and-appends)
+                           kafka/txn-generator
+                           kafka/tag-rw
+                           (kafka/track-key-offsets max-offsets)
+                           (kafka/interleave-subscribes {})
+                           kafka/poll-unseen
+                           (gen/map burst)
+                           (paced options))
+     ;; The final polls begin with a :crash. kafka/workload restarts them for each new process, so they would never get further.
+     :final-generator (->> (kafka/final-polls max-offsets)
+                           gen/each-thread
+                           (gen/filter #(not= :debug-topic-partitions (:f %))))}))
 
 (defn- single-sends []
   (map (fn [value] {:f :send, :value [[:send (long (rand-int cluster/queue-count)) value]]}) (range)))
