@@ -28,22 +28,26 @@ jobs:
       - name: Install the tools
         run: |
           apt-get update -qq
-          apt-get install -qq --no-install-recommends git ca-certificates curl unzip procps openssl default-jdk-headless \
+          apt-get install -qq --no-install-recommends git ca-certificates curl unzip procps openssl \
             iproute2 nftables e2fsprogs libfaketime
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Enable the controllers for starved brokers and slow disks
         run: echo '+cpu +io +memory' >/sys/fs/cgroup/cgroup.subtree_control
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/cache/restore@v5
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/cache/restore@v6
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - run: .ci/chaos "${PART:-$(date -u +%u)}/7"
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: chaos-reports
           path: |

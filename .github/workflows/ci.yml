@@ -39,7 +39,8 @@ jobs:
     # A private repository's runners have two cores.
     timeout-minutes: ${{ startsWith(matrix.script, 'run') && 90 || 350 }}
     container:
-      image: debian:12
+      # Debian 12 with Python 3.15. The builds of actions/setup-python are for Ubuntu.
+      image: python:3.15-slim-bookworm
       # The tests create network namespaces and control groups, and mount loop devices. They are faster with their stores in /dev/shm.
       options: --privileged --init --cgroupns=host --shm-size=4g
     env:
@@ -52,35 +53,42 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Enable the controllers for starved brokers and slow disks
         run: echo '+cpu +io +memory' >/sys/fs/cgroup/cgroup.subtree_control
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the upgrade tests build earlier releases
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-java@v6
         with:
-          go-version: "1.26"
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+      - uses: actions/setup-go@v7
+        with:
+          go-version: "1.27"
           cache-dependency-path: examples/**/go.sum
-      - uses: dtolnay/rust-toolchain@e97e2d8cc328f1b50210efc529dca0028893a2d9 # v1
+      - uses: dtolnay/rust-toolchain@d915a31d3cb64096b97269d1c7dd6373c82e7d31 # v1
         with:
-          toolchain: 1.95.0
+          toolchain: 1.100.1
           components: clippy, rustfmt
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cargo/registry
             ~/.cache/triadmq/cargo
-          key: cargo-1.95.0-${{ hashFiles('chaos-tests/clients/grpc-rust/Cargo.lock') }}
+          key: cargo-1.100.1-${{ hashFiles('chaos-tests/clients/grpc-rust/Cargo.lock') }}
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - run: .ci/${{ matrix.script }}
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ strategy.job-index }}
           path: |

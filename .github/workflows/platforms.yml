@@ -23,18 +23,18 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ./mvnw verify -Ddefault-tier '-P!ci'
       - run: ./triad demo --headless
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-arm64
           path: "**/target/surefire-reports"
@@ -43,16 +43,16 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ./mvnw -B -ntp -DskipTests package
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: archive
           path: ops/target/triadmq-*.tar.gz
@@ -66,19 +66,19 @@ jobs:
     # Longer than the script's own limits, so that the script prints the containers' logs.
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
-      - uses: actions/download-artifact@v7
+          java-version: 25
+      - uses: actions/download-artifact@v8
         with:
           name: archive
       - run: .ci/image triadmq-*.tar.gz
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: image-report
           path: |
@@ -95,15 +95,15 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: archive
       - name: Test the starter project with the archive's jars
@@ -114,11 +114,11 @@ jobs:
           mvn -B -ntp -Dmaven.repo.local=../../maven test
       - name: Test the client and the testkit
         run: >-
-          mvn -B -ntp -Ddefault-tier '-P!ci' -pl testkit -am package
+          ./mvnw -B -ntp -Ddefault-tier '-P!ci' -pl testkit -am package
           -Dexcluded.test.groups=long,release -Dsurefire.failIfNoSpecifiedTests=false
           '-Dtest=io/triadmq/client/**/*Test,io/triadmq/client/**/*IT,io/triadmq/testkit/*IT,JdbcOnH2IT'
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ matrix.runner }}
           path: "**/target/surefire-reports"

@@ -32,13 +32,19 @@ jobs:
             echo "::error::The environment 'release' lacks: $MISSING"
             exit 1
           fi
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+      - uses: actions/setup-python@v7
+        with:
+          python-version-file: .python-version
       - uses: azure/setup-helm@v5
       - name: Build and sign the release
         env:
@@ -49,7 +55,7 @@ jobs:
           gpg --batch --quiet --import <<<"$SIGNING_KEY"
           unset SIGNING_KEY
           ops/release/build --key "$SIGNING_KEY_ID" --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --tag "$GITHUB_REF_NAME"
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: target/release
@@ -81,14 +87,14 @@ jobs:
       IMAGE: ${{ vars.IMAGE }}
       ARCHITECTURE: ${{ matrix.architecture }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
-      - uses: actions/download-artifact@v7
+          java-version: 25
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - name: Kill a leader in a cluster of the archive's image
@@ -133,7 +139,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - name: Create the GitHub release
@@ -151,7 +157,7 @@ jobs:
     timeout-minutes: 45
     environment: release
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - name: Upload the bundle, and wait for its validation
@@ -190,7 +196,7 @@ jobs:
       pages: write
       id-token: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - run: mkdir site && tar -xzf triadmq-*-site.tar.gz -C site --strip-components=1
