@@ -11,7 +11,7 @@
 
     <dependencies>
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>4.4.0</version></dependency>
-        <!-- Without a binding, a broker that fails does not say why. -->
+        <!-- Without a binding, a broker that fails does not say why. The version is that of Kafka's slf4j-api. -->
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>1.7.36</version></dependency>
     </dependencies>
 

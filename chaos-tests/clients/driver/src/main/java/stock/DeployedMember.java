@@ -45,7 +45,7 @@ final class DeployedMember {
     }
 
     /**
-     * A hanging call ends only after the shutdown. Client 5.5.0 commits the offset of a message whose call fails after the shutdown has
+     * A hanging call ends only after the shutdown. Client 5.5 commits the offset of a message whose call fails after the shutdown has
      * interrupted it, and sends no retry.
      */
     void leave() throws Exception {

@@ -99,7 +99,7 @@ final class Transacting implements TransactionListener {
     }
 
     /**
-     * Passes the topic to the constructor where possible. Client 5.5.0 connects to no broker until it knows a topic, so
+     * Passes the topic to the constructor where possible. Client 5.5 connects to no broker until it knows a topic, so
      * a producer that has sent nothing would get no checks. Older clients connect through the template topic's route.
      */
     private static TransactionMQProducer newProducer(String group, String topic) throws ReflectiveOperationException {

@@ -92,7 +92,7 @@ final class CommandTable {
                 "consumerProgress",
                 "",
                 "^#Group +#Count +#Version +#Type +#Model +#TPS +#Diff Total",
-                "^" + READERS + " +1 +V5_5_0 +PUSH +CLUSTERING +\\d+ +0$");
+                "^" + READERS + " +1 +V5_5_1 +PUSH +CLUSTERING +\\d+ +0$");
         add(
                 "consumerProgress",
                 "-g " + READERS,
@@ -104,7 +104,7 @@ final class CommandTable {
                 "consumerConnection",
                 "-g " + READERS,
                 "^#ClientId +#ClientAddr +#Language +#Version",
-                "^" + scene.consumer() + " .*JAVA +V5_5_0",
+                "^" + scene.consumer() + " .*JAVA +V5_5_1",
                 "^" + TOPIC + " +\\*$",
                 "^ConsumeType: CONSUME_PASSIVELY$");
         add(
@@ -119,7 +119,7 @@ final class CommandTable {
                 "-g " + READERS + " -i " + scene.consumer() + " -s",
                 "#Consumer Subscription#",
                 "ConsumeMessageThread");
-        add("producerConnection", "-g " + WRITERS + " -t " + TOPIC, "^0001 +\\S+@" + WRITERS + ".* JAVA +V5_5_0");
+        add("producerConnection", "-g " + WRITERS + " -t " + TOPIC, "^0001 +\\S+@" + WRITERS + ".* JAVA +V5_5_1");
         add("producer", "-b " + scene.leader(), "^producer group \\(" + WRITERS + "\\) instance : ");
         add(
                 "brokerConsumeStats",

@@ -362,7 +362,7 @@ final class StockClientsIT {
         assertEquals(bodies(sent), bodies(dead));
     }
 
-    /** The heir has sent nothing; client 5.5.0 must be told its topic then. */
+    /** The heir has sent nothing; client 5.5 must be told its topic then. */
     @ParameterizedTest
     @EnumSource
     @Tag("release")

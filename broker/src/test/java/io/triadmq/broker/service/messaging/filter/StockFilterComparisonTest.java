@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares TriadMQ's SQL92 filter with that of RocketMQ 5.5.0: both must refuse the same expressions and match the same
+ * Compares TriadMQ's SQL92 filter with that of RocketMQ 5.5.1: both must refuse the same expressions and match the same
  * messages. {@code -Dfilter.seed} chooses other inputs.
  */
 @Tag("system")
