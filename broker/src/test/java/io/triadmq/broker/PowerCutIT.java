@@ -42,6 +42,7 @@ final class PowerCutIT {
     @BeforeEach
     void start() throws Exception {
         Map<String, String> settings = new HashMap<>(RootClient.SECURE);
+        settings.put("flushDiskType", "ASYNC_FLUSH");
         settings.put("flushIntervalCommitLog", "60000");
         disk = new ForgetfulDisk(root, 1);
         cluster = GrpcGroups.cluster(disk.root(), 1, settings);

@@ -68,6 +68,8 @@ final class NodeConfigs {
             }
         });
         keys.putIfAbsent("mappedFileSizeCommitLog", Integer.toString(SEGMENT_BYTES));
+        // A test's messages need not survive a power cut, and an fsync takes several milliseconds on a laptop.
+        keys.putIfAbsent("flushDiskType", "ASYNC_FLUSH");
         DevelopmentMode.DEFAULTS.forEach(keys::putIfAbsent);
         BrokerConfig config;
         try {

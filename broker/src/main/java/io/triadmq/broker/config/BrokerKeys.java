@@ -163,7 +163,7 @@ final class BrokerKeys {
                 accepted("storePathIndex", ROCKSDB),
                 accepted("storeCheckpoint", ROCKSDB),
                 accepted("abortFile", "the broker detects an unclean stop from the log's tail"),
-                used(Section.STORAGE, SHARED, "flushDiskType", "ASYNC_FLUSH", true, """
+                used(Section.STORAGE, SHARED, "flushDiskType", "SYNC_FLUSH", true, """
                         With `SYNC_FLUSH`, a majority fsyncs a message before it is acknowledged. `ASYNC_FLUSH` is
                         faster, but a power cut of a majority can [lose acknowledged
                         messages](../start/guarantees.md#durability)."""),

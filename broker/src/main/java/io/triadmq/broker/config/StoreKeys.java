@@ -45,7 +45,7 @@ final class StoreKeys {
     }
 
     private static FlushMode flushMode(ConfigValues values) {
-        String type = values.textOr("flushDiskType", "ASYNC_FLUSH");
+        String type = values.textOr("flushDiskType", "SYNC_FLUSH");
         return switch (type.toUpperCase(Locale.ROOT)) {
             case "SYNC_FLUSH" -> FlushMode.SYNC;
             case "ASYNC_FLUSH" -> FlushMode.ASYNC;

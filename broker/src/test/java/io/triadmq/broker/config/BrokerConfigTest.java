@@ -37,9 +37,9 @@ final class BrokerConfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            flushDiskType=           | 'ASYNC_FLUSH' is used
-            FLUSHDISKTYPE=""         | 'ASYNC_FLUSH' is used
-            flushDiskType=${UNSET:-} | 'ASYNC_FLUSH' is used
+            flushDiskType=           | 'SYNC_FLUSH' is used
+            FLUSHDISKTYPE=""         | 'SYNC_FLUSH' is used
+            flushDiskType=${UNSET:-} | 'SYNC_FLUSH' is used
             authorizationEnabled=    | 'false' is used
             tls.server.mode=         | 'permissive' is used
             storePathRootDir=        | '/opt/triad/data' is used
@@ -58,7 +58,7 @@ final class BrokerConfigTest {
     @Test
     void emptyValueOutsideTheFile_warns_butAnOverriddenOneDoesNot(@TempDir Path directory) throws IOException {
         Path tls = Files.writeString(directory.resolve("tls.properties"), "tls.server.need.client.auth=\n");
-        Path file = Files.writeString(directory.resolve("broker.conf"), "flushDiskType=SYNC_FLUSH\nzone=\n");
+        Path file = Files.writeString(directory.resolve("broker.conf"), "flushDiskType=ASYNC_FLUSH\nzone=\n");
 
         BrokerConfig config = BrokerConfig.load(
                 file, Map.of("flushDiskType", "", "zone", "east", "tls.config.file", tls.toString()), Map.of(), HOME);
@@ -66,7 +66,7 @@ final class BrokerConfigTest {
         assertEquals(
                 List.of(
                         "key 'tls.server.need.client.auth' in " + tls + " is empty, so 'none' is used",
-                        "key 'flushDiskType' in the command line is empty, so 'SYNC_FLUSH' is used"),
+                        "key 'flushDiskType' in the command line is empty, so 'ASYNC_FLUSH' is used"),
                 config.warnings());
         assertEquals(List.of(), config.mistakes());
     }
@@ -89,7 +89,7 @@ final class BrokerConfigTest {
         assertEquals(10909, config.network().vipPort());
         assertEquals(10912, config.identity().self().port());
         assertEquals(1L << 30, config.store().segmentBytes());
-        assertEquals(FlushMode.ASYNC, config.store().flushMode());
+        assertEquals(FlushMode.SYNC, config.store().flushMode());
         assertEquals(50L << 20, config.store().maxInstallBytesPerSecond());
         assertEquals(Path.of("/opt/triad/data/commitlog"), config.store().logDirectory());
         assertEquals(Duration.ofHours(72), config.retention().keep());
@@ -321,11 +321,11 @@ final class BrokerConfigTest {
     @Test
     void effectiveSettings_showWhatIsInForce() {
         Map<String, String> effective =
-                config("listenport", "20911", "flushDiskType", "SYNC_FLUSH").effective();
+                config("listenport", "20911", "flushDiskType", "ASYNC_FLUSH").effective();
 
         assertEquals("20911", effective.get("listenPort"));
         assertEquals("20912", effective.get("raftPort"));
-        assertEquals("SYNC_FLUSH", effective.get("flushDiskType"));
+        assertEquals("ASYNC_FLUSH", effective.get("flushDiskType"));
         assertEquals("72", effective.get("fileReservedTime"));
     }
 

@@ -111,8 +111,8 @@ final class RunCommand implements Callable<Integer> {
             names = "--flush",
             paramLabel = "sync|async",
             description =
-                    "sync: an acknowledged message is on disk at a majority. Default: async, as for a broker, in smoke,"
-                            + " minority-power, blackout, membership, gray, pressure, growth and deploy; sync in the other profiles.")
+                    "sync: an acknowledged message is on disk at a majority. Default: sync, as for a broker; async in"
+                            + " the profile minority-power.")
     private @Nullable FlushMode flush;
 
     @Option(

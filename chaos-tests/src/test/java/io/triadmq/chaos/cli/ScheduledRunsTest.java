@@ -42,7 +42,7 @@ final class ScheduledRunsTest {
     }
 
     @Test
-    void gate_cutsAMinoritysPower_underTheDefaultFlushMode() throws IOException {
+    void gate_cutsAMinoritysPower_underAsyncFlush() throws IOException {
         List<String> options = matches("--profile minority-power(.*)", Files.readString(GATE));
 
         assertTrue(options.stream().anyMatch(line -> !line.contains("--flush")), options::toString);

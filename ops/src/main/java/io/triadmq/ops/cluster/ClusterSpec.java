@@ -86,7 +86,7 @@ public record ClusterSpec(
         this(directory, groups, nodesPerGroup, nameServers, flush, jvm, brokerProperties, placement, leashed, false);
     }
 
-    /** Begins with one group of three brokers and one NameServer, ASYNC_FLUSH, leashed, run like this JVM. */
+    /** Begins with one group of three brokers and one NameServer, SYNC_FLUSH, leashed, run like this JVM. */
     public static Builder in(Path directory) {
         return new Builder(directory);
     }
@@ -127,7 +127,7 @@ public record ClusterSpec(
         private int groups = 1;
         private int nodesPerGroup = 3;
         private int nameServers = 1;
-        private FlushMode flush = FlushMode.ASYNC;
+        private FlushMode flush = FlushMode.SYNC;
         private JvmSpec jvm = JvmSpec.likeThisOne();
         private Placement placement = Placement.LOOPBACK;
         private boolean leashed = true;

@@ -16,21 +16,11 @@ public final class ProfileDefaults {
     /** The heap that the start scripts give a broker on the smallest documented machine, which has 512 MB. */
     private static final int SMALLEST_HEAP_MIB = 128;
 
-    private static final Set<String> WITH_BROKERS_DEFAULT = Set.of(
-            "smoke",
-            "minority-power",
-            "blackout",
-            "membership",
-            "gray",
-            "pressure",
-            "growth",
-            "growth-calm",
-            Profiles.DEPLOY);
-
     private ProfileDefaults() {}
 
+    /** The brokers' own default, except where the profile tests that a minority's unsynced writes do not matter. */
     public static FlushMode flush(String profile) {
-        return WITH_BROKERS_DEFAULT.contains(profile) ? FlushMode.ASYNC : FlushMode.SYNC;
+        return profile.equals("minority-power") ? FlushMode.ASYNC : FlushMode.SYNC;
     }
 
     public static int heapMiB(String profile) {

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
                     + " 10911 and 8081 (gRPC), unless another program or a stopped cluster has the port.",
             "If the directory already holds a cluster, its stopped nodes restart with their data and ports."
         },
-        footer = {"triad cluster start", "triad cluster start --groups 2 --flush sync"},
+        footer = {"triad cluster start", "triad cluster start --groups 2 --flush async"},
         mixinStandardHelpOptions = true)
 public final class ClusterStartCommand implements Callable<Integer> {
     /** The warning for a broker group with a single node. */
@@ -84,7 +84,7 @@ public final class ClusterStartCommand implements Callable<Integer> {
     @Option(
             names = "--flush",
             paramLabel = "sync|async",
-            description = "sync: every acknowledged message is on disk. Default: async.")
+            description = "sync: every acknowledged message is on disk. Default: sync.")
     private @Nullable FlushMode flush;
 
     @Option(
@@ -174,7 +174,7 @@ public final class ClusterStartCommand implements Callable<Integer> {
                     .groups(groupCount)
                     .nodesPerGroup(nodes == null ? 3 : nodes)
                     .nameServers(nameServers == null ? Math.min(groupCount, 2) : nameServers)
-                    .flush(flush == null ? FlushMode.ASYNC : flush)
+                    .flush(flush == null ? FlushMode.SYNC : flush)
                     .jvm(withHeap(JvmSpec.likeThisOne()))
                     .secure(secure)
                     .grpc(!brokerProperties.containsKey("grpcPort"))

@@ -75,9 +75,9 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--flush",
             paramLabel = "sync|async",
-            defaultValue = "ASYNC",
-            description = "sync: every acknowledged message is on disk at a majority. Default: async.")
-    private FlushMode flush = FlushMode.ASYNC;
+            defaultValue = "SYNC",
+            description = "sync: every acknowledged message is on disk at a majority. Default: sync.")
+    private FlushMode flush = FlushMode.SYNC;
 
     @Option(
             names = "--rate",
