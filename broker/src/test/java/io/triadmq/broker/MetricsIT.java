@@ -113,6 +113,7 @@ final class MetricsIT {
                     "triad_consumer_filtered_total" + consumer + "1.0",
                     "triad_consumer_backlog" + consumer + "4.0",
                     "triad_filter_cpu_seconds_total 0.0",
+                    "triad_filter_non_numbers_total 0.0",
                     "triad_log_kept_unread_bytes 0.0",
                     "triad_log_deleted_unread_bytes_total 0.0",
                     "triad_send_duration_seconds_count 4",

@@ -1,6 +1,7 @@
 package io.triadmq.broker.wiring;
 
 import io.triadmq.broker.config.PullConfig;
+import io.triadmq.broker.metrics.FilterReadings;
 import io.triadmq.broker.metrics.QuotaReadings;
 import io.triadmq.broker.service.catalog.topic.RequestModes;
 import io.triadmq.broker.service.catalog.topic.TopicMaker;
@@ -78,6 +79,7 @@ final class ConsumerServices {
                 node, shared, rollouts, readServices, selection, young, deadLetters, lockServices.retryPolicies);
 
         conditions.watch(shared.limiter()::conditions);
+        shared.metrics().add(readings -> FilterReadings.read(filters, readings));
         shared.metrics().add(readings -> QuotaReadings.read(shared.limiter(), readings));
         deadLetterService = new DeadLetterService(
                 state.topics(),

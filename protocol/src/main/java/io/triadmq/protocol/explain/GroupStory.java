@@ -123,6 +123,16 @@ public record GroupStory(
         return with(extensions.withWanted(changed));
     }
 
+    /** The property that {@link #filter} compares with a number although it is none, as {@code name=value}. Null if there is none. */
+    public @Nullable String nonNumber() {
+        return extensions.getNonNumber();
+    }
+
+    /** Returns a copy with another {@link #nonNumber}. */
+    public GroupStory withNonNumber(@Nullable String changed) {
+        return with(extensions.withNonNumber(changed));
+    }
+
     private GroupStory with(GroupStoryExtensions changed) {
         return new GroupStory(group, state, attempts, blocker, timeMillis, ahead, filter, letter, changed);
     }

@@ -10,17 +10,20 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public final class GroupStoryExtensions {
     /** The defaults: the consumer group has never gone back to the message. */
-    public static final GroupStoryExtensions NONE = new GroupStoryExtensions(0, false, null);
+    public static final GroupStoryExtensions NONE = new GroupStoryExtensions(0, false, null, null);
 
     private final long rewoundMillis;
     private final boolean mayBeProcessed;
     private final @Nullable Boolean wanted;
+    private final @Nullable String nonNumber;
 
     @JsonCreator
     private GroupStoryExtensions(
             @JsonProperty("rewoundMillis") long rewoundMillis,
             @JsonProperty("mayBeProcessed") boolean mayBeProcessed,
-            @JsonProperty("wanted") @Nullable Boolean wanted) {
+            @JsonProperty("wanted") @Nullable Boolean wanted,
+            @JsonProperty("nonNumber") @Nullable String nonNumber) {
+        this.nonNumber = nonNumber;
         this.wanted = wanted;
         this.mayBeProcessed = mayBeProcessed;
         this.rewoundMillis = rewoundMillis;
@@ -33,7 +36,7 @@ public final class GroupStoryExtensions {
 
     /** Returns a copy with this value of {@link GroupStory#rewoundMillis()}. */
     public GroupStoryExtensions withRewoundMillis(long changed) {
-        return new GroupStoryExtensions(changed, mayBeProcessed, wanted);
+        return new GroupStoryExtensions(changed, mayBeProcessed, wanted, nonNumber);
     }
 
     /** Returns the value of {@link GroupStory#mayBeProcessed()}. */
@@ -43,7 +46,7 @@ public final class GroupStoryExtensions {
 
     /** Returns a copy with this value of {@link GroupStory#mayBeProcessed()}. */
     public GroupStoryExtensions withMayBeProcessed(boolean changed) {
-        return new GroupStoryExtensions(rewoundMillis, changed, wanted);
+        return new GroupStoryExtensions(rewoundMillis, changed, wanted, nonNumber);
     }
 
     /** Returns the value of {@link GroupStory#wanted()}. */
@@ -53,7 +56,17 @@ public final class GroupStoryExtensions {
 
     /** Returns a copy with this value of {@link GroupStory#wanted()}. */
     public GroupStoryExtensions withWanted(@Nullable Boolean changed) {
-        return new GroupStoryExtensions(rewoundMillis, mayBeProcessed, changed);
+        return new GroupStoryExtensions(rewoundMillis, mayBeProcessed, changed, nonNumber);
+    }
+
+    /** Returns the value of {@link GroupStory#nonNumber()}. */
+    public @Nullable String getNonNumber() {
+        return nonNumber;
+    }
+
+    /** Returns a copy with this value of {@link GroupStory#nonNumber()}. */
+    public GroupStoryExtensions withNonNumber(@Nullable String changed) {
+        return new GroupStoryExtensions(rewoundMillis, mayBeProcessed, wanted, changed);
     }
 
     @Override
@@ -61,16 +74,17 @@ public final class GroupStoryExtensions {
         return other instanceof GroupStoryExtensions that
                 && rewoundMillis == that.rewoundMillis
                 && mayBeProcessed == that.mayBeProcessed
-                && Objects.equals(wanted, that.wanted);
+                && Objects.equals(wanted, that.wanted)
+                && Objects.equals(nonNumber, that.nonNumber);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(rewoundMillis, mayBeProcessed, wanted);
+        return Objects.hash(rewoundMillis, mayBeProcessed, wanted, nonNumber);
     }
 
     @Override
     public String toString() {
-        return "[rewoundMillis=" + rewoundMillis + ", mayBeProcessed=" + mayBeProcessed + ", wanted=" + wanted + "]";
+        return "[rewoundMillis=" + rewoundMillis + ", mayBeProcessed=" + mayBeProcessed + ", wanted=" + wanted + ", nonNumber=" + nonNumber + "]";
     }
 }

@@ -140,6 +140,9 @@ public final class StoryLines {
         if (group.filter() != null) {
             sentences.add(words.say("story.filter", group.filter()));
         }
+        if (group.nonNumber() != null) {
+            sentences.add(words.say("story.nonNumber", group.nonNumber()));
+        }
         if (group.letter() == DeadLetterState.OPEN && group.next() != NextStep.RESEND) {
             sentences.add(words.say("story.earlierLetter"));
         } else if (group.letter() != null) {

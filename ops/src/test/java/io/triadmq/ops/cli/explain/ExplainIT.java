@@ -292,6 +292,18 @@ final class ExplainIT {
     }
 
     @Test
+    void valueThatIsNoNumber_isNamed_andAFractionIsDelivered() throws Exception {
+        topic("Priced");
+        producer.send(message("free-13").putUserProperty("price", "free"));
+        producer.send(message("dear-13").putUserProperty("price", "9.99"));
+        ConcurrentListener accept = _ -> ConcurrentListener.Result.SUCCESS;
+        consumers.add(builder("dear").subscribe(topic, Filter.sql("price > 3")).start(accept));
+
+        explains("dear-13", "dear: done");
+        explains("free-13", "dear: filtered out", "because price=free is no number");
+    }
+
+    @Test
     void pullConsumerThatSeeksWithoutSayingSo_isNotDone() throws Exception {
         topic("Sought");
         List.of("read-12", "jumped-12", "after-12", "last-12").forEach(this::send);

@@ -114,7 +114,8 @@ public final class FilterVerdicts {
                                 message.offset())
                         .stream()
                         .anyMatch(wanted -> takes(wanted, record).orElse(false));
-        return message.is(missed ? GroupState.PASSED_OVER : GroupState.FILTERED).withFilter(expression);
+        return message.is(missed ? GroupState.PASSED_OVER : GroupState.FILTERED).withFilter(expression)
+                .withNonNumber(nonNumberOf(excluding.get(0), record));
     }
 
     private GroupState ofTaken(GroupMessage message, ReadDescription read) {
@@ -156,6 +157,7 @@ public final class FilterVerdicts {
         }
         return filters.stream().findFirst().map(filter -> message.is(GroupState.FILTERED)
                 .withFilter(filter.expression())
+                .withNonNumber(nonNumberOf(filter, record))
                 .withMayBeProcessed(mayHaveTaken(message, record)));
     }
 
@@ -202,6 +204,16 @@ public final class FilterVerdicts {
                     return subscription == null
                             || !takes(TopicFilter.of(subscription), record).orElse(true);
                 });
+    }
+
+    private @Nullable String nonNumberOf(TopicFilter filter, byte[] record) {
+        try {
+            return SubscriptionData.TAG.equals(filter.type())
+                    ? null
+                    : propertyFilters.nonNumberOf(filter.expression(), new RecordProperties().moveTo(record, 0));
+        } catch (FilterSyntaxException e) {
+            return null;
+        }
     }
 
     /** Empty if the record is gone, or this node cannot evaluate the filter. */

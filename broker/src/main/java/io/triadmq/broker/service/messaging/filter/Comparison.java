@@ -9,11 +9,11 @@ import io.triadmq.broker.service.messaging.filter.Operand.Whole;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The comparison operators of SQL92 filters. They keep the quirks of RocketMQ's broker, because existing filters depend
- * on them.
+ * The comparison operators of SQL92 filters. They give RocketMQ's result wherever RocketMQ has one, because existing filters
+ * depend on its quirks. RocketMQ gives up the whole expression if a value is no number, or has a fraction and is compared with an
+ * integer. Here numbers compare by value, and a value that is no number makes only its own comparison unknown.
  *
- * <p>Property values are strings. A string that is compared with a number must parse as a number. A string on the left
- * of TRUE or FALSE counts as true if it equals "true", ignoring case.
+ * <p>Property values are strings. A string that is compared with TRUE or FALSE counts as true if it equals "true", ignoring case.
  */
 enum Comparison {
     EQUAL,
@@ -43,21 +43,16 @@ enum Comparison {
     }
 
     Condition of(Operand left, Operand right) {
-        if (isText(left)) {
-            return ofText(left, right);
-        }
-        if (isText(right) && isNumber(left)) {
-            return message -> {
-                String value = Operand.text(right, message);
-                return value == null
-                        ? missing(/* left= */ false, /* right= */ true)
-                        : compare(value, left, /* swapped= */ true);
-            };
-        }
         if (isNumber(left) && isNumber(right)) {
             return Condition.always(judge(order(left, right)));
         }
-        return ofOthers(left, right);
+        if (isText(left) && isText(right)) {
+            return message -> compareTexts(left, right, message);
+        }
+        if (isText(left)) {
+            return ofText(left, right, /* swapped= */ false);
+        }
+        return isText(right) ? ofText(right, left, /* swapped= */ true) : ofOthers(left, right);
     }
 
     private static boolean isText(Operand operand) {
@@ -68,27 +63,20 @@ enum Comparison {
         return operand instanceof Whole || operand instanceof Fraction;
     }
 
-    private Condition ofText(Operand left, Operand right) {
-        if (isNumber(right)) {
-            return message -> {
-                String value = Operand.text(left, message);
-                return value == null
-                        ? missing(/* left= */ true, /* right= */ false)
-                        : compare(value, right, /* swapped= */ false);
-            };
-        }
-        if (isText(right)) {
-            return message -> compareTexts(Operand.text(left, message), Operand.text(right, message));
-        }
+    /** @param swapped the text is on the right */
+    private Condition ofText(Operand text, Operand other, boolean swapped) {
         return message -> {
-            String value = Operand.text(left, message);
-            Truth truth = truth(right, message);
-            if (truth == Truth.FAILED) {
-                return truth;
+            String value = Operand.text(text, message);
+            Truth truth = truth(other, message);
+            boolean noOther = truth == Truth.UNKNOWN;
+            if (value == null || noOther) {
+                return swapped ? missing(noOther, value == null) : missing(value == null, noOther);
             }
-            return value == null || truth == Truth.UNKNOWN
-                    ? missing(value == null, truth == Truth.UNKNOWN)
-                    : Truth.of(value.equalsIgnoreCase("true") == (truth == Truth.YES));
+            if (!isNumber(other)) {
+                return Truth.of(value.equalsIgnoreCase("true") == (truth == Truth.YES));
+            }
+            Operand number = numberOf(text, value, message);
+            return number == null ? Truth.UNKNOWN : judge(swapped ? order(other, number) : order(number, other));
         };
     }
 
@@ -96,64 +84,43 @@ enum Comparison {
     private Condition ofOthers(Operand left, Operand right) {
         return message -> {
             Truth one = truth(left, message);
-            Truth other = one == Truth.FAILED ? one : truth(right, message);
-            if (other == Truth.FAILED) {
-                return other;
-            }
-            boolean noOther = other == Truth.UNKNOWN || (isText(right) && Operand.text(right, message) == null);
-            if (one == Truth.UNKNOWN || noOther) {
-                return missing(one == Truth.UNKNOWN, noOther);
-            }
-            if (isText(right)) {
-                return Truth.FAILED; // stock brokers convert only the text on the left
+            Truth other = truth(right, message);
+            if (one == Truth.UNKNOWN || other == Truth.UNKNOWN) {
+                return missing(one == Truth.UNKNOWN, other == Truth.UNKNOWN);
             }
             return Truth.of(left instanceof Answer && right instanceof Answer && one == other);
         };
     }
 
-    /** Evaluates an operand as a truth value. A number or string yields YES, which here only means "not NULL". */
+    /** Evaluates an operand as a truth value. A number yields YES, which here only means "not NULL". */
     private static Truth truth(Operand operand, PropertySource message) {
-        return operand instanceof Answer answer
-                ? answer.condition().test(message)
-                : operand instanceof Nothing nothing ? nothing.value().test(message) : Truth.YES;
-    }
-
-    /** @param swapped the number is on the left */
-    private Truth compare(String text, Operand number, boolean swapped) {
-        try {
-            int order;
-            if (number instanceof Whole whole) {
-                if (!Numbers.mayBeWhole(text)) {
-                    return Truth.FAILED;
-                }
-                order = Long.compare(Long.parseLong(text), whole.value());
-            } else {
-                if (!Numbers.mayBeFraction(text)) {
-                    return Truth.FAILED;
-                }
-                order = Double.compare(Double.parseDouble(text), ((Fraction) number).value());
-            }
-            return judge(swapped ? -order : order);
-        } catch (NumberFormatException e) {
-            return Truth.FAILED;
+        if (operand instanceof Answer answer) {
+            return answer.condition().test(message);
         }
+        return operand instanceof Nothing ? Truth.UNKNOWN : Truth.YES;
     }
 
-    private Truth compareTexts(@Nullable String left, @Nullable String right) {
-        if (left == null || right == null) {
-            return missing(left == null, right == null);
+    private Truth compareTexts(Operand left, Operand right, PropertySource message) {
+        String one = Operand.text(left, message);
+        String other = Operand.text(right, message);
+        if (one == null || other == null) {
+            return missing(one == null, other == null);
         }
         if (this == EQUAL) {
-            return Truth.of(left.equals(right));
+            return Truth.of(one.equals(other));
         }
-        if (!Numbers.mayBeFraction(left) || !Numbers.mayBeFraction(right)) {
-            return Truth.FAILED;
+        Operand leftNumber = numberOf(left, one, message);
+        Operand rightNumber = numberOf(right, other, message);
+        return leftNumber == null || rightNumber == null ? Truth.UNKNOWN : judge(order(leftNumber, rightNumber));
+    }
+
+    /** Null if the operand's value is no number, which the message's source then learns. */
+    private static @Nullable Operand numberOf(Operand text, String value, PropertySource message) {
+        Operand number = Numbers.parse(value);
+        if (number == null && text instanceof Property property) {
+            message.foundNoNumber(property.key(), value);
         }
-        try {
-            return judge(Double.compare(Double.parseDouble(left), Double.parseDouble(right)));
-        } catch (NumberFormatException e) {
-            return Truth.FAILED;
-        }
+        return number;
     }
 
     /** Compares two numbers like a comparator: as longs if both are integers, and otherwise as doubles. */
@@ -163,7 +130,8 @@ enum Comparison {
                 : Double.compare(number(left), number(right));
     }
 
+    /** Adding 0.0 turns -0.0 into 0.0, which {@link Double#compare} would tell apart. */
     private static double number(Operand operand) {
-        return operand instanceof Whole whole ? whole.value() : ((Fraction) operand).value();
+        return operand instanceof Whole whole ? whole.value() : ((Fraction) operand).value() + 0.0;
     }
 }

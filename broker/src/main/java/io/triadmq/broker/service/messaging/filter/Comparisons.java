@@ -34,18 +34,14 @@ final class Comparisons {
 
     static Condition isNull(Operand operand, boolean not) {
         Truth missing = Truth.of(!not);
-        if (operand instanceof Nothing nothing) {
-            return message -> nothing.value().test(message) == Truth.FAILED ? Truth.FAILED : missing;
+        if (operand instanceof Nothing) {
+            return Condition.always(missing);
         }
         if (operand instanceof Property property) {
             return message -> message.get(property.key()) == null ? missing : missing.not();
         }
         if (operand instanceof Answer answer) {
-            return message -> switch (answer.condition().test(message)) {
-                case FAILED -> Truth.FAILED;
-                case UNKNOWN -> missing;
-                default -> missing.not();
-            };
+            return message -> answer.condition().test(message) == Truth.UNKNOWN ? missing : missing.not();
         }
         return Condition.always(missing.not());
     }
@@ -82,12 +78,6 @@ final class Comparisons {
     static Condition text(Kind test, Operand operand, String part, boolean not) {
         if (part.isEmpty()) {
             return Condition.always(Truth.NO);
-        }
-        if (operand instanceof Answer answer) {
-            return message -> answer.condition().test(message) == Truth.FAILED ? Truth.FAILED : Truth.NO;
-        }
-        if (operand instanceof Nothing nothing) {
-            return message -> nothing.value().test(message) == Truth.FAILED ? Truth.FAILED : Truth.NO;
         }
         if (!(operand instanceof Property || operand instanceof Text)) {
             return Condition.always(Truth.NO);

@@ -13,13 +13,13 @@ interface Condition {
         return message -> condition.test(message).not();
     }
 
-    /** AND, from left to right up to the first that is false or fails. */
+    /** AND, from left to right up to the first that is false. */
     static Condition all(Condition... conditions) {
         return message -> {
             Truth answer = Truth.YES;
             for (Condition condition : conditions) {
                 Truth one = condition.test(message);
-                if (one == Truth.NO || one == Truth.FAILED) {
+                if (one == Truth.NO) {
                     return one;
                 }
                 answer = one == Truth.UNKNOWN ? one : answer;
@@ -28,13 +28,13 @@ interface Condition {
         };
     }
 
-    /** OR, from left to right up to the first that is true or fails. */
+    /** OR, from left to right up to the first that is true. */
     static Condition any(Condition... conditions) {
         return message -> {
             Truth answer = Truth.NO;
             for (Condition condition : conditions) {
                 Truth one = condition.test(message);
-                if (one == Truth.YES || one == Truth.FAILED) {
+                if (one == Truth.YES) {
                     return one;
                 }
                 answer = one == Truth.UNKNOWN ? one : answer;

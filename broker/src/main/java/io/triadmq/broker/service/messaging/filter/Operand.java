@@ -20,12 +20,8 @@ sealed interface Operand {
     /** A condition in brackets, TRUE or FALSE. */
     record Answer(Condition condition, boolean constant) implements Operand {}
 
-    /**
-     * The literal NULL, or a minus sign applied to an operand that is not a number.
-     *
-     * @param value yields UNKNOWN, or FAILED if the negated operand fails
-     */
-    record Nothing(boolean literal, Condition value) implements Operand {}
+    /** The literal NULL, or a minus sign applied to an operand that is not a number. */
+    record Nothing(boolean literal) implements Operand {}
 
     /** The text of a {@link Property} or {@link Text}; null when the message has no such property. */
     static @Nullable String text(Operand operand, PropertySource message) {

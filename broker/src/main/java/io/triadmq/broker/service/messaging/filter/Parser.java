@@ -192,15 +192,7 @@ final class Parser {
         if (operand instanceof Fraction fraction) {
             return new Fraction(-fraction.value(), /* negated= */ true);
         }
-        if (operand instanceof Answer answer) {
-            Condition negated = answer.condition();
-            return new Nothing(
-                    /* literal= */ false,
-                    message -> negated.test(message) == Truth.FAILED ? Truth.FAILED : Truth.UNKNOWN);
-        }
-        return new Nothing(
-                /* literal= */ false,
-                operand instanceof Nothing nothing ? nothing.value() : Condition.always(Truth.UNKNOWN));
+        return new Nothing(/* literal= */ false);
     }
 
     private Operand value() throws FilterSyntaxException {
@@ -212,7 +204,7 @@ final class Parser {
             case DECIMAL -> fraction(token);
             case TRUE -> new Answer(Condition.always(Truth.YES), /* constant= */ true);
             case FALSE -> new Answer(Condition.always(Truth.NO), /* constant= */ true);
-            case NULL -> new Nothing(/* literal= */ true, Condition.always(Truth.UNKNOWN));
+            case NULL -> new Nothing(/* literal= */ true);
             case NAME -> new Property(new PropertyKey(token.text()));
             case OPEN -> {
                 enter(token.position());

@@ -3,6 +3,7 @@ package io.triadmq.broker.service.messaging.filter;
 import io.triadmq.protocol.body.SubscriptionData;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** Caches compiled SQL92 filters by expression, and holds the setting {@code enablePropertyFilter}. Thread-safe. */
@@ -10,8 +11,9 @@ public final class PropertyFilters {
     /** Limits the total length of the cached expressions. Their compiled form takes about 10 times as much memory. */
     private static final long MAX_CHARACTERS = 1 << 20;
 
-    private final ConcurrentHashMap<String, MessageFilter> compiled = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, SqlFilter> compiled = new ConcurrentHashMap<>();
     private final AtomicLong characters = new AtomicLong();
+    private final LongAdder nonNumbers = new LongAdder();
     private volatile boolean enabled;
 
     public PropertyFilters(boolean enabled) {
@@ -43,11 +45,25 @@ public final class PropertyFilters {
 
     /** The filter of an expression; compiles it when it was not used lately. */
     public MessageFilter of(String expression) throws FilterSyntaxException {
-        MessageFilter known = compiled.get(expression);
+        return sqlFilterOf(expression);
+    }
+
+    /** The value that keeps the message from the filter because it is no number, as {@code name=value}; null if there is none. */
+    public @Nullable String nonNumberOf(String expression, PropertySource message) throws FilterSyntaxException {
+        return sqlFilterOf(expression).nonNumberOf(message);
+    }
+
+    /** How often a filter has excluded a message for such a value. A message counts each time that a filter evaluates it. */
+    public long nonNumbers() {
+        return nonNumbers.sum();
+    }
+
+    private SqlFilter sqlFilterOf(String expression) throws FilterSyntaxException {
+        SqlFilter known = compiled.get(expression);
         if (known != null) {
             return known;
         }
-        MessageFilter filter = SqlFilter.compile(expression);
+        SqlFilter filter = SqlFilter.compile(expression, nonNumbers::increment);
         if (characters.addAndGet(expression.length()) > MAX_CHARACTERS) {
             // The cache rarely fills. Active consumers compile their filters again, which takes microseconds.
             compiled.clear();

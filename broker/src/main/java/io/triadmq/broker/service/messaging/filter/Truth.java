@@ -1,13 +1,11 @@
 package io.triadmq.broker.service.messaging.filter;
 
-/** The result of a filter condition: SQL's three truth values, or an evaluation error. */
+/** The result of a filter condition: SQL's three truth values. */
 enum Truth {
     YES,
     NO,
-    /** SQL's NULL: the message lacks a property that the condition needs. */
-    UNKNOWN,
-    /** Evaluation failed, for example because a string is not a number. The whole expression then does not match. */
-    FAILED;
+    /** SQL's NULL: the message lacks a property that the condition needs, or its value is no number where one is needed. */
+    UNKNOWN;
 
     static Truth of(boolean value) {
         return value ? YES : NO;
@@ -17,7 +15,7 @@ enum Truth {
         return switch (this) {
             case YES -> NO;
             case NO -> YES;
-            default -> this;
+            case UNKNOWN -> UNKNOWN;
         };
     }
 }

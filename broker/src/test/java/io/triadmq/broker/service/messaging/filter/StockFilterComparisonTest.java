@@ -51,9 +51,7 @@ final class StockFilterComparisonTest {
         "5f",
         "1e1",
         "0x5",
-        "NaN",
         "Infinity",
-        "-0.0",
         "0",
         "2147483647",
         "٥",
@@ -162,17 +160,12 @@ final class StockFilterComparisonTest {
                 .anyMatch(reason::contains);
     }
 
-    /**
-     * Evaluates the expression as a stock broker does. Returns null if the stock library fails on TRUE or FALSE to the
-     * left of a property, although it accepts them on the right.
-     */
+    /** Evaluates the expression as a stock broker does. Null if that fails; {@link NumberComparisonTest} has those cases, NaN and -0.0. */
     private static @Nullable Boolean stockTakes(Expression expression, Map<String, String> message) {
         try {
             return Boolean.TRUE.equals(expression.evaluate(new Context(message)));
-        } catch (ClassCastException e) {
-            return null;
         } catch (Exception e) {
-            return false;
+            return null;
         }
     }
 
