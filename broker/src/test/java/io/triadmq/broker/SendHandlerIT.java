@@ -23,6 +23,7 @@ import io.triadmq.protocol.message.DelayLevels;
 import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.RecallHandle;
+import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.message.SystemTopic;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -204,6 +205,28 @@ final class SendHandlerIT {
         assertEquals(
                 TriadCode.SEQUENCE_GAP,
                 client.ask(address, stamped(delayed, 5, 0, 2)).code());
+    }
+
+    /** RocketMQ's client runs a {@code SendMessageHook} on the batch, whose properties travel in the header. */
+    @Test
+    void userPropertyOfABatch_reachesEachMessage_andItsIdDoesNot() throws Exception {
+        String ofBatch = property(PropertyName.UNIQ_KEY, "batch") + property("WAIT", "true") + property("trace", "t1");
+        String own = property(PropertyName.UNIQ_KEY, "own") + property("trace", "t0");
+
+        ok(client.ask(address, batch(topic, 0, own, "").with("i", ofBatch)));
+
+        List<StoredMessage> stored = StoredMessage.decodeAll(
+                ok(client.ask(address, pull("G", topic, 0, 0, 0))).body());
+        assertEquals(
+                List.of("t1 own", "t1 null"),
+                stored.stream()
+                        .map(message -> message.properties().get("trace") + " "
+                                + message.properties().get(PropertyName.UNIQ_KEY))
+                        .toList());
+        refused(
+                ResponseCode.MESSAGE_ILLEGAL,
+                "the properties of the batch take 1208 bytes in its 2 messages, at most 1000 (maxMessageSize)",
+                batch(topic, 0, "", "").with("i", property("ab", "v".repeat(600))));
     }
 
     @Test

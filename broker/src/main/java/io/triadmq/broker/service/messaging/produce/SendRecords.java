@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,7 @@ public final class SendRecords {
     /**
      * The messages of a batch, in its order.
      *
-     * @param ofHeader the properties in the request's header, which are not stored
+     * @param ofHeader the properties in the request's header. Each message gets the user properties among them.
      */
     private SendRequest batch(Envelope envelope, QueueId queue, byte[] body, SendProperties ofHeader) {
         if (SystemTopic.isRetry(envelope.topic.name())) {
@@ -158,10 +159,11 @@ public final class SendRecords {
         List<SendRequest.Message> messages = new ArrayList<>(inners.size());
         byte[] topic = topicOf(envelope);
         List<SendProperties> all = new ArrayList<>(inners.size());
+        Map<String, String> shared = sharedProperties(ofHeader, inners.size());
         for (BatchBody.Inner inner : inners) {
-            all.add(propertiesOf(
-                    envelope.header,
-                    new String(inner.data(), inner.propertiesAt(), inner.propertiesLength(), StandardCharsets.UTF_8)));
+            String own =
+                    new String(inner.data(), inner.propertiesAt(), inner.propertiesLength(), StandardCharsets.UTF_8);
+            all.add(propertiesOf(envelope.header, shared.isEmpty() ? own : withShared(own, shared)));
         }
         SendRequest.Half half = envelope.header.managed() ? halves.ofManaged(envelope.header, queue, all) : null;
         for (int i = 0; i < inners.size(); i++) {
@@ -179,6 +181,30 @@ public final class SendRecords {
         }
         boolean keyOrder = halves.keepsKeyOrder(envelope.header, queue, all);
         return new SendRequest(queue, messages, envelope.header.stamp(), half, null, keyOrder);
+    }
+
+    /** The user properties of a batch itself, as a {@code SendMessageHook} of RocketMQ's client adds them. */
+    private Map<String, String> sharedProperties(SendProperties ofHeader, int messages) {
+        if (ofHeader.text.isEmpty()) {
+            return Map.of();
+        }
+        Map<String, String> shared = MessageProperties.parse(ofHeader.text);
+        shared.keySet().removeIf(PropertyName.RESERVED::contains);
+        long bytes = (long) messages * MessageProperties.format(shared).getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > maxBodyBytes) {
+            throw new RefusedException(
+                    Cause.ILLEGAL_MESSAGE,
+                    "the properties of the batch take " + bytes + " bytes in its " + messages + " messages, at most "
+                            + maxBodyBytes + " (maxMessageSize)");
+        }
+        return shared;
+    }
+
+    /** The batch's value wins, as a hook's value does in a single message. */
+    private static String withShared(String own, Map<String, String> shared) {
+        Map<String, String> merged = MessageProperties.parse(own);
+        merged.putAll(shared);
+        return MessageProperties.format(merged);
     }
 
     private void refuseDelay(SendProperties properties) {
