@@ -64,11 +64,13 @@ final class PowerCutIT {
         RootClient.createUser(a, "leaver", RootClient.allow("Topic:*", "Pub"));
         until("the user's first send", () -> sendAs("leaver", b, 0) == ResponseCode.SUCCESS);
         RootClient.execute(a, Command.request(RequestCode.AUTH_DELETE_USER).with("username", "leaver"));
-        until("the revocation in both broker groups", () -> CatalogDelivery.of(RootClient.ask(
-                        a.address(0),
-                        Command.request(ClusterCode.CATALOG_STATUS).with(CatalogDelivery.AWAIT, "true")))
-                .reached()
-                .equals(Set.of("broker-a", "broker-b")));
+        until(
+                "the revocation in both broker groups",
+                () -> CatalogDelivery.of(RootClient.ask(
+                                a.address(0),
+                                Command.request(ClusterCode.CATALOG_STATUS).with(CatalogDelivery.AWAIT, "true")))
+                        .reached()
+                        .equals(Set.of("broker-a", "broker-b")));
         cutPower();
 
         assertServesAlone(b, 3);

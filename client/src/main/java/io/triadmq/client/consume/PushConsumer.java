@@ -21,6 +21,7 @@ import io.triadmq.client.consume.internal.assignment.Subscriptions;
 import io.triadmq.client.consume.internal.concurrent.ConcurrentAssignedQueue;
 import io.triadmq.client.consume.internal.concurrent.ConcurrentConsumption;
 import io.triadmq.client.consume.internal.concurrent.ConcurrentWatch;
+import io.triadmq.client.consume.internal.concurrent.RetriesInPlace;
 import io.triadmq.client.consume.internal.fetch.FetchSink;
 import io.triadmq.client.consume.internal.fetch.FlowLimits;
 import io.triadmq.client.consume.internal.fetch.PullPacer;
@@ -255,7 +256,7 @@ public final class PushConsumer implements AutoCloseable {
                 pool,
                 runtime,
                 new SendBack(runtime, config.group, config.maxReconsumeTimes, errors),
-                !broadcasting);
+                broadcasting ? new RetriesInPlace(config.maxReconsumeTimes, config.suspendTime) : null);
     }
 
     /** Starts to watch the calls of a batched {@code once} listener. Returns null for any other listener. */

@@ -57,8 +57,9 @@ public final class PushConsumerBuilder extends ListenerBuilder<PushConsumerBuild
     }
 
     /**
-     * Gives every member all messages instead of sharing them. Offsets are then kept in a file of this member, and
-     * messages that fail are not retried.
+     * Gives every member all messages instead of sharing them. Offsets are then kept in a file of this member. The
+     * member retries a failed message itself, after {@link #suspendTime}, and writes a dead letter of its own at {@link
+     * #maxReconsumeTimes}. For a concurrent listener that limit is 16 by default.
      *
      * @param offsetFile where this member keeps its offsets; its directory is created if need be
      */
@@ -131,7 +132,7 @@ public final class PushConsumerBuilder extends ListenerBuilder<PushConsumerBuild
     }
 
     /**
-     * How long an orderly queue waits before a message that failed is tried again; default 1 s.
+     * How long an orderly queue or a broadcasting consumer waits before a message that failed is tried again; default 1 s.
      *
      * @throws IllegalArgumentException if the value is not positive
      */

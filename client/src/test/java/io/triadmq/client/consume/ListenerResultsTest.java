@@ -10,6 +10,7 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.StartPosition;
 import io.triadmq.protocol.command.RequestCode;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,6 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -87,6 +89,43 @@ final class ListenerResultsTest extends OrdersFixture {
             await(() -> saved() == 10);
         }
         assertEquals(20, tried.size(), tried::toString);
+    }
+
+    @Test
+    void broadcastingListener_getsAFailedMessageAgain_andADeadLetterKeepsOneThatAlwaysFails(@TempDir Path directory) {
+        ConcurrentListener listener = messages -> ConcurrentListener.Result.each(messages, message -> {
+            String attempt = tried(message);
+            if (attempt.equals("m2/0") || attempt.startsWith("m4/")) {
+                throw new IllegalStateException("as told");
+            }
+            return attempt.equals("m7/0") ? ConcurrentListener.Result.DEAD_LETTER : ConcurrentListener.Result.SUCCESS;
+        });
+        PushConsumerBuilder builder =
+                builder().broadcasting(directory.resolve("offsets")).suspendTime(Duration.ofMillis(1));
+
+        try (PushConsumer consumer = builder.start(listener)) {
+            await(() -> deadLetters().size() == 2 && tried.contains("m2/1"));
+        }
+
+        assertEquals(List.of("m4", "m7"), deadLetters().stream().sorted().toList());
+        assertEquals(10 + 1 + 16, tried.size(), tried::toString);
+    }
+
+    @Test
+    void broadcastingListener_getsAWaitingMessageAgainAfterARestart(@TempDir Path directory) {
+        ConcurrentListener failing = messages -> tried(messages.get(0)).equals("m7/0")
+                ? ConcurrentListener.Result.retryLater(Duration.ofHours(1))
+                : ConcurrentListener.Result.SUCCESS;
+        PushConsumerBuilder builder =
+                builder().broadcasting(directory.resolve("offsets")).batchMessages(1);
+        try (PushConsumer consumer = builder.start(failing)) {
+            await(() -> tried.size() == 10);
+        }
+        tried.clear();
+
+        try (PushConsumer consumer = builder.start(failing)) {
+            await(() -> tried.contains("m7/0"));
+        }
     }
 
     @Test

@@ -85,6 +85,7 @@ public final class GroupStoryExtensions {
 
     @Override
     public String toString() {
-        return "[rewoundMillis=" + rewoundMillis + ", mayBeProcessed=" + mayBeProcessed + ", wanted=" + wanted + ", nonNumber=" + nonNumber + "]";
+        return "[rewoundMillis=" + rewoundMillis + ", mayBeProcessed=" + mayBeProcessed + ", wanted=" + wanted
+                + ", nonNumber=" + nonNumber + "]";
     }
 }

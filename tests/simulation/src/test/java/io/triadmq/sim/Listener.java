@@ -175,7 +175,7 @@ final class Listener {
 
     private Call.Outcome outcomeOf(Call call) {
         if (reader.style == Style.BROADCASTING) {
-            return Call.Outcome.DONE; // it has no retries
+            return Call.Outcome.DONE; // the judges know only the retries that brokers deliver
         }
         if (call.message.equals(reader.blockedBy)) {
             return Call.Outcome.FAILED;

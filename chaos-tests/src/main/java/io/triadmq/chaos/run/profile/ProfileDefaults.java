@@ -1,7 +1,6 @@
 package io.triadmq.chaos.run.profile;
 
 import io.triadmq.ops.cluster.FlushMode;
-import java.util.Set;
 
 /** The defaults of each fault profile for flush mode, heap, rate and slaves. Command-line options override them. */
 public final class ProfileDefaults {

@@ -53,7 +53,7 @@ record ConsumerOptions(
                 allocation);
     }
 
-    /** A broadcasting consumer has no retry topic, and would drop a failed message unless it is orderly. */
+    /** A broadcasting consumer has no retry topic. */
     boolean retriesInPlace() {
         return orderly || broadcasting;
     }

@@ -122,7 +122,9 @@ public final class StoryText {
         String filter = story.filter() == null ? "the members' filter" : "the filter \"" + story.filter() + "\"";
         return switch (story.state()) {
             case DONE -> "done" + failures;
-            case FILTERED -> "filtered out by " + filter + (story.nonNumber() == null ? "" : ", because " + story.nonNumber() + " is no number");
+            case FILTERED ->
+                "filtered out by " + filter
+                        + (story.nonNumber() == null ? "" : ", because " + story.nonNumber() + " is no number");
             case STARTED_AFTER ->
                 "left out: the consumer group started after this message" + (at.isEmpty() ? "" : "," + at);
             case RESET_PAST ->

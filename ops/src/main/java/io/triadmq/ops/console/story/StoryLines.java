@@ -61,14 +61,13 @@ public final class StoryLines {
 
     private StoryLine ofMessage() {
         String key = story.hasNoReader() ? "message.noReader" : "message." + story.state();
-        Urgency urgency =
-                switch (story.state()) {
-                    case TRANSACTION_PARKED, TOPIC_DELETED -> Urgency.STUCK;
-                    case TRANSACTION_OPEN, BEHIND_TRANSACTION -> Urgency.DOUBTFUL;
-                    case SCHEDULED -> Urgency.PENDING;
-                    case IN_QUEUE -> story.hasNoReader() ? Urgency.DOUBTFUL : Urgency.NEUTRAL;
-                    case ROLLED_BACK, REPLACED, CANCELLED, WITHDRAWN, CANCELLATION, EXPIRED, UNKNOWN -> Urgency.NEUTRAL;
-                };
+        Urgency urgency = switch (story.state()) {
+            case TRANSACTION_PARKED, TOPIC_DELETED -> Urgency.STUCK;
+            case TRANSACTION_OPEN, BEHIND_TRANSACTION -> Urgency.DOUBTFUL;
+            case SCHEDULED -> Urgency.PENDING;
+            case IN_QUEUE -> story.hasNoReader() ? Urgency.DOUBTFUL : Urgency.NEUTRAL;
+            case ROLLED_BACK, REPLACED, CANCELLED, WITHDRAWN, CANCELLATION, EXPIRED, UNKNOWN -> Urgency.NEUTRAL;
+        };
         Object[] facts = {
             message.topic(),
             Instant.ofEpochMilli(story.dueMillis()),

@@ -114,7 +114,8 @@ public final class FilterVerdicts {
                                 message.offset())
                         .stream()
                         .anyMatch(wanted -> takes(wanted, record).orElse(false));
-        return message.is(missed ? GroupState.PASSED_OVER : GroupState.FILTERED).withFilter(expression)
+        return message.is(missed ? GroupState.PASSED_OVER : GroupState.FILTERED)
+                .withFilter(expression)
                 .withNonNumber(nonNumberOf(excluding.get(0), record));
     }
 
@@ -155,10 +156,12 @@ public final class FilterVerdicts {
         if (reserving != null && takes(reserving, record).orElse(false)) {
             return Optional.of(message.is(GroupState.ROLLOUT));
         }
-        return filters.stream().findFirst().map(filter -> message.is(GroupState.FILTERED)
-                .withFilter(filter.expression())
-                .withNonNumber(nonNumberOf(filter, record))
-                .withMayBeProcessed(mayHaveTaken(message, record)));
+        return filters.stream()
+                .findFirst()
+                .map(filter -> message.is(GroupState.FILTERED)
+                        .withFilter(filter.expression())
+                        .withNonNumber(nonNumberOf(filter, record))
+                        .withMayBeProcessed(mayHaveTaken(message, record)));
     }
 
     /** Whether a current member would take the message after a reset; null without members, or if that cannot be evaluated. */

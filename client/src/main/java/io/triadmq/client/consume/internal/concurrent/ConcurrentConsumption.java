@@ -13,16 +13,22 @@ import io.triadmq.client.internal.batch.CallProgress;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.LastingWork;
 import io.triadmq.client.route.Settings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,29 +40,29 @@ import org.slf4j.LoggerFactory;
 public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Consumer {
     private static final Logger LOG = LoggerFactory.getLogger(ConcurrentConsumption.class);
 
-    private static final long LOCAL_RETRY_MILLIS = 5_000;
+    private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(5);
 
     private final ConcurrentListener listener;
     private final @Nullable BatchWatch watch;
     private final WorkPool pool;
     private final ClientRuntime runtime;
     private final SendBack sendBack;
-    private final boolean retries;
+    private final @Nullable RetriesInPlace inPlace;
 
-    /** @param retries false for broadcasting, which drops failed messages */
+    /** @param inPlace null unless the consumer broadcasts, and so sends back only its dead letters */
     public ConcurrentConsumption(
             ConcurrentListener listener,
             @Nullable BatchWatch watch,
             WorkPool pool,
             ClientRuntime runtime,
             SendBack sendBack,
-            boolean retries) {
+            @Nullable RetriesInPlace inPlace) {
         this.listener = listener;
         this.watch = watch;
         this.pool = pool;
         this.runtime = runtime;
         this.sendBack = sendBack;
-        this.retries = retries;
+        this.inPlace = inPlace;
     }
 
     @Override
@@ -103,14 +109,8 @@ public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Cons
         if (result.isConsumed(messages)) {
             slice.finish();
             slice.end();
-        } else if (!retries) {
-            LOG.warn(
-                    "messages of {} were not consumed and are not retried when broadcasting",
-                    slice.queue().describe());
-            slice.finish();
-            slice.end();
         } else {
-            handBack(slice, messages, result, sendBack::send);
+            handBack(slice, messages, result, inPlace == null ? sendBack::send : sendBack::deadLetter);
         }
     }
 
@@ -154,15 +154,22 @@ public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Cons
         }
     }
 
-    /** Sends the failed messages back. The committed offset may pass them once the broker has confirmed that. */
+    /**
+     * Sends the failed messages back, except those that are retried in place. The committed offset may pass a message once the
+     * broker has confirmed its send-back.
+     */
     private void handBack(
             Slice slice,
             List<ReceivedMessage> messages,
             ConcurrentListener.Result result,
             BiFunction<ReceivedMessage, Fate, CompletableFuture<Void>> send) {
-        Queue<ReceivedMessage> refused = new ConcurrentLinkedQueue<>();
-        CompletableFuture<?>[] answers = messages.stream()
+        Map<Boolean, List<ReceivedMessage>> staysHere = messages.stream()
                 .filter(message -> !result.of(message).isConsumed())
+                .collect(Collectors.partitioningBy(
+                        message -> inPlace != null && inPlace.retries(message, result.of(message))));
+        List<ReceivedMessage> staying = staysHere.getOrDefault(true, List.of());
+        Queue<ReceivedMessage> refused = new ConcurrentLinkedQueue<>();
+        CompletableFuture<?>[] answers = staysHere.getOrDefault(false, List.of()).stream()
                 .map(message -> send.apply(message, result.of(message)).handle((done, failure) -> {
                     if (failure != null) {
                         LOG.warn("{} could not be sent back, retrying locally: {}", message, failure.getMessage());
@@ -172,22 +179,30 @@ public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Cons
                 }))
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(answers).whenComplete((done, failure) -> {
-            if (refused.isEmpty()) {
+            if (staying.isEmpty() && refused.isEmpty()) {
                 slice.finish();
             } else {
-                retryHere(slice, List.copyOf(refused));
+                retryHere(
+                        slice, Stream.concat(staying.stream(), refused.stream()).toList(), pauseFor(staying, result));
             }
             slice.end();
         });
     }
 
-    private void retryHere(Slice slice, List<ReceivedMessage> messages) {
+    /** The messages of a slice are retried together, so the longest pause counts. */
+    private Duration pauseFor(List<ReceivedMessage> staying, ConcurrentListener.Result result) {
+        return staying.stream()
+                .map(message -> Objects.requireNonNull(inPlace).pauseAfter(result.of(message)))
+                .max(Comparator.naturalOrder())
+                .orElse(PAUSE_AFTER_REFUSAL);
+    }
+
+    private void retryHere(Slice slice, List<ReceivedMessage> messages, Duration pause) {
         List<ReceivedMessage> again =
                 messages.stream().map(ReceivedMessage::afterLocalAttempt).toList();
         try {
             runtime.timer()
-                    .schedule(
-                            () -> pool.submit(() -> attempt(slice, again)), LOCAL_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    .schedule(() -> pool.submit(() -> attempt(slice, again)), pause.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("closed: {} is not committed and will be redelivered", slice.queue());
         }
