@@ -33,9 +33,9 @@ is_protected() ( # absolute path without symbolic links
         \( -perm -020 -o -perm -002 \) ! \( -type d -perm -1000 \) \) -print) && [ -z "$exposed" ]
 )
 
-# ClassArchiveCache ends each archive with this text. Java 17 can crash on a truncated archive.
+# An empty file records a failed attempt. Java itself ignores a truncated archive.
 is_complete() { # archive
-    [ -f "$1" ] && tail -c 14 "$1" 2>/dev/null | grep -q 'end of archive'
+    [ -s "$1" ]
 }
 
 # Prints the real path of the archive in this directory, if the archive is there or may be created there.

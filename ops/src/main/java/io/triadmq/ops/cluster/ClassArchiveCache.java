@@ -1,12 +1,10 @@
 package io.triadmq.ops.cluster;
 
-import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,9 +30,6 @@ final class ClassArchiveCache {
     /** A failure that repeats must not delay every start. */
     private static final Duration RETRY_AFTER = Duration.ofDays(1);
 
-    /** Ends each archive. Java 17 can crash on a truncated one, as an interrupted copy of the cache leaves it. */
-    private static final String TRAILER = "end of archive";
-
     private static final String WORK_PREFIX = "creating-";
     private static final int WRITABLE_BY_GROUP_OR_OTHERS = 0b000_010_010;
     private static final int STICKY = 1 << 9;
@@ -57,8 +52,7 @@ final class ClassArchiveCache {
         if (isComplete(file)) {
             return;
         }
-        if (file.toFile().length() == 0
-                && System.currentTimeMillis() - file.toFile().lastModified() < RETRY_AFTER.toMillis()) {
+        if (System.currentTimeMillis() - file.toFile().lastModified() < RETRY_AFTER.toMillis()) {
             throw new IOException("an attempt failed less than a day ago");
         }
         Path directory = Objects.requireNonNull(file.getParent());
@@ -75,12 +69,7 @@ final class ClassArchiveCache {
     }
 
     static boolean isComplete(Path file) {
-        try (RandomAccessFile archive = new RandomAccessFile(file.toFile(), "r")) {
-            archive.seek(archive.length() - TRAILER.length());
-            return TRAILER.equals(archive.readLine());
-        } catch (IOException missingOrTooShort) {
-            return false;
-        }
+        return file.toFile().length() > 0;
     }
 
     /**
@@ -141,7 +130,6 @@ final class ClassArchiveCache {
         try {
             Path written = source.writeInto(work);
             Files.setPosixFilePermissions(written, PosixFilePermissions.fromString("rw-r--r--"));
-            Files.writeString(written, TRAILER, APPEND);
             try (FileChannel channel = FileChannel.open(written, WRITE)) {
                 channel.force(true);
             }

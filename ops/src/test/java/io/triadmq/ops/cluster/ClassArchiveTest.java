@@ -41,8 +41,6 @@ final class ClassArchiveTest {
         Files.createFile(file);
         assertEquals(List.of(), archive.options());
         Files.writeString(file, "classes");
-        assertEquals(List.of(), archive.options());
-        Files.writeString(file, "classes, end of archive");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         assertTrue(archive.options().contains("-XX:SharedArchiveFile=" + file.toRealPath()));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-r--"));
