@@ -58,7 +58,7 @@ final class ClientHello {
             for (int left = uint16(hello); left > 0; left -= 2) {
                 numbers.add(uint16(hello));
             }
-            return numbers;
+            return List.copyOf(numbers);
         } catch (BufferUnderflowException e) {
             return List.of();
         }

@@ -6,7 +6,7 @@ import java.lang.reflect.InvocationTargetException;
 /**
  * Checks that this JVM allows the memory access of {@code sun.misc.Unsafe}, which an option can deny.
  *
- * <p>JRaft needs Disruptor 3 and protobuf 3, and neither works when the access is denied. The broker also uses {@code Unsafe}
+ * <p>JRaft needs protobuf 3, which fails when the access is denied. The broker also uses {@code Unsafe}
  * through JCTools and Protostuff. Each of these libraries fails in a static initializer, with an error that names no remedy, and
  * only after the store has been opened. So a program calls {@link #require} before it touches a store. Thread-safe.
  */
@@ -19,7 +19,7 @@ public final class UnsafeAccess {
             Class<?> unsafe = Class.forName("sun.misc.Unsafe");
             Field instance = unsafe.getDeclaredField("theUnsafe");
             instance.setAccessible(true);
-            // Only a call gives the answer, because the default differs between JDKs. Disruptor makes this call too.
+            // Only a call gives the answer, because the default differs between JDKs.
             var unused = unsafe.getMethod("arrayBaseOffset", Class.class).invoke(instance.get(null), byte[].class);
         } catch (InvocationTargetException denied) {
             throw new UnsafeUnavailableException(
