@@ -1,6 +1,7 @@
 package io.triadmq.chaos.mqadmin;
 
 import io.triadmq.chaos.compatibility.Chapter;
+import io.triadmq.protocol.command.RequestCode;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +24,10 @@ final class CommandChapter {
         String cell = problem.isEmpty() ? outcome(use, run) : "**fail**";
         commands.merge(use.command(), cell, (before, now) -> before.equals(PASS) ? now : before);
         for (CommandRun.Answer answer : run.answers()) {
-            answered.putIfAbsent(answer.requestCode(), !answer.refusesTheCode());
+            // No command sends this request. The rebalance thread of a command's consumer sends it on its own schedule.
+            if (answer.requestCode() != RequestCode.GET_CONSUMER_LIST_BY_GROUP) {
+                answered.putIfAbsent(answer.requestCode(), !answer.refusesTheCode());
+            }
         }
     }
 
