@@ -128,7 +128,7 @@ final class PlainAclFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '~', textBlock = """
             defaultTopicPerm: pub   # none of DENY, PUB, SUB
             topicPerms: [Orders]    # expected an entry
             topicPerms: Orders=PUB  # must be a list

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class SettingsFileTest {
     @ParameterizedTest
-    @CsvSource(delimiter = '#', quoteCharacter = '`', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '~', quoteCharacter = '`', textBlock = """
             {"groupname":"g"}                                      # did you mean 'groupName'
             {"groupName":"g","retryMaxTime":3}                     # did you mean 'retryMaxTimes'
             {"brokr":"broker-a","settings":{"topicName":"A"}}      # did you mean 'broker'

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class SettingDifferencesTest {
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             autoCreateSubscriptionGroup=true | autoCreateSubscriptionGroup=false         | triad group create
             autoCreateTopicEnable=true       | autoCreateTopicEnable=false               | triad topic create
             -                                | tls.server.mode=enforcing                 | tls.server.mode=permissive

@@ -46,7 +46,7 @@ final class ImportIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', quoteCharacter = '`', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '~', quoteCharacter = '`', textBlock = """
             {"topicName":"A","readQueueNums":4,"writeQueueNum":4}  # did you mean 'writeQueueNums'
             {"topicname":"A","readQueueNums":2}                    # did you mean 'topicName'
             {"topicName":"P2 "}                                    # has the character ' '

@@ -215,7 +215,7 @@ final class InitCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     a,b              | --groups=1                | needs 3 hosts, got 2
                     a,b,A            | --groups=1                | names a twice
                     a,,b,c           | --groups=1                | empty entry

@@ -171,7 +171,7 @@ final class MessageImportIT extends OneBrokerFixture {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', quoteCharacter = '`', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '~', quoteCharacter = '`', textBlock = """
             {"topic":"Orders","bdy":"x"}                   # line 2: unknown key 'bdy' (did you mean 'body'?)
             {"topic":"Orders"}                             # line 2: give either body or bodyBase64
             {"topic":"Orders","body":{"id":1}}             # line 2: body must be a string
