@@ -139,7 +139,7 @@
                 <include>com.h2database:*</include>
                 <include>io.micrometer:*</include>
                 <include>org.hdrhistogram:*</include>
-                <include>org.latencyutils:*</include>
+                <include>commons-logging:*</include>
                 <include>org.springframework:*</include>
                 <include>org.springframework.boot:*</include>
             </includes>

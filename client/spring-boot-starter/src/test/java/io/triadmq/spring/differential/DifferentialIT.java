@@ -326,6 +326,8 @@ final class DifferentialIT {
             }
             state.removeIf(line -> line.matches(
                     "(timestamp|pseudo_thread_id|rand_seed.|statement_id|identity|last_insert_id|last_gtid) .*"));
+            // MySQL lists this variable for a session, but it counts the transactions of the whole server.
+            state.removeIf(line -> line.startsWith("gtid_executed "));
             return state;
         }
 
