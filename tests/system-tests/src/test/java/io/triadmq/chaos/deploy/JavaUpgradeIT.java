@@ -113,9 +113,10 @@ final class JavaUpgradeIT {
 
     /** The commands of {@code docs/operate/upgrading.md} that precede the restart on a host. */
     private Program checkAndSwitch(int host) throws Exception {
-        String commands = "/opt/%1$s/bin/triad config check /etc/triadmq/%2$s.properties && ln -sfn %1$s /opt/triadmq";
+        String commands = "/opt/%1$s/bin/triad config check /etc/triadmq/%2$s.properties && ln -sfn %1$s /opt/triadmq"
+                .formatted(current, broker(host).node());
         return servers.get(host)
-                .start("sh", "-c", commands.formatted(current, broker(host).node()));
+                .start("sh", "-c", commands);
     }
 
     private void assertRefused(int host, String... services) throws Exception {
