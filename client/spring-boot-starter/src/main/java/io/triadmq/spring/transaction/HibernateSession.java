@@ -44,7 +44,8 @@ final class HibernateSession {
     }
 
     /** Whether the commit will do more than flush the session and update the second-level cache. */
-    @SuppressWarnings("removal") // Hibernate 7.3 deprecates getActionQueue, and Spring Boot 4.0 manages an earlier version.
+    @SuppressWarnings(
+            "removal") // Hibernate 7.3 deprecates getActionQueue, and Spring Boot 4.0 manages an earlier version.
     static boolean actsAtCommit(EntityManager manager) {
         return manager.getDelegate() instanceof SessionImplementor session
                 && (session.getActionQueue().hasBeforeTransactionActions()

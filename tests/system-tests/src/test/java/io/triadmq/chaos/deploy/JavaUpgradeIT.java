@@ -115,8 +115,7 @@ final class JavaUpgradeIT {
     private Program checkAndSwitch(int host) throws Exception {
         String commands = "/opt/%1$s/bin/triad config check /etc/triadmq/%2$s.properties && ln -sfn %1$s /opt/triadmq"
                 .formatted(current, broker(host).node());
-        return servers.get(host)
-                .start("sh", "-c", commands);
+        return servers.get(host).start("sh", "-c", commands);
     }
 
     private void assertRefused(int host, String... services) throws Exception {

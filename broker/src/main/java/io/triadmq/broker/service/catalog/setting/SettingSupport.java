@@ -67,7 +67,12 @@ public record SettingSupport(Scope scope, String name, Treatment treatment, Stri
                     honoured(Scope.SDK, "client_type access_point request_timeout publishing.topics"),
                     honoured(Scope.SDK, "subscription.group subscription.subscriptions"),
                     honoured(Scope.SDK, "user_agent.language user_agent.version"),
-                    rows(Scope.SDK, "user_agent.platform user_agent.hostname client_properties", Treatment.DESCRIPTIVE, "", ""),
+                    rows(
+                            Scope.SDK,
+                            "user_agent.platform user_agent.hostname client_properties",
+                            Treatment.DESCRIPTIVE,
+                            "",
+                            ""),
                     condition(
                             Scope.SDK, "subscription.fifo", "false", "only an orderly consumer group keeps the order"),
                     logged(Scope.SDK, "backoff_policy", "", "the consumer group's retry policy applies"),
