@@ -201,7 +201,7 @@ public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Cons
         List<ReceivedMessage> again =
                 messages.stream().map(ReceivedMessage::afterLocalAttempt).toList();
         try {
-            var unused = runtime.timer()
+            var _ = runtime.timer()
                     .schedule(() -> pool.submit(() -> attempt(slice, again)), pause.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("closed: {} is not committed and will be redelivered", slice.queue());
