@@ -478,13 +478,10 @@
                 <excluded.test.groups>long,release</excluded.test.groups>
             </properties>
         </profile>
-        <!-- A test that would skip itself fails instead, and each class reports its result to the scripts in .ci. -->
+        <!-- A test that would skip itself fails instead. -->
         <profile>
             <id>ci</id>
             <activation><property><name>env.CI</name><value>true</value></property></activation>
-            <dependencies>
-                <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
-            </dependencies>
             <build>
                 <plugins>
                     <plugin>

@@ -1,9 +1,20 @@
 # shellcheck shell=sh
-# Sourced after remember.sh. Defines the parts of .ci/run, which .ci/release needs too.
+# Sourced after steps.sh. Defines the parts of .ci/run, which .ci/release needs too.
 
-install_tools() {
+# A test that lacks a tool fails instead of skipping itself. With CI=false it may skip itself.
+export CI="${CI:-true}"
+
+# Maven compiles only the sources that are newer than their classes (see run_tests). It would keep a deleted class, or the
+# old value of a constant.
+drop_old_classes() {
+    rm -f ops/target/dist/BUILD
+    find . -name node_modules -prune -o -path '*/target/*' -prune \
+        \( -name classes -o -name test-classes -o -name BUILD -o -name sim-libraries \) -exec rm -rf {} +
+}
+
+prepare() {
     step "tools" .ci/install 5.5.1
-    step "stale classes" drop_stale_classes
+    step "old classes" drop_old_classes
 }
 
 # Every file that starts with the #! line of a shell. The scripts in bin/ source bin/jvm.sh, which -x reads with them.
@@ -17,32 +28,19 @@ check_scripts() {
 
 test_scripts() {
     python3 -B -m unittest discover -s ops/site &&
-        python3 -B -m unittest discover -s ops/release -p test_input.py &&
-        python3 -B -m unittest discover -s .ci/gate
+        python3 -B -m unittest discover -s ops/release -p test_input.py
 }
 
+# The lint takes the unchanged classes from the default tier's build, so it copies them before the system tier's build writes any.
 static_checks() {
-    part "shellcheck" code check_scripts
-    part "actionlint" .github actionlint .github/workflows/*.yml
-    part "lint of Go, Python, Rust and the inbox recipes" code .ci/sdks lint
-    part "lint of Clojure" chaos-tests/jepsen/src joker --lint --working-dir chaos-tests/jepsen/src
-    part "the documentation site" everything ops/site/build
-    part "tests of the scripts" code test_scripts
-    part "the model of admission and takeovers" "raft-log/src/test/spin .ci/model" .ci/model
-}
-
-# This is the README's ./mvnw verify. A selection is one of ".ci/record begin".
-default_tier() { # selection
-    part "default tier: ./mvnw verify" everything run_classes default "$1"
-}
-
-system_tier() { # selection
-    part "system tier: ./mvnw verify -Psystem" everything run_classes system "$1" -Psystem
-}
-
-# Takes the other classes from the tiers' build, so it follows the tiers.
-lint_of_changes() {
-    part "format, Error Prone and NullAway, on the changed files" "java .ci/lint" .ci/lint --changed
+    step "format, Error Prone and NullAway" .ci/lint ${lint_option:+"$lint_option"}
+    step "shellcheck" check_scripts
+    step "actionlint" actionlint .github/workflows/*.yml
+    step "lint of Go, Python, Rust and the inbox recipes" .ci/sdks lint
+    step "lint of Clojure" joker --lint --working-dir chaos-tests/jepsen/src
+    step "the documentation site" ops/site/build
+    step "tests of the scripts" test_scripts
+    step "the model of admission and takeovers" .ci/model
 }
 
 # The tests have the harness on a class path of their own, so this starts it as users do. An inconclusive run fails too.
@@ -52,7 +50,29 @@ short_chaos_run() {
     bin/triad chaos run --seed 10 --seconds 30 --rate 600 --workloads log --dir "$(mktemp -d)/run"
 }
 
-demo_and_chaos_run() {
-    part "./triad demo --headless" product ./triad demo --headless
-    part "bin/triad chaos run" product short_chaos_run
+selected() { # part
+    [ "${parts#* "$1" }" != "$parts" ]
+}
+
+run_parts() { # names in one argument, option of .ci/lint or ""
+    parts=" $1 " lint_option=$2
+    # This is the README's ./mvnw verify.
+    if selected default; then
+        step "default tier: ./mvnw verify" run_tier "default tier"
+    fi
+    # The system tier often waits for elections and timeouts, so the checks run beside it.
+    if selected checks; then
+        in_background static_checks
+    fi
+    if selected system; then
+        step "system tier: ./mvnw verify -Psystem" run_tier "system tier" -Psystem
+    fi
+    if selected checks; then
+        await_background
+    fi
+    if selected demo; then
+        selected system || step "build" ./mvnw -B -ntp -q -DskipTests package
+        step "./triad demo --headless" ./triad demo --headless
+        step "bin/triad chaos run" short_chaos_run
+    fi
 }

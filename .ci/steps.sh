@@ -27,6 +27,23 @@ run_tests() { # Maven options...
         -Dtriad.releases="${XDG_CACHE_HOME:-$HOME/.cache}/triadmq/releases" "$@"
 }
 
+# A test that hangs fails with its stack trace, and the run continues.
+run_tier() { # title, Maven options...
+    tier=$1
+    shift
+    run_tests -Djunit.jupiter.execution.timeout.default=10m "$@"
+    tests_status=$?
+    list_slowest_classes "$tier" >>"$scratch/slowest"
+    return "$tests_status"
+}
+
+list_slowest_classes() { # title
+    printf '\n== slowest classes, in seconds: %s\n' "$1"
+    find . -name node_modules -prune -o -path '*/target/*-reports/*.txt' ! -name '*-output.txt' -newer "$scratch/tests-start" \
+        -exec sed -n 's/^Tests run: .*Time elapsed: \([0-9]*\).* in .*\.\(.*\)$/\2=\1/p' {} + |
+        sort -t= -k2 -rn | head -n 40 | paste -sd' ' - | fold -s -w 160
+}
+
 # Tests of chaos-tests start stock clients, which Maven may otherwise build after that module.
 compile_tests() {
     ./mvnw -B -ntp -q -Dmaven.compiler.useIncrementalCompilation=false test-compile
@@ -77,6 +94,21 @@ step() { # title, command...
     printf '== %s  %s\n' "$outcome" "$title"
     note "$outcome" "$title"
     [ "$verdict" = ok ] || { list_failed_tests >>"$scratch/failed"; return 1; }
+}
+
+# Runs a function at a low priority, for work that no time limit judges. await_background prints its output.
+in_background() { # function
+    (
+        sh -c 'renice -n 19 -p $PPID' >/dev/null
+        "$1"
+    ) >"$scratch/background" 2>&1 &
+    background=$!
+}
+
+await_background() {
+    wait "$background" || note FAILED "a part in the background"
+    background=
+    cat "$scratch/background"
 }
 
 # A CI service often shows only the end of the output, so a failed run ends with the reasons.

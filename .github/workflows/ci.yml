@@ -13,7 +13,7 @@ on:
       script:
         description: The script in .ci to run
         type: choice
-        options: [release, release patch, long]
+        options: [release, long]
         default: release
   workflow_call:
     inputs:
@@ -31,7 +31,7 @@ jobs:
       fail-fast: false
       matrix:
         script: >-
-          ${{ fromJSON(startsWith(inputs.script, 'release') && format('["{0}"]', inputs.script)
+          ${{ fromJSON(inputs.script == 'release' && '["release"]'
           || (github.event_name == 'push' || github.event_name == 'pull_request')
           && '["run checks", "run default", "run system", "run demo"]'
           || '["long 1/6", "long 2/6", "long 3/6", "long 4/6", "long 5/6", "long 6/6"]') }}
@@ -55,7 +55,7 @@ jobs:
         run: echo '+cpu +io +memory' >/sys/fs/cgroup/cgroup.subtree_control
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # the upgrade tests build earlier releases
+          fetch-depth: 0 # the upgrade tests build the last release
           persist-credentials: false
       - uses: actions/setup-java@v6
         with:

@@ -66,7 +66,7 @@ jobs:
     needs: build
     uses: ./.github/workflows/ci.yml
     with:
-      script: ${{ endsWith(github.ref_name, '.0') && 'release' || 'release patch' }}
+      script: release
 
   # Each destination has a job of its own, so that a re-run repeats only the one that failed.
   architecture:

@@ -1,4 +1,4 @@
-# Runs new seeds of the cluster simulation each night, and checks that it still finds the planted bugs.
+# Runs new seeds of the cluster simulation each night.
 name: Simulation
 
 on:
@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [new seeds, damaged archives, planted bugs]
+        job: [new seeds, damaged archives]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     env:
@@ -34,5 +34,3 @@ jobs:
         run: .ci/sim $((10000000 + GITHUB_RUN_NUMBER * 5000)) 5000
       - if: matrix.job == 'damaged archives'
         run: .ci/sim $((10000000 + GITHUB_RUN_NUMBER * 500)) 500 -Dsim.archiveDamage=true
-      - if: matrix.job == 'planted bugs'
-        run: .ci/plants

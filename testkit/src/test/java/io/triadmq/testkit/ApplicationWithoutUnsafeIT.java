@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application's JVM may deny {@code sun.misc.Unsafe}. The client must work there, and the testkit must say what it needs. */
-@Tag("system")
+@Tag("release")
 final class ApplicationWithoutUnsafeIT {
     private static final String TOPIC = "Orders";
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life cycle of a chaos cluster. {@code NemesisIT} tests its faults. */
-@Tag("system")
+@Tag("release")
 final class ChaosClusterIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -44,6 +44,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Listeners with {@code batched}. Each test stores its messages before the application starts, so that they arrive in one call. */
+@Tag("release")
 final class BatchedOnceIT extends ClusterFixture {
     /** No batch of these tests ends by time, even on a loaded machine. */
     private static final int UNLIMITED = 600_000;
@@ -233,7 +234,6 @@ final class BatchedOnceIT extends ClusterFixture {
 
     /** On PostgreSQL, which waits for a lock without a limit. */
     @Test
-    @Tag("release")
     void callThatWaitsOnASecondConnection_makesItsBatchGiveWay() throws Exception {
         assumeTrue(DatabaseServer.Kind.POSTGRESQL.isInstalled(), "PostgreSQL is not installed");
         try (DatabaseServer server = DatabaseServer.start(DatabaseServer.Kind.POSTGRESQL)) {

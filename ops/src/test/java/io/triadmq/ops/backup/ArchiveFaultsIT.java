@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One node with an archive whose storage fails, and whose log forks. */
-@Tag("system")
+@Tag("release")
 final class ArchiveFaultsIT {
     @TempDir
     Path directory;

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to a backup when something goes wrong between two of its reads, and who may take one. */
-@Tag("system")
+@Tag("release")
 final class BackupFaultsIT implements Progress {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

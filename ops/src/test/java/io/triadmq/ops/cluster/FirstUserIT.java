@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A local cluster whose first user is given in the broker settings. */
-@Tag("system")
+@Tag("release")
 final class FirstUserIT {
     @Test
     void readyCluster_acceptsTheConfiguredUser(@TempDir Path directory) throws Exception {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a real broker process logs its whole graceful shutdown. */
-@Tag("system")
+@Tag("release")
 final class OrderlyStopIT {
     @Test
     void wholeStop_isInTheLog(@TempDir Path directory) throws Exception {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Submits every form of the console, and looks for its audit record. */
-@Tag("system")
+@Tag("release")
 final class ConsoleAuditIT {
     private final Set<String> submitted = new TreeSet<>();
     private TestCluster cluster;

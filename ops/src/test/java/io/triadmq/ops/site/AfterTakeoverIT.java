@@ -58,7 +58,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the archive, the queue locks and the export of lost messages through takeovers of real nodes. */
-@Tag("system")
+@Tag("release")
 final class AfterTakeoverIT {
     private static final String TAKEOVER = "site takeover west --yes";
     private static final String PROOF = "no acknowledged message is lost";
@@ -113,7 +113,6 @@ final class AfterTakeoverIT {
     }
 
     @Test
-    @Tag("release")
     void recoveryFromALaggingNode_leavesTheRestInTheExport() throws IOException {
         sites.start(1, 2, Map.of());
         group().awaitApplied();
@@ -201,7 +200,6 @@ final class AfterTakeoverIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("release")
     void earlierTimeline_expiresAfterAProvenTakeover_andStaysAfterALossyOne(boolean inBucket) throws Exception {
         try (MemoryBucket bucket = new MemoryBucket(root)) {
             String url = inBucket

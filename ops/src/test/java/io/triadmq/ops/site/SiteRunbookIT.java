@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Walks through the states of {@code docs/operate/site-takeover.md}, and checks the code and the remedy that status gives in each. */
-@Tag("system")
+@Tag("release")
 final class SiteRunbookIT {
     private static final String TAKEOVER = "site takeover west --yes";
     private static final String PROOF = "no acknowledged message is lost";
@@ -81,7 +81,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void lostSite_leadsToTheTakeover_andItsOldNodesToTheReturn() throws IOException {
         sites.start(1, 2, Map.of());
         sites.kill("east");
@@ -143,7 +142,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void sitesThatBothTookOver_areDiverged_andNotGone() throws IOException {
         sites.start(1, 2, Map.of());
         sites.kill("east");
@@ -174,7 +172,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void standbyBehindACutRaftLink_hasNoProofInItsPlan_andTakesOverWithTheLoss() throws Exception {
         startStandby();
         sites.cutRaftLink(2);
@@ -189,7 +186,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void standbyThatFallsBehindAfterThePlan_leavesTheServingSiteUnsealed() throws Exception {
         startStandby();
         long started = sites.node(0).broker().status().startMillis();
@@ -208,7 +204,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void takeoverOfADestroyedSite_isRecordedAsALoss_andNamesTheConsumersThatMaySkip() throws Exception {
         sites.start(1, 2, Map.of());
         sites.kill("east");
@@ -246,7 +241,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void brokerGroupThatIsLeftBehind_isNamed_andNothingIsCalledProved() throws IOException {
         sites.found("broker-a", 4, "east", "east", "west", "west");
         sites.found("broker-b", 1, "east");
@@ -258,7 +252,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void nodeThatWasAddedMeanwhile_isNamedAtTheReturn_withTheRepair() throws IOException {
         sites.found("broker-a", 4, "east", "east", "west", "west", "west");
         sites.kill("east");
@@ -275,7 +268,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void mainSiteThatIsRebuiltEmptyBehindTheCut_isAConflict_whoseRemedyKeepsTheSurvivor() throws IOException {
         startStandby();
         sites.kill("east");
@@ -309,7 +301,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void nameServerThatHearsOnlyTheStandby_isNamed_inEitherOrder() throws IOException {
         startStandby();
         sites.kill("west");
@@ -333,7 +324,6 @@ final class SiteRunbookIT {
     }
 
     @Test
-    @Tag("release")
     void newGeneration_electsItsLeader_withoutWaitingForAnElectionTimeout() throws IOException {
         sites.start(1, 2, Map.of());
         sites.cluster.group(0).kill();

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.springframework.transaction.annotation.Isolation;
 
 /** The contract behind Druid's filters, which read H2's statements with their parser for MySQL. */
-@Tag("release")
+@Tag("long")
 final class DruidWallOnH2IT extends JdbcContract {
     @Override
     String createDatabase(String name) {

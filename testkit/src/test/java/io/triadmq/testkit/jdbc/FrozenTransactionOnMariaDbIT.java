@@ -3,7 +3,7 @@ package io.triadmq.testkit.jdbc;
 import io.triadmq.database.DatabaseServer;
 import org.junit.jupiter.api.Tag;
 
-@Tag("system")
+@Tag("release")
 class FrozenTransactionOnMariaDbIT extends FrozenTransactionContract {
     FrozenTransactionOnMariaDbIT() {
         super(DatabaseServer.Kind.MARIADB);

@@ -2,7 +2,7 @@ package io.triadmq.testkit.jdbc;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("release")
+@Tag("long")
 final class JdbcInOutboxModeOnH2IT extends JdbcContract {
     @Override
     boolean outbox() {

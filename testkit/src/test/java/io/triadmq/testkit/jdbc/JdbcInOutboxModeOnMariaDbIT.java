@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.springframework.transaction.annotation.Isolation;
 
-@Tag("release")
+@Tag("long")
 final class JdbcInOutboxModeOnMariaDbIT extends JdbcServerContract {
     JdbcInOutboxModeOnMariaDbIT() {
         super(DatabaseServer.Kind.MARIADB);

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Producers that live briefly, that are retired, that serve copies of one database, or whose tables are dropped. */
-@Tag("system")
+@Tag("release")
 class ProducerLifeCycleIT extends JdbcFixture {
     /** No check comes during a test. */
     private static final Duration LATE = Duration.ofHours(1);

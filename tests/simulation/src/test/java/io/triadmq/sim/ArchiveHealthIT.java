@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks what {@code triad status} says about a damaged archive, and counts the requests to a healthy one, in simulated time. */
-@Tag("system")
+@Tag("release")
 final class ArchiveHealthIT extends ClusterFixture {
     /** The checks run as often as the checkpoints of a simulated broker: every 40 s. */
     private static final Duration ROUND = Duration.ofSeconds(50);
@@ -358,7 +358,6 @@ final class ArchiveHealthIT extends ClusterFixture {
 
     /** The page on costs has these numbers. */
     @Test
-    @Tag("release")
     void requestsIn10Minutes_withIdleConsumers_andWithSteadySends() {
         Map<String, String> withoutScrub =
                 Map.of("archiveCheckpointInterval", "14400000", "archiveScrubBytesPerDay", "0");

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Histories in which a catalog without an owner loses, reorders or stalls messages, or lets a deleted user in. */
-@Tag("system")
+@Tag("release")
 final class MetadataIT {
 
     private static final String TWO = "broker groups of [1, 1] nodes, 1 NameServer(s)";

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.transaction.annotation.Isolation;
 
 /** The application's SQL gives the same results with and without the library. */
-@Tag("system")
+@Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DifferentialIT {
     private static final int POOL_SIZE = 10;
@@ -86,7 +86,6 @@ final class DifferentialIT {
     /** Each isolation level gets another pool, and each server starts with another one. */
     @ParameterizedTest
     @EnumSource
-    @Tag("release")
     void interleavings_giveTheSameResultsWithAndWithoutTheLibrary(Setup setup) throws Exception {
         ConnectionPool[] pools = ConnectionPool.values();
         int first = 3 + List.of(Setup.values()).indexOf(setup); // PostgreSQL gets the lazy proxy at REPEATABLE READ.

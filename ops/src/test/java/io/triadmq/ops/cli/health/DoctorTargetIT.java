@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Without options, {@code triad doctor} checks the cluster and the broker that its environment shows. */
-@Tag("system")
+@Tag("release")
 @Timeout(180)
 final class DoctorTargetIT {
     @TempDir

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The waits are short here. The chaos profile {@code deploy} runs the command with RocketMQ's clients and the full wait. */
-@Tag("system")
+@Tag("release")
 final class PrepareStopIT {
     private static final List<String> NODES = List.of("n0", "n1", "n2");
     private static final Duration ROUTE_WAIT = Duration.ofSeconds(2);
@@ -137,7 +137,6 @@ final class PrepareStopIT {
     }
 
     @Test
-    @Tag("release")
     void lastNodeOfAChangeOfArchiveUrl_handsOverOnce() throws Exception {
         String last = startThreeNodes(Map.of("archiveUrl", archive("old")));
         for (String node : NODES) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program that opens a store cannot work without {@code sun.misc.Unsafe}. It must say so before it creates a file. */
-@Tag("system")
+@Tag("release")
 final class StoreWithoutUnsafeIT {
     private static final String NAMES_THE_OPTION = ".*start Java with --sun-misc-unsafe-memory-access=allow.*";
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code triad explain} and {@code triad status} say when the brokers know only a part of the story. */
-@Tag("system")
+@Tag("release")
 final class ExplainSearchIT extends MessagingFixture {
     private static final String BODY = "order line ".repeat(600);
     private static final String[] EXPIRE_AFTER_AN_HOUR = {

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The consumer offset passes a message that no listener has finished, and {@code triad explain} does not call it done. */
-@Tag("system")
+@Tag("release")
 final class ExplainedEndingsIT extends MessagingFixture {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration HOUR = Duration.ofHours(1);

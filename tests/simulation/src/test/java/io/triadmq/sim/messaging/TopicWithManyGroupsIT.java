@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A topic can be changed although the data of its consumer groups exceeds a log segment. */
-@Tag("system")
+@Tag("release")
 final class TopicWithManyGroupsIT extends MessagingFixture {
     private static final String TOPIC = "Orders";
     private static final int QUEUES = 8;

@@ -12,12 +12,14 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The installer and the upgrade's check judge the Java of the units, not that of the shell. {@link JavaUpgradeIT} runs real servers. */
+@Tag("release")
 final class ServiceJavaIT {
     private static final String BROKER = "triadmq-broker-a-n0.service";
     private static final String TOO_OLD = "Java 25 or newer is needed, /opt/old/bin/java is 17.0.15";

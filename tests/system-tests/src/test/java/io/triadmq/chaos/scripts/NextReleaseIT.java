@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator unpacks the next release beside the first one, and starts it in the same way. */
+@Tag("release")
 final class NextReleaseIT {
     private static final String BOOTED = "boot success";
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rolling deployments of RocketMQ's orderly consumers that change a subscription. Servers and clients are processes. */
 @Tag("interop")
+@Tag("release")
 final class SubscriptionChangesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String GROUP = "billing";
@@ -94,7 +95,6 @@ final class SubscriptionChangesIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("release")
     void rollback_stallsNothing_andTheReplayBringsWhatWasPassedOver(Client client) throws Exception {
         start(client, 2);
         addTagAndTopic();
@@ -117,7 +117,6 @@ final class SubscriptionChangesIT {
 
     @ParameterizedTest
     @EnumSource(names = {"REMOTING_5_5_1", "REMOTING_4_3_2", "GRPC_JAVA"})
-    @Tag("release")
     void refusedMember_getsItsAddedTopicsMessages_whenTheOldMemberHasLeft(Client client) throws Exception {
         start(client, 1, Map.of("subscription.rejectConflicts", "true"));
         join("v2", VERSION_2);
