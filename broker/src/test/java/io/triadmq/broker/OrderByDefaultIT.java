@@ -17,6 +17,7 @@ import io.triadmq.client.SharedListener;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupSpec;
+import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.consume.SharedConsumer;
@@ -196,6 +197,70 @@ final class OrderByDefaultIT {
         create("NORMAL", GroupSpec.of(name), "a0", "a1");
 
         assertEquals(List.of("a0", "a1"), bodies(consumer.await(2, consumer.push())));
+    }
+
+    /** A body that starts with a dash has no message group. */
+    private void createWithoutType(String... bodies) {
+        admin.putTopic(TopicSpec.of(name, 1));
+        admin.consumerGroups().put(GroupSpec.of(name));
+        sendThroughGrpc(bodies);
+    }
+
+    private void sendThroughGrpc(String... bodies) {
+        for (String body : bodies) {
+            String messageGroup = body.substring(0, 1);
+            GrpcSends.sendOk(
+                    consumer.client,
+                    messageGroup.equals("-")
+                            ? GrpcSends.message(name, body)
+                            : GrpcSends.message(name, body, fields -> fields.setMessageGroup(messageGroup)));
+        }
+    }
+
+    @Test
+    void topicWithoutAType_ordersEachMessageGroup_andNoOtherMessage() throws Exception {
+        createWithoutType("a0", "-0", "a1", "b0", "-1");
+
+        List<Message> first = consumer.await(4, consumer.push());
+
+        assertEquals(List.of("a0", "-0", "b0", "-1"), bodies(first));
+        assertEquals(List.of(), consumer.receive(consumer.push()).ok());
+        assertEquals(Code.OK, consumer.ack(first.getFirst()));
+        assertEquals(List.of("a1"), bodies(consumer.await(1, consumer.push())));
+    }
+
+    @Test
+    void topicWithoutAType_retriesAMessageGroupWithoutLimit() throws Exception {
+        createWithoutType("a0", "a1");
+
+        assertEquals(Collections.nCopies(OUTAGE, "a0"), failOn(OUTAGE));
+    }
+
+    @Test
+    void messageWithoutAMessageGroup_becomesADeadLetter_besideMessageGroups() throws Exception {
+        createWithoutType("a0", "-0");
+        assertEquals(
+                Code.OK,
+                consumer.ack(
+                        consumer.await(1, consumer.simple().setBatchSize(1)).getFirst()));
+
+        assertEquals(Collections.nCopies(17, "-0"), failOn(17));
+
+        until("the dead letter", () -> {
+            assertEquals(List.of(), consumer.receive(consumer.simple()).ok());
+            return admin.topic(SystemTopic.deadLetterTopic(name)).isPresent();
+        });
+    }
+
+    @Test
+    void firstMessageGroup_doesNotWaitForAnEarlierMessageInFlight() throws Exception {
+        createWithoutType("-0");
+        Message held = consumer.await(1, consumer.push()).getFirst();
+
+        sendThroughGrpc("a0", "a1", "-1");
+
+        assertEquals(List.of("a0", "-1"), bodies(consumer.await(2, consumer.push())));
+        assertEquals(Code.OK, consumer.ack(held));
     }
 
     @Test

@@ -32,7 +32,6 @@ import io.triadmq.broker.grpc.transport.GrpcTransport;
 import io.triadmq.broker.lifecycle.Gate;
 import io.triadmq.broker.metrics.GrpcReadings;
 import io.triadmq.broker.service.access.Logins;
-import io.triadmq.broker.service.messaging.pop.DeliveryPolicies;
 import io.triadmq.broker.service.upkeep.condition.Budgets;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.model.Feature;
@@ -171,7 +170,7 @@ final class GrpcLayer {
                         maxMessageBytes,
                         node.state().groups(),
                         node.state().topics()::get,
-                        new DeliveryPolicies(node.state().groups(), node.state().featureLevel()),
+                        PopServices.deliveryPolicies(node.state()),
                         node::delayLevels,
                         services.conditions),
                 relays,

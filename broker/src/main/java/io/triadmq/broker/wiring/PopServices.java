@@ -1,5 +1,6 @@
 package io.triadmq.broker.wiring;
 
+import io.triadmq.broker.service.catalog.copy.KeyedTopics;
 import io.triadmq.broker.service.catalog.setting.IgnoredRetryPolicies;
 import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
@@ -77,8 +78,9 @@ final class PopServices {
                 leaseLimit,
                 leases);
         MessagePeeker peeker = new MessagePeeker(state.index(), state.shared(), replica.reader(), popStarts, dueLeases);
+        DeliveryPolicies policies = deliveryPolicies(state);
         popProcessor = new PopProcessor(
-                new DeliveryPolicies(state.groups(), state.featureLevel()),
+                policies,
                 state.index(),
                 state.shared(),
                 state.leadership(),
@@ -96,6 +98,7 @@ final class PopServices {
                 state.groups(),
                 state.shared(),
                 state.featureLevel(),
+                policies,
                 membership,
                 reading.checks,
                 selection,
@@ -112,5 +115,12 @@ final class PopServices {
                 directory,
                 retries,
                 Environment.current()::nanoTime)::current);
+    }
+
+    static DeliveryPolicies deliveryPolicies(ReplicaState state) {
+        return new DeliveryPolicies(
+                state.groups(),
+                state.featureLevel(),
+                topic -> KeyedTopics.isKeyed(state.settings(), state.catalog().topic(topic)));
     }
 }

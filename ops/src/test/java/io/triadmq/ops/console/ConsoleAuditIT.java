@@ -151,9 +151,11 @@ final class ConsoleAuditIT {
     private void finish(String form, String action) throws Exception {
         int before = records(action).size();
         operator.press("confirm");
-        triad.until("the record of " + form, () -> records(action).stream()
-                .skip(before)
-                .anyMatch(record -> record.result().equals(AuditRecord.DONE)));
+        triad.until(
+                "the record of " + form,
+                () -> records(action).stream()
+                        .skip(before)
+                        .anyMatch(record -> record.result().equals(AuditRecord.DONE)));
         submitted.add(form.replaceFirst("[?].*", ""));
     }
 

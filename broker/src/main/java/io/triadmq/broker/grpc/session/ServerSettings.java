@@ -14,6 +14,7 @@ import io.triadmq.broker.service.catalog.setting.RetryBackoff;
 import io.triadmq.broker.service.catalog.setting.SettingSupport;
 import io.triadmq.broker.service.messaging.pop.DeliveryPolicies;
 import io.triadmq.broker.service.messaging.pop.DeliveryPolicy;
+import io.triadmq.broker.service.messaging.pop.DeliveryPolicy.Asked;
 import io.triadmq.broker.service.upkeep.condition.NodeConditions;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.TopicSettings;
@@ -127,11 +128,12 @@ public final class ServerSettings {
 
     /** A FIFO PushConsumer counts its own attempts, with one limit for all its topics. So it gets the highest of their limits. */
     private int retryLimit(GroupSettings group, boolean fifo, Settings client) {
+        Asked asked = Asked.of(fifo, /* grpc= */ true);
         return client.getSubscription().getSubscriptionsList().stream()
-                .map(entry -> policies.of(group, topics.apply(entry.getTopic().getName()), fifo))
+                .map(entry -> policies.of(group, topics.apply(entry.getTopic().getName()), asked))
                 .mapToInt(DeliveryPolicy::retryLimit)
                 .max()
-                .orElseGet(() -> policies.of(group, null, fifo).retryLimit());
+                .orElseGet(() -> policies.of(group, null, asked).retryLimit());
     }
 
     /** The pauses are the consumer group's, or else the delay levels. */

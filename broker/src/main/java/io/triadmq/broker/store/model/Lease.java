@@ -55,6 +55,16 @@ public record Lease(
         return hash == NO_HASH ? 1 : hash;
     }
 
+    /** A key hash that no other message of the queue has, for a message that needs no order. */
+    public static long ownKeyAt(long offset) {
+        return ~offset;
+    }
+
+    /** Whether later messages may have to wait until this one is finished. */
+    public boolean holdsBackOthers() {
+        return isOrdered() || (hasKey() && keyHash != ownKeyAt(offset));
+    }
+
     public boolean hasKey() {
         return keyHash != NO_HASH;
     }

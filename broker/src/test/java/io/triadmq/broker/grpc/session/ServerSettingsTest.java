@@ -26,7 +26,7 @@ final class ServerSettingsTest {
             1024,
             new PausesAsNames(),
             topic -> null,
-            new DeliveryPolicies(new PausesAsNames(), () -> FeatureLevel.KNOWN),
+            new DeliveryPolicies(new PausesAsNames(), () -> FeatureLevel.KNOWN, _ -> false),
             DelayLevels::defaults,
             conditions);
 

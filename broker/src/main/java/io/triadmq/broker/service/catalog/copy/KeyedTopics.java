@@ -64,6 +64,11 @@ public final class KeyedTopics {
         return topic != null && settings.get(PREFIX + topic.id()) != null;
     }
 
+    /** Whether the topic has had a keyed send. Apply stores the marker first, so the answer is true before a consumer can read that send. */
+    public static boolean isKeyed(Settings settings, @Nullable Topic topic) {
+        return topic != null && (topic.ordered() || has(settings, topic));
+    }
+
     /** Returns the command that removes a topic's marker once the topic's record says that it is ordered. */
     static Optional<GroupCommand> removal(Settings settings, @Nullable Topic topic) {
         return topic != null && topic.ordered() && has(settings, topic)

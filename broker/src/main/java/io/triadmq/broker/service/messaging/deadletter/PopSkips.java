@@ -83,7 +83,7 @@ public final class PopSkips {
         if (lease == null) {
             return completedFuture(Outcome.done(SkipResult.ALREADY_FINISHED));
         }
-        if (!lease.isOrdered() && !lease.hasKey()) {
+        if (!lease.holdsBackOthers()) {
             return completedFuture(SkipService.refused("no consumer has received " + message.describe()
                     + " in order, so it blocks nothing; it becomes a dead letter after its retries"));
         }

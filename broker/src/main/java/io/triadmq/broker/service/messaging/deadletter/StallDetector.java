@@ -105,7 +105,7 @@ public final class StallDetector {
     private void lookAtLeases(String group, QueueId queue, Collection<Lease> leases, Map<Position, Standstill> before) {
         Lease first = leases.stream().findFirst().orElse(null);
         TopicSettings topic = topics.get(queue.topicId());
-        if (first == null || topic == null || first.deliveries() == 0 || !(first.isOrdered() || first.hasKey())) {
+        if (first == null || topic == null || first.deliveries() == 0 || !first.holdsBackOthers()) {
             return;
         }
         long seconds =

@@ -143,7 +143,7 @@ public final class ListenerVerdicts {
         }
         Attempts attempts = attemptsOf(message, own);
         boolean expired = shared.dueAt(own) <= logTime.getAsLong();
-        boolean ordered = own.isOrdered() || own.hasKey();
+        boolean ordered = own.holdsBackOthers();
         GroupState afterFailure = ordered ? GroupState.FAILING : GroupState.RETRYING;
         return Optional.of(message.is(attempts.failures() > 0 ? afterFailure : GroupState.IN_PROGRESS)
                 .withAttempts(attempts)
@@ -153,7 +153,7 @@ public final class ListenerVerdicts {
     }
 
     private static boolean holdsUp(Lease earlier, @Nullable Lease own, GroupMessage message) {
-        if (!earlier.isOrdered() && !earlier.hasKey()) {
+        if (!earlier.holdsBackOthers()) {
             return false;
         }
         if (own != null) {

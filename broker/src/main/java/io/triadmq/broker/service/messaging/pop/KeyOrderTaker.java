@@ -68,7 +68,7 @@ final class KeyOrderTaker {
                                 popTime,
                                 dueLeases.unheard(validated, key, open, max),
                                 RedeliveryCause.RESPONSE_LOST);
-        KeyedBatch offered = new KeyedBatch(again.leases(), again.records());
+        KeyedBatch offered = new KeyedBatch(validated.policy().order(), again.leases(), again.records());
         boolean readsOn = again.leases().size() < max
                 && again.records().length < Offer.MAX_BYTES / 2
                 && !limit.stopsLookahead(group, queue);
@@ -88,7 +88,7 @@ final class KeyOrderTaker {
     /** Stores the keys of leases from before order per key was switched on. The pop looks again afterwards. */
     private Offer addKeys(ValidatedPop validated, Offers.Key key, Offers open, long popTime, List<Lease> leases)
             throws IOException {
-        KeyedBatch keys = new KeyedBatch(List.of(), new byte[0]);
+        KeyedBatch keys = new KeyedBatch(validated.policy().order(), List.of(), new byte[0]);
         for (Lease lease : leases) {
             byte[] record = redeliveries.readLeased(
                     key, HeldMessages.rowOf(index, key.queue(), lease), lease.equals(leases.get(0)));

@@ -12,7 +12,6 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,16 +30,18 @@ final class KeyedBatch {
     private final SortedMap<Long, Long> keys = new TreeMap<>();
     private final List<Long> offsets = new ArrayList<>();
     private final List<LeaseId> again;
+    private final DeliveryPolicy.Order order;
 
     /** Starts with the messages that have a lease already. */
-    KeyedBatch(List<LeaseId> again, byte[] theirRecords) {
+    KeyedBatch(DeliveryPolicy.Order order, List<LeaseId> again, byte[] theirRecords) {
+        this.order = order;
         this.again = again;
         records.writeBytes(theirRecords);
     }
 
     /** @param record empty if retention has deleted the message */
     void addKeyOf(Lease lease, byte[] record) {
-        keys.put(lease.offset(), record.length == 0 ? Lease.hashOf("") : keyAt(record, 0));
+        keys.put(lease.offset(), record.length == 0 ? hashWithoutKey(lease.offset()) : keyAt(record, 0));
     }
 
     /** Adds new messages. The first of each key that is not busy is offered, up to {@code max} in all; the others wait. */
@@ -57,10 +58,14 @@ final class KeyedBatch {
         }
     }
 
-    /** Messages without a key share one, because a producer that selects the queue itself relies on the queue's order. */
     private long keyAt(byte[] read, int at) {
-        return Lease.hashOf(
-                Objects.requireNonNullElse(properties.moveTo(read, at).get(KEY), ""));
+        String key = properties.moveTo(read, at).get(KEY);
+        return key == null ? hashWithoutKey(MessageRecord.queueOffset(read, at)) : Lease.hashOf(key);
+    }
+
+    /** Where all messages are ordered, those without a key share one, because a producer that selects the queue relies on its order. */
+    private long hashWithoutKey(long offset) {
+        return order == DeliveryPolicy.Order.KEYED_MESSAGES ? Lease.ownKeyAt(offset) : Lease.hashOf("");
     }
 
     byte[] records() {

@@ -116,7 +116,10 @@ public final class PopProcessor {
     }
 
     private boolean hasCurrentPolicy(ValidatedPop validated) {
-        return policies.of(validated.group().name(), validated.topic(), validated.inOrder())
+        return policies.of(
+                        validated.group().name(),
+                        validated.topic(),
+                        validated.policy().asked())
                 .equals(validated.policy());
     }
 

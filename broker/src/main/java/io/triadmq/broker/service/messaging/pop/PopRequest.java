@@ -34,4 +34,10 @@ public record PopRequest(
         boolean forwarded,
         @Nullable String clientId,
         @Nullable String user,
-        boolean selfContained) {}
+        boolean selfContained) {
+
+    /** Only gRPC consumers make self-contained requests. */
+    DeliveryPolicy.Asked askedOrder() {
+        return DeliveryPolicy.Asked.of(ordered, selfContained);
+    }
+}

@@ -120,6 +120,7 @@ public final class PopService {
             GroupTable groups,
             SharedQueues sharedQueues,
             FeatureLevel featureLevel,
+            DeliveryPolicies policies,
             GroupMembership membership,
             ConsumeChecks checks,
             ReadSelection selection,
@@ -133,7 +134,7 @@ public final class PopService {
         this.groups = groups;
         this.sharedQueues = sharedQueues;
         this.featureLevel = featureLevel;
-        this.policies = new DeliveryPolicies(groups, featureLevel);
+        this.policies = policies;
         this.membership = membership;
         this.checks = checks;
         this.selections = selection.selections();
@@ -253,8 +254,8 @@ public final class PopService {
             GroupValidator.requireLevel(settings, featureLevel);
         }
         GroupSettings effective = settings == null ? GroupSettings.defaults(group) : settings;
-        DeliveryPolicy policy = policies.of(effective, topic, request.ordered());
-        boolean byKey = policy.order() == DeliveryPolicy.Order.KEY;
+        DeliveryPolicy policy = policies.of(effective, topic, request.askedOrder());
+        boolean byKey = policy.isByKey();
         int maxMessages = byKey && isOrderedPush(request) ? 1 : MAX_MESSAGES;
         String attempt = request.attemptId();
         boolean repeatable = request.ordered()
@@ -354,7 +355,8 @@ public final class PopService {
             leases.stream()
                     .map(LeaseId::queue)
                     .distinct()
-                    .filter(queue -> policies.of(group, topics.get(queue.topicId()), isOrdered(group))
+                    .filter(queue -> policies.of(
+                                    group, topics.get(queue.topicId()), DeliveryPolicy.Asked.MESSAGE_GROUPS)
                             .isOrdered())
                     .forEach(queue -> processor.finished(group, queue));
             done.accept(outcome.map(
@@ -375,7 +377,7 @@ public final class PopService {
 
     /** Whether the request's consumer gets the topic's messages in order. */
     public boolean isOrdered(PopRequest request) {
-        return policies.of(request.group(), topics.get(request.topic()), request.ordered())
+        return policies.of(request.group(), topics.get(request.topic()), request.askedOrder())
                 .isOrdered();
     }
 

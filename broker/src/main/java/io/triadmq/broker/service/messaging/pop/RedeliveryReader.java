@@ -75,7 +75,7 @@ public final class RedeliveryReader {
                     noteUnwanted.accept(key.group(), row);
                 }
                 unwanted.add(id);
-            } else if (failures > validated.policy().retryLimit()) {
+            } else if (failures > validated.policy().retryLimitOf(lease)) {
                 List<Long> held = List.of(lease.offset());
                 open.hold(held);
                 deadLetters.bury(key.group(), id, row, failures, done -> {

@@ -48,7 +48,7 @@ public record ValidatedPop(
 
     /** Whether the request gets only the oldest unfinished message of each key. This takes precedence over {@code inOrder}. */
     boolean byKey() {
-        return policy.order() == DeliveryPolicy.Order.KEY;
+        return policy.isByKey();
     }
 
     /** Whether an unacknowledged message holds back all later ones of its queue. */

@@ -112,7 +112,7 @@ final class HeldMessagesTest {
                 invisible.toMillis(),
                 false,
                 false,
-                DeliveryPolicy.of(settings, false, false),
+                DeliveryPolicy.of(settings, DeliveryPolicy.TopicKind.PLAIN, DeliveryPolicy.Asked.NOTHING),
                 "",
                 Selection.ALL,
                 null,

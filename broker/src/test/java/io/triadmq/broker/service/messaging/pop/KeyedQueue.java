@@ -86,7 +86,7 @@ final class KeyedQueue implements AutoCloseable {
                 LEASE_MILLIS,
                 false,
                 order == Order.QUEUE,
-                DeliveryPolicy.literal(group, order == Order.QUEUE),
+                DeliveryPolicy.literal(group, DeliveryPolicy.Asked.of(order == Order.QUEUE, false)),
                 attempt,
                 wanted,
                 null,

@@ -85,7 +85,7 @@ final class PopProcessorTest {
         LongSupplier logTime =
                 () -> fixedLogTime > 0 ? fixedLogTime : whole.logClock().millis();
         service = new PopProcessor(
-                new DeliveryPolicies(state.groups(), () -> FeatureLevel.KNOWN),
+                new DeliveryPolicies(state.groups(), () -> FeatureLevel.KNOWN, _ -> false),
                 state.index(),
                 state.shared(),
                 state.leadership(),
@@ -145,7 +145,10 @@ final class PopProcessorTest {
                     60_000,
                     false,
                     inOrder,
-                    DeliveryPolicy.of(GroupSettings.defaults("G"), false, inOrder),
+                    DeliveryPolicy.of(
+                            GroupSettings.defaults("G"),
+                            DeliveryPolicy.TopicKind.PLAIN,
+                            DeliveryPolicy.Asked.of(inOrder, false)),
                     "",
                     wanted,
                     null,
