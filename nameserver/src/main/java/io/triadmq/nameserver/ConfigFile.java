@@ -5,8 +5,8 @@ import io.triadmq.nameserver.access.AccessSettings;
 import io.triadmq.protocol.text.PropertiesText;
 import io.triadmq.protocol.text.SettingValue;
 import io.triadmq.protocol.text.SettingValue.Kind;
-import io.triadmq.protocol.text.TextFile;
 import io.triadmq.protocol.text.internal.EmptySetting;
+import io.triadmq.protocol.text.internal.Spelling;
 import io.triadmq.protocol.tls.TlsKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ record ConfigFile(NameServerConfig config, List<String> findings, Map<TlsKey, St
     /** @throws IllegalArgumentException on a bad value, naming its key */
     static ConfigFile load(Path file) throws IOException {
         List<String> warnings = new ArrayList<>();
-        String text = TextFile.read(file, PropertiesText.MAX_BYTES).text();
+        String text = PropertiesText.read(file);
         Map<String, String> settings = new LinkedHashMap<>();
         for (PropertiesText.Entry entry :
                 PropertiesText.effective(text, warnings::add).values()) {
@@ -111,7 +111,8 @@ record ConfigFile(NameServerConfig config, List<String> findings, Map<TlsKey, St
                 continue;
             }
             if (key.equalsIgnoreCase(AccessSettings.CREDENTIALS_KEY)) {
-                settings.put(key, entry.value().strip()); // a secret may contain any character, and is never shown
+                // A secret may contain any character, and is never shown.
+                settings.put(key, entry.requireUtf8(entry.value().strip()));
                 continue;
             }
             SettingValue value = SettingValue.of(entry.value(), Kind.WORD, entry.escapesHash(), System.getenv());
@@ -123,7 +124,7 @@ record ConfigFile(NameServerConfig config, List<String> findings, Map<TlsKey, St
             if (used && !value.changes().isEmpty()) {
                 warnings.add("key '" + key + "' " + value.explanation());
             }
-            settings.put(key, value.text());
+            settings.put(key, entry.requireUtf8(value.text()));
         }
         return new ConfigFile(NameServerConfig.defaults(), warnings).with(settings);
     }
@@ -178,27 +179,9 @@ record ConfigFile(NameServerConfig config, List<String> findings, Map<TlsKey, St
                     + (INSTEAD.containsKey(lower) ? ": " + INSTEAD.get(lower) : "");
         }
         return known.keySet().stream()
-                .filter(name -> distance(name, lower) <= MAX_DISTANCE)
+                .filter(name -> Spelling.distance(name, lower) <= MAX_DISTANCE)
                 .findFirst()
                 .map(name -> "unknown key '" + key + "', did you mean '" + known.get(name) + "'? It has no effect")
                 .orElse("unknown key '" + key + "' has no effect; known are " + String.join(", ", known.values()));
-    }
-
-    /** The Levenshtein distance. */
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[b.length()];
     }
 }

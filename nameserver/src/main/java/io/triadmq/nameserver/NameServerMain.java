@@ -8,7 +8,6 @@ import io.triadmq.protocol.tls.TlsSettings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -105,12 +104,12 @@ public final class NameServerMain implements Callable<Integer> {
         } catch (IOException e) {
             err.println("mqnamesrv: cannot read configuration file " + configFile + ": "
                     + (e instanceof NoSuchFileException
-                            ? "no such file"
-                            : e instanceof AccessDeniedException ? "permission denied" : e.getMessage())
-                    + "; check the path given with -c");
+                            ? "no such file; check the path given with -c"
+                            : e.getMessage()));
             return EXIT_BAD_CONFIG;
         } catch (IllegalArgumentException e) {
-            err.println("mqnamesrv: bad configuration: " + e.getMessage());
+            err.println("mqnamesrv: bad configuration" + (configFile == null ? "" : " (" + configFile + ")") + ": "
+                    + e.getMessage());
             return EXIT_BAD_CONFIG;
         }
         if (printAll || printImportant) {

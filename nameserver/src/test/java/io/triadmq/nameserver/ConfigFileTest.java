@@ -75,7 +75,7 @@ final class ConfigFileTest {
     void fileAsPeopleWriteIt_meansWhatItSays() throws IOException {
         String text =
                 "#监听端口\r\nlistenPort=1\r\nlistenPort=1234 # ours\r\nbindAddress=\"127.0.0.1\"\r\nmaxConnections=\r\n";
-        for (String charset : new String[] {"GBK", "UTF-16"}) {
+        for (String charset : new String[] {"GBK", "UTF-8"}) {
             ConfigFile file = ConfigFile.load(Files.write(directory.resolve(charset), text.getBytes(charset)));
             assertEquals(new NameServerConfig("127.0.0.1", 1234, 5000), file.config());
             assertEquals(4, file.warnings().size(), file.warnings().toString());

@@ -36,7 +36,7 @@ public final class ClusterKeyFile {
         }
         List<String> lines;
         try {
-            lines = TextFile.read(file, MAX_FILE_BYTES).text().lines().toList();
+            lines = TextFile.read(file, MAX_FILE_BYTES).lines().toList();
         } catch (NoSuchFileException e) {
             throw problem(file, "which does not exist");
         } catch (AccessDeniedException e) {

@@ -1,6 +1,6 @@
 package io.triadmq.broker.config;
 
-import io.triadmq.broker.config.syntax.Spelling;
+import io.triadmq.protocol.text.internal.Spelling;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -81,7 +81,7 @@ final class ConfigValues {
     static ConfigValues read(Path file, Map<String, String> environment) {
         ConfigValues values = new ConfigValues(file.toString(), environment);
         try {
-            PropertiesText.effective(PropertiesFile.text(file).text(), values.warnings::add)
+            PropertiesText.effective(PropertiesFile.text(file), values.warnings::add)
                     .values()
                     .forEach(values::putWritten);
             return values;
@@ -101,13 +101,11 @@ final class ConfigValues {
     private void putWritten(PropertiesText.Entry entry) {
         String key = String.valueOf(entry.key());
         if (SECRETS.stream().anyMatch(key::equalsIgnoreCase)) {
-            putExact(key, origin, entry.value());
+            putExact(key, origin, entry.requireUtf8(entry.value()));
         } else {
-            put(
-                    key,
-                    origin,
-                    entry.value(),
-                    SettingValue.of(entry.value(), kind(key), entry.escapesHash(), environment));
+            SettingValue value = SettingValue.of(entry.value(), kind(key), entry.escapesHash(), environment);
+            entry.requireUtf8(value.text());
+            put(key, origin, entry.value(), value);
         }
         if (text(key) == null) {
             noteEmpty(key, origin);

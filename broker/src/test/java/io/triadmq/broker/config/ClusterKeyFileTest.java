@@ -30,8 +30,7 @@ final class ClusterKeyFileTest {
                 utf8(BASE64),
                 utf8(HEX.toUpperCase(Locale.ROOT) + "\n"),
                 utf8("\ufeff# cluster key\r\n\r\n  " + BASE64 + "\t# since May\r\n"),
-                utf8(BASE64.replace("=", "") + "\u00a0\r"),
-                (BASE64 + "\r\n").getBytes(StandardCharsets.UTF_16));
+                utf8(BASE64.replace("=", "") + "\u00a0\r"));
 
         for (byte[] content : files) {
             assertEquals(List.of(HEX), read(content));

@@ -48,12 +48,30 @@ final class WrittenFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"GBK, 所属集群", "GB18030, 华东", "ISO-8859-1, Zürich", "UTF-16, 华东", "x-UTF-16LE-BOM, Zürich"})
-    void fileInAnotherEncoding_meansTheSame(String charset, String word) throws IOException {
-        BrokerConfig config = load("#" + word + "\r\nbrokerName=b\r\nzone=" + word + "\r\n", charset);
+    @CsvSource({"GBK, 所属集群", "GB18030, 华东", "ISO-8859-1, Zürich"})
+    void commentsInAnotherEncoding_areIgnored(String charset, String word) throws IOException {
+        String text = "#" + word + "\r\nbrokerName=b#" + word + "\r\nzone=east # " + word + "\r\n";
+        BrokerConfig config = load(text, charset);
         assertEquals("b", config.identity().group());
-        assertEquals(word, config.identity().zone());
-        assertEquals(List.of(), config.warnings());
+        assertEquals("east", config.identity().zone());
+    }
+
+    /** The second byte of 誠 in GBK is a backslash. */
+    @ParameterizedTest
+    @CsvSource({
+        "GBK, zone=华东, line 2",
+        "GBK, 区域=east, line 2",
+        "GBK, zone=east # 誠, line 2",
+        "ISO-8859-1, zone=Zürich, line 2",
+        "ISO-8859-1, initAuthenticationUser={\"password\":\"a #ü\"}, line 2",
+        "UTF-16, zone=east, it",
+        "UTF-16LE, zone=east, it"
+    })
+    void settingInAnotherEncoding_isRefusedWithTheFileAndTheCure(String charset, String line, String subject) {
+        String error = assertThrows(
+                        ConfigException.class, () -> load("brokerName=b\n" + line + "\nlistenPort=1\n", charset))
+                .getMessage();
+        assertTrue(error.contains("broker.conf: " + subject + " is not UTF-8 text; save "), error);
     }
 
     @Test

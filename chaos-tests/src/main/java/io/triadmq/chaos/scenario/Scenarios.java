@@ -1,6 +1,7 @@
 package io.triadmq.chaos.scenario;
 
 import io.triadmq.ops.text.Texts;
+import io.triadmq.protocol.text.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -90,7 +91,7 @@ public final class Scenarios {
 
     private static Scenario read(Path file, String name) {
         try {
-            return ScenarioText.read(name, Files.readAllLines(file));
+            return ScenarioText.read(name, TextFile.read(file).lines().toList());
         } catch (IOException e) {
             throw new ScenarioException("cannot read " + file + ": " + Texts.reason(e));
         }

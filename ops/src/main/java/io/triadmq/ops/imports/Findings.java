@@ -1,6 +1,6 @@
 package io.triadmq.ops.imports;
 
-import io.triadmq.broker.config.syntax.Spelling;
+import io.triadmq.protocol.text.internal.Spelling;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 
@@ -69,6 +70,12 @@ final class JsonOrYaml {
 
     /** A syntax error as one line that starts with its position. */
     static IOException withLine(JsonProcessingException error) {
+        // The YAML parser wraps the errors of its reader.
+        for (Throwable cause = error.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof CharacterCodingException notUtf8) {
+                return notUtf8;
+            }
+        }
         JsonLocation at = error.getLocation();
         String where = at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ";
         return new IOException(where + error.getOriginalMessage().replaceAll("Source: [^;]*; ", ""), error);

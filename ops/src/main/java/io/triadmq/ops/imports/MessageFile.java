@@ -53,11 +53,7 @@ public final class MessageFile {
      * @throws IOException if the file is unreadable, or is neither JSON nor YAML
      */
     public void read(Consumer<Entry> consumer) throws IOException {
-        InputText text = InputText.of(file);
-        if (!text.charset().name().startsWith("UTF-")) {
-            findings.warn("the file", "it is not UTF-8, and was read as " + text.charset());
-        }
-        try (BufferedReader reader = text.strictReader();
+        try (BufferedReader reader = InputText.of(file).reader();
                 JsonParser parser = JsonOrYaml.parser(reader)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {

@@ -94,7 +94,7 @@ public final class ClusterSecrets {
                 .toList()) {
             Path file = directory.resolve(name);
             try {
-                texts.put(name, TextFile.read(file, MAX_FILE_BYTES).text());
+                texts.put(name, TextFile.read(file, MAX_FILE_BYTES));
             } catch (IOException e) {
                 String reason = e instanceof NoSuchFileException ? "it does not exist" : e.getMessage();
                 throw new IOException("cannot read " + file + ": " + reason, e);

@@ -3,8 +3,10 @@ package io.triadmq.ops.demo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.ops.cli.output.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,9 +53,10 @@ final class CsvInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"windows-1252", "UTF-16", "x-UTF-16LE-BOM"})
-    void otherEncodings_giveTheSameKeys(String charset) throws Exception {
-        LineSource source = LineSource.detect(file("orders.csv", TABLE, charset), 1, null, null);
-        assertEquals(List.of("Müller, Anna", "Lee", "Müller, Anna"), keys(source));
+    void otherEncoding_isRefusedWithTheCure(String charset) throws Exception {
+        Path file = file("orders.csv", TABLE, charset);
+        IOException error = assertThrows(IOException.class, () -> LineSource.detect(file, 1, null, null));
+        assertEquals("it is not UTF-8 text; save it as UTF-8", FileErrors.of(error));
     }
 
     @ParameterizedTest
@@ -108,13 +111,11 @@ final class CsvInputTest {
     @Test
     void accessLog_isSentLineByLineAsItIs() throws Exception {
         List<String> lines = List.of("host - - \"GET /a,b HTTP/1.1\" 200", "10.0.0.2 - - \"GET /\" \"open");
-        for (String charset : List.of("UTF-8", "UTF-16")) {
-            LineSource source = LineSource.detect(file("access.log", String.join("\n", lines), charset), 1, " ", null);
-            List<String> bodies = new ArrayList<>();
-            source.forEach((number, body, key) -> bodies.add(new String(body, UTF_8)));
-            assertEquals(lines, bodies);
-            assertEquals(List.of("host", "10.0.0.2"), keys(source));
-            assertNull(source.note());
-        }
+        LineSource source = LineSource.detect(file("access.log", String.join("\n", lines), "UTF-8"), 1, " ", null);
+        List<String> bodies = new ArrayList<>();
+        source.forEach((number, body, key) -> bodies.add(new String(body, UTF_8)));
+        assertEquals(lines, bodies);
+        assertEquals(List.of("host", "10.0.0.2"), keys(source));
+        assertNull(source.note());
     }
 }

@@ -3,6 +3,7 @@ package io.triadmq.protocol.text;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class PropertiesText {
     /** A settings file with every key of RocketMQ and a comment for each has 100 KB. */
     public static final int MAX_BYTES = 4 << 20;
+
+    /** What a byte that is not UTF-8 is decoded to. */
+    private static final String INVALID = "\uFFFD";
 
     private PropertiesText() {}
 
@@ -32,6 +36,41 @@ public final class PropertiesText {
         public boolean escapesHash() {
             return source.contains("\\#");
         }
+
+        /**
+         * Returns the part of the value that counts, which excludes a comment behind it.
+         *
+         * @throws IllegalArgumentException if that part was not UTF-8
+         */
+        public String requireUtf8(String part) {
+            if (part.contains(INVALID)) {
+                throw new IllegalArgumentException(notUtf8());
+            }
+            return part;
+        }
+
+        private String notUtf8() {
+            return "line " + line + " is not UTF-8 text; save the file as UTF-8";
+        }
+    }
+
+    /**
+     * Reads a settings file. RocketMQ never fails on a byte, so comments in GBK are common, and are accepted. Pass each value
+     * through {@link Entry#requireUtf8} before its use.
+     *
+     * @throws IOException as {@link TextFile#read(Path, int)} does, but not for the encoding of a comment or a value
+     * @throws IllegalArgumentException on a malformed escape sequence, naming its line
+     */
+    public static String read(Path file) throws IOException {
+        String text = TextFile.decodeLeniently(TextFile.bytes(file, MAX_BYTES));
+        for (Entry entry : entries(text)) {
+            String key = entry.key();
+            // The second byte of a GBK character can be a backslash, which would join the next line to this one.
+            if (key != null && (key.contains(INVALID) || entry.source().contains(INVALID + "\\\n"))) {
+                throw new IOException(entry.notUtf8());
+            }
+        }
+        return text;
     }
 
     /**

@@ -1,31 +1,32 @@
 package io.triadmq.protocol.text;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * The content of a text file that a user wrote, in whichever encoding and with whichever line ends the editor saved it.
- * {@link Encodings} says how the encoding is detected.
+ * Reads a text file that a user wrote. The file is UTF-8, with or without a byte order mark. Every line end becomes {@code \n}.
  *
- * @param text the content without a byte order mark; every line end is {@code \n}
- * @param charset the detected encoding
- * @param byteOrderMark whether the file starts with one
- * @param lineEnd the line end that the file uses
+ * <p>An error gives the cause without the file's name, for use after "cannot read FILE: ".
  */
-public record TextFile(String text, Charset charset, boolean byteOrderMark, String lineEnd) {
+public final class TextFile {
+    /** The cause and the cure for a file in another encoding. */
+    public static final String NOT_UTF_8 = "it is not UTF-8 text; save it as UTF-8";
+
     /** Larger than any settings or import file, and small enough for the heap of the command-line tool. */
-    public static final int DEFAULT_MAX_BYTES = 32 << 20;
+    private static final int DEFAULT_MAX_BYTES = 32 << 20;
 
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private TextFile() {}
 
-    /** Reads a file of at most {@link #DEFAULT_MAX_BYTES}. */
-    public static TextFile read(Path file) throws IOException {
+    /** Reads a file of at most 32 MiB. */
+    public static String read(Path file) throws IOException {
         return read(file, DEFAULT_MAX_BYTES);
     }
 
@@ -33,10 +34,14 @@ public record TextFile(String text, Charset charset, boolean byteOrderMark, Stri
      * Reads a file or a pipe.
      *
      * @throws NoSuchFileException if the file does not exist
-     * @throws IOException if it is unreadable, a directory, too large or not text; the message gives the cause without
-     *     the file's name, for use after "cannot read FILE: "
+     * @throws IOException if it is unreadable, a directory, too large or not UTF-8
      */
-    public static TextFile read(Path file, int maxBytes) throws IOException {
+    public static String read(Path file, int maxBytes) throws IOException {
+        return decode(bytes(file, maxBytes));
+    }
+
+    /** As {@link #read(Path, int)}, without decoding. */
+    public static byte[] bytes(Path file, int maxBytes) throws IOException {
         if (Files.isDirectory(file)) {
             throw new IOException("it is a directory");
         }
@@ -45,32 +50,37 @@ public record TextFile(String text, Charset charset, boolean byteOrderMark, Stri
             if (in.read() >= 0) {
                 throw new IOException("it is larger than " + maxBytes + " bytes");
             }
-            return decode(bytes);
+            return bytes;
         } catch (AccessDeniedException e) {
             throw new IOException("permission denied", e);
         }
     }
 
-    /** @throws IOException if the bytes are not text */
-    public static TextFile decode(byte[] bytes) throws IOException {
-        Charset charset = Encodings.detect(bytes);
-        String raw = Encodings.decode(bytes, charset);
-        if (raw.indexOf('\0') >= 0) {
-            throw new IOException("it is not a text file: it contains NUL bytes");
+    /** @throws IOException if the bytes are not UTF-8 */
+    public static String decode(byte[] bytes) throws IOException {
+        try {
+            return normalized(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+        } catch (CharacterCodingException e) {
+            throw new IOException(NOT_UTF_8, e);
         }
-        // Concatenated files have a byte order mark at the start of each part.
-        String text = raw.replace("\r\n", "\n").replace('\r', '\n').replace("\n" + BYTE_ORDER_MARK, "\n");
-        int start = 0;
-        while (text.startsWith(BYTE_ORDER_MARK, start)) {
-            start++;
-        }
-        String lineEnd = raw.contains("\r\n") ? "\r\n" : raw.contains("\r") && !raw.contains("\n") ? "\r" : "\n";
-        return new TextFile(text.substring(start), charset, start > 0, lineEnd);
     }
 
-    /** Encodes a new content as this file is encoded, or as UTF-8 if that encoding lacks one of its characters. */
-    public byte[] encode(String newText) {
-        String raw = (byteOrderMark ? BYTE_ORDER_MARK : "") + newText.replace("\n", lineEnd);
-        return raw.getBytes(charset.newEncoder().canEncode(raw) ? charset : StandardCharsets.UTF_8);
+    /**
+     * Decodes a file whose comments may have another encoding. Invalid bytes become U+FFFD, which the caller must refuse
+     * outside comments.
+     *
+     * @throws IOException if the bytes are UTF-16 or binary
+     */
+    public static String decodeLeniently(byte[] bytes) throws IOException {
+        return normalized(new String(bytes, UTF_8));
+    }
+
+    private static String normalized(String text) throws IOException {
+        // ASCII text in UTF-16 is valid UTF-8, with a NUL beside each character.
+        if (text.indexOf('\0') >= 0) {
+            throw new IOException(NOT_UTF_8);
+        }
+        // Concatenated files have a byte order mark at the start of each part.
+        return text.replaceAll("\r\n?", "\n").replaceAll("(?md)^\uFEFF+", "");
     }
 }

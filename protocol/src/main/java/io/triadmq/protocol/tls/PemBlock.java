@@ -32,7 +32,7 @@ final class PemBlock {
     /** @throws IOException if a block is incomplete, as it is while another process writes the file */
     static List<PemBlock> parse(byte[] file) throws IOException {
         // A value that was copied out of JSON has its line ends as escapes.
-        String text = TextFile.decode(file).text().replace("\\r", "").replace("\\n", "\n");
+        String text = TextFile.decodeLeniently(file).replace("\\r", "").replace("\\n", "\n");
         List<PemBlock> blocks = new ArrayList<>();
         Matcher begin = BEGIN.matcher(text);
         int from = 0;

@@ -95,10 +95,11 @@ public enum TlsKey {
     /** This key's value in a properties file. A password is taken as written; any other value loses quotes and comments. */
     public String valueIn(PropertiesText.Entry entry) {
         SettingValue.Kind kind = isPath() ? SettingValue.Kind.PATH : SettingValue.Kind.WORD;
-        return isSecret()
-                ? entry.value()
-                : SettingValue.of(entry.value(), kind, entry.escapesHash(), System.getenv())
-                        .text();
+        return entry.requireUtf8(
+                isSecret()
+                        ? entry.value()
+                        : SettingValue.of(entry.value(), kind, entry.escapesHash(), System.getenv())
+                                .text());
     }
 
     public boolean isPath() {

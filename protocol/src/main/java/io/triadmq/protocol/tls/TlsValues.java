@@ -1,7 +1,6 @@
 package io.triadmq.protocol.tls;
 
 import io.triadmq.protocol.text.PropertiesText;
-import io.triadmq.protocol.text.TextFile;
 import io.triadmq.protocol.text.internal.EmptySetting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,14 +94,15 @@ final class TlsValues {
     }
 
     private void read(Path file, Consumer<String> warnings) {
-        Map<String, PropertiesText.Entry> entries;
         try {
-            entries = PropertiesText.effective(
-                    TextFile.read(file, PropertiesText.MAX_BYTES).text(), warnings);
+            readEntries(file, PropertiesText.effective(PropertiesText.read(file), warnings), warnings);
         } catch (IOException | IllegalArgumentException e) {
             String reason = e instanceof NoSuchFileException ? "it does not exist" : e.getMessage();
             throw new IllegalArgumentException("cannot read tls.config.file " + file + ": " + reason, e);
         }
+    }
+
+    private void readEntries(Path file, Map<String, PropertiesText.Entry> entries, Consumer<String> warnings) {
         for (PropertiesText.Entry entry : entries.values()) {
             TlsKey key = TlsKey.find(String.valueOf(entry.key()));
             if (key == null) {

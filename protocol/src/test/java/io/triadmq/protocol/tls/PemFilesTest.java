@@ -97,7 +97,7 @@ final class PemFilesTest {
         for (byte[] saved : List.of(
                 all.getBytes(StandardCharsets.UTF_8),
                 ("\uFEFF" + all.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_8),
-                all.getBytes(StandardCharsets.UTF_16),
+                ("friendlyName: Müller\n" + all).getBytes(StandardCharsets.ISO_8859_1),
                 all.indent(4).getBytes(StandardCharsets.UTF_8),
                 all.replace("\n", " ").getBytes(StandardCharsets.UTF_8),
                 all.replace("\n", "\\n").getBytes(StandardCharsets.UTF_8))) {

@@ -1,24 +1,20 @@
 package io.triadmq.broker.archive.objects;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.triadmq.protocol.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
@@ -26,9 +22,6 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
 /**
  * Supplies the keys of one profile of an AWS credentials file, and notices when the file changes. No error repeats a value from the
  * file. Thread-safe.
- *
- * <p>The SDK's parser refuses or misreads many files that the AWS CLI accepts, such as those with indented or upper-case names. So this
- * class parses the file, and gives the SDK a clean copy.
  */
 final class CredentialsFile implements AwsCredentialsProvider, SdkAutoCloseable {
     private static final int MAX_BYTES = 1 << 20;
@@ -39,10 +32,11 @@ final class CredentialsFile implements AwsCredentialsProvider, SdkAutoCloseable 
     private static final List<String> OTHER_SOURCES =
             List.of("role_arn", "credential_process", "sso_session", "sso_start_url", "login_session");
 
-    private static final Pattern SECTION = Pattern.compile("\\[\\s*(?:profile\\s+)?(.*?)\\s*]\\s*(?:[#;].*)?");
-    private static final Pattern PROPERTY =
-            Pattern.compile("(?:export\\s+)?([\\w.-]+)\\s*[=:]\\s*(.*?)(?:\\s+[#;].*)?");
-    private static final Pattern QUOTED = Pattern.compile("([\"'])([^\"']*)\\1");
+    /** An empty line, a comment, a profile or a property. The SDK would log a part of any other line, which may be a secret. */
+    private static final Pattern KNOWN_LINE = Pattern.compile("|[#;\\[].*|[\\w.-]+[ \\t]*=.*", Pattern.DOTALL);
+
+    /** The SDK would take quotes and no-break spaces as a part of a key. */
+    private static final Pattern DECORATED = Pattern.compile("[\"'\\p{Pi}\\h].*|.*\\h");
 
     private final Path path;
     private final @Nullable String profile;
@@ -92,77 +86,59 @@ final class CredentialsFile implements AwsCredentialsProvider, SdkAutoCloseable 
     }
 
     private ProfileCredentialsProvider providerOf(byte[] bytes) throws IOException {
-        Map<String, Map<String, String>> profiles = parse(decode(bytes));
-        String chosen = choose(profiles);
-        StringBuilder clean = new StringBuilder();
-        profiles.forEach((name, properties) -> {
-            clean.append('[').append(name).append("]\n");
-            properties.forEach(
-                    (key, value) -> clean.append(key).append('=').append(value).append('\n'));
-        });
-        ProfileFile file = ProfileFile.builder()
-                .type(ProfileFile.Type.CREDENTIALS)
-                .content(clean.toString())
-                .build();
+        ProfileFile file = parse(bytes);
         return ProfileCredentialsProvider.builder()
                 .profileFile(file)
-                .profileName(chosen)
+                .profileName(choose(file.profiles()))
                 .build();
     }
 
-    /** Windows editors write a byte order mark, and text from a web page may have no-break spaces. */
-    private static String decode(byte[] bytes) {
-        boolean utf16 = bytes.length >= 2 && (bytes[0] & 0xfe) == 0xfe && (bytes[1] & 0xfe) == 0xfe;
-        return new String(bytes, utf16 ? UTF_16 : UTF_8).replace("\uFEFF", "").replace('\u00A0', ' ');
-    }
-
-    /** Properties before the first section belong to the default profile, as in a file of environment variables. */
-    private Map<String, Map<String, String>> parse(String text) throws IOException {
-        Map<String, Map<String, String>> profiles = new LinkedHashMap<>();
-        String current = DEFAULT_PROFILE;
-        List<String> lines = text.lines().toList();
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).strip();
-            Matcher section = SECTION.matcher(line);
-            Matcher property = PROPERTY.matcher(line);
-            boolean isComment = line.isEmpty() || line.startsWith("#") || line.startsWith(";");
-            // The SDK accepts a value's indented continuation and a property with any name. Neither can hold a key.
-            boolean isIgnored = !line.startsWith("[") && (!lines.get(i).startsWith(line) || line.contains("="));
-            if (section.matches()) {
-                current = section.group(1);
-                profiles.putIfAbsent(current, new LinkedHashMap<>());
-            } else if (property.matches()) {
-                Matcher quoted = QUOTED.matcher(property.group(2));
-                String name = property.group(1).toLowerCase(Locale.ROOT);
-                profiles.computeIfAbsent(current, first -> new LinkedHashMap<>())
-                        .put(name, name.startsWith("aws_") && quoted.matches() ? quoted.group(2) : property.group(2));
-            } else if (!isComment && !isIgnored) {
-                throw invalid("has neither [PROFILE] nor NAME = VALUE in line " + (i + 1)
-                        + "; write the lines [default], aws_access_key_id = ID and aws_secret_access_key = SECRET");
+    private ProfileFile parse(byte[] bytes) throws IOException {
+        try {
+            // The SDK would append an indented property to the value above it.
+            List<String> lines =
+                    TextFile.decode(bytes).lines().map(String::strip).toList();
+            for (int i = 0; i < lines.size(); i++) {
+                if (!KNOWN_LINE.matcher(lines.get(i)).matches()) {
+                    throw new IllegalArgumentException("Expected [PROFILE] or NAME = VALUE on line " + (i + 1));
+                }
             }
+            return ProfileFile.builder()
+                    .type(ProfileFile.Type.CREDENTIALS)
+                    .content(String.join("\n", lines))
+                    .build();
+        } catch (IOException e) {
+            throw invalid("cannot be read: " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            throw invalid("is invalid: " + e.getMessage()
+                    + "; write the lines [default], aws_access_key_id = ID and aws_secret_access_key = SECRET");
         }
-        return profiles;
     }
 
-    private String choose(Map<String, Map<String, String>> profiles) throws IOException {
+    private String choose(Map<String, Profile> profiles) throws IOException {
         if (profiles.isEmpty()) {
-            throw invalid("is empty");
+            throw invalid("has no profile; start it with a line such as [default]");
         }
         String usual = profiles.size() == 1 ? profiles.keySet().iterator().next() : DEFAULT_PROFILE;
         String name = profile == null ? usual : profile;
-        Map<String, String> properties = profiles.get(name);
-        if (properties == null) {
+        Profile chosen = profiles.get(name);
+        if (chosen == null) {
             throw invalid("has no profile " + name + "; set the URL's option profile to one of "
                     + String.join(", ", profiles.keySet()));
         }
-        if (!StoreUrl.isProfileName(name)) {
-            throw invalid("has a profile whose name AWS does not allow; use letters, digits, - and _");
-        }
+        Map<String, String> properties = chosen.properties();
         if (OTHER_SOURCES.stream().noneMatch(properties::containsKey)) {
             for (String key : KEYS) {
                 if (properties.getOrDefault(key, "").isEmpty()) {
                     throw invalid("has no " + key + " in the profile " + name);
                 }
+            }
+        }
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            if (property.getKey().startsWith("aws_")
+                    && DECORATED.matcher(property.getValue()).matches()) {
+                throw invalid(
+                        "has quotes or no-break spaces around the value of " + property.getKey() + "; remove them");
             }
         }
         return name;

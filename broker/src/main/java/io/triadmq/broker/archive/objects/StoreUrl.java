@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 public record StoreUrl(@Nullable Path directory, String bucket, String prefix, Map<String, String> options) {
     private static final Pattern S3 = Pattern.compile("s3://([\\w.-]{1,255})(?:/([\\w./=+-]{0,500}))?(?:\\?(\\S*))?");
 
-    private static final String PROFILE_NAME = "[\\w/.%@:+-]+";
-
     private record Option(String pattern, String expected) {}
 
     private static final Map<String, Option> OPTIONS = new TreeMap<>(Map.of(
@@ -30,7 +28,7 @@ public record StoreUrl(@Nullable Path directory, String bucket, String prefix, M
             "sse", new Option("AES256|aws:kms", "AES256 or aws:kms"),
             "kmsKey", new Option("[\\w:/.-]+", "a key's id, ARN or alias"),
             "credentials", new Option("/.+", "the absolute path of an AWS credentials file"),
-            "profile", new Option(PROFILE_NAME, "the name of a profile in the credentials file"),
+            "profile", new Option("[\\w/.%@:+-]+", "the name of a profile in the credentials file"),
             "ca", new Option("/.+", "the absolute path of a PEM file with the certificate of the store's authority")));
 
     public static StoreUrl of(Path directory) {
@@ -76,10 +74,6 @@ public record StoreUrl(@Nullable Path directory, String bucket, String prefix, M
         String prefix = url.group(2) == null ? "" : url.group(2);
         return new StoreUrl(
                 null, url.group(1), prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/", options);
-    }
-
-    static boolean isProfileName(String name) {
-        return name.matches(PROFILE_NAME);
     }
 
     /** Creates nothing. */

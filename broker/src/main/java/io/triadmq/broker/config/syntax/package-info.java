@@ -1,4 +1,4 @@
-/** The text of a settings file: its lines, and the spelling of its keys. It knows no setting. */
+/** Reads and edits the lines of a settings file. It knows no setting. */
 @NullMarked
 package io.triadmq.broker.config.syntax;
 

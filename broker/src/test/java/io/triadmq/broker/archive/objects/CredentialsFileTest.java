@@ -42,20 +42,22 @@ final class CredentialsFileTest {
             strings = {
                 OTHER + "[default]\n" + KEYS,
                 "[backup]\n" + KEYS,
-                "[profile backup] # ours\n" + KEYS,
+                "[backup] # ours\n" + KEYS,
                 "\uFEFF[default]\r\naws_access_key_id=ID \r\naws_secret_access_key=s3/cr+t= ; rotated\r\n",
-                "  [default]\n  AWS_ACCESS_KEY_ID: ID\n\taws_secret_access_key\u00A0= \"s3/cr+t=\"",
-                "export AWS_ACCESS_KEY_ID=ID\nexport AWS_SECRET_ACCESS_KEY='s3/cr+t='\n",
-                "[default]\ns3 =\n  addressing_style = path\nnote = two\n  lines\n" + KEYS
+                "  [default]\n  aws_access_key_id = ID\n\taws_secret_access_key = s3/cr+t=",
+                "[default]\ns3 =\n  addressing_style = path\n" + KEYS
             })
     void fileAsPeopleSaveIt_givesItsKeys(String text) throws IOException {
         assertEquals(EXPECTED, read(text, null));
     }
 
     @Test
-    void utf16File_givesItsKeys() throws IOException {
+    void utf16File_isRefusedWithTheCure() throws IOException {
         Files.writeString(file, "\uFEFF[default]\r\n" + KEYS, UTF_16LE);
-        assertEquals(EXPECTED, keysOf(new CredentialsFile(file, null)));
+        assertEquals(
+                "the credentials file " + file + " cannot be read: it is not UTF-8 text; save it as UTF-8",
+                assertThrows(IOException.class, () -> new CredentialsFile(file, null))
+                        .getMessage());
     }
 
     @Test
@@ -68,7 +70,10 @@ final class CredentialsFileTest {
 
     @Test
     void wrongFile_isRefusedWithoutItsContent() {
-        assertRefused("", null, "is empty");
+        assertRefused("", null, "has no profile");
+        assertRefused(KEYS, null, "line 1");
+        assertRefused("[default]\naws_access_key_id = ID\naws_secret_access_key: s3/cr+t=\n", null, "line 3");
+        assertRefused("[default]\naws_access_key_id = ID\naws_secret_access_key = \"s3/cr+t=\"\n", null, "quotes");
         assertRefused("Access key ID,Secret access key\nID,s3/cr+t=\n", null, "line 1");
         assertRefused(OTHER + "[backup\n" + KEYS, "other", "line 4");
         assertRefused("[default]\naws_access_key_id = ID\nsecret = s3/cr+t=\n", null, "no aws_secret_access_key");
@@ -86,7 +91,7 @@ final class CredentialsFileTest {
         CredentialsFile source = new CredentialsFile(Files.writeString(file, OTHER), null);
         Files.delete(file);
         assertEquals("A B", keysOf(source));
-        Files.writeString(file, KEYS);
+        Files.writeString(file, "[default]\n" + KEYS);
         assertEquals(EXPECTED, keysOf(source));
     }
 }

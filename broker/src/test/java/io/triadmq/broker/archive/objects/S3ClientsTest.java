@@ -39,7 +39,8 @@ final class S3ClientsTest {
     })
     void bucket_isAddressedAsItsStoreDemands(String options, String expected, @TempDir Path directory)
             throws IOException {
-        Path keys = Files.writeString(directory.resolve("keys"), "aws_access_key_id=a\naws_secret_access_key=b");
+        Path keys =
+                Files.writeString(directory.resolve("keys"), "[default]\naws_access_key_id=a\naws_secret_access_key=b");
         StoreUrl url = StoreUrl.ofBucket("s3://backups?region=eu-west-1&credentials=" + keys + options);
         try (S3Client client = S3Clients.builder(url, new S3Keys(url))
                 .httpClientBuilder(defaults -> new Unsent())

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,12 +58,16 @@ final class PropertiesFileTest {
     }
 
     @Test
-    void encodingOfTheFile_stays() throws IOException {
-        for (String charset : List.of("GBK", "x-UTF-16LE-BOM")) {
-            Path file = Files.write(directory.resolve(charset), "# 所属集群\r\na=1\r\n".getBytes(charset));
-            PropertiesFile.change(file, "a", "2");
-            assertArrayEquals("# 所属集群\r\na=2\r\n".getBytes(charset), Files.readAllBytes(file), charset);
-        }
+    void gbkComments_keepTheirBytes() throws IOException {
+        String text = "# 所属集群 誠\r\na=1\r\nb=2 # 端口\r\n";
+        Path file = Files.write(directory.resolve("broker.conf"), text.getBytes("GBK"));
+        PropertiesFile.change(file, "a", "2");
+        assertArrayEquals(text.replace("a=1", "a=2").getBytes("GBK"), Files.readAllBytes(file));
+    }
+
+    @Test
+    void newValue_isWrittenAsUtf8() throws IOException {
+        assertEquals("# 区域\nzone=华东\n", changed("# 区域\nzone=west\n", "zone", "华东"));
     }
 
     @Test

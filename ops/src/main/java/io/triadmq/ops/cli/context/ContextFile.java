@@ -66,7 +66,7 @@ final class ContextFile {
             return Contexts.NONE;
         }
         try {
-            return parse(TextFile.read(path).text());
+            return parse(TextFile.read(path));
         } catch (JsonProcessingException e) {
             // The parser's own message quotes the text, and the variable may name a secret's file by mistake.
             JsonLocation at = e.getLocation();

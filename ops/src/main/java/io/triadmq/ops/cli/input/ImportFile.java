@@ -27,7 +27,7 @@ public final class ImportFile {
     public <T> T read(Parser<T> parser) {
         try {
             // Text copied from Markdown keeps its code fence. The lines stay, so line numbers are right.
-            String text = TextFile.read(path).text().replaceAll("(?m)^```\\w*[ \\t]*$", "");
+            String text = TextFile.read(path).replaceAll("(?m)^```\\w*[ \\t]*$", "");
             T content = parser.parse(text, findings);
             requireValid();
             return content;

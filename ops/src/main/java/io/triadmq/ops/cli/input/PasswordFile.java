@@ -40,7 +40,6 @@ public final class PasswordFile {
         List<String> lines;
         try {
             lines = TextFile.read(path, MAX_BYTES)
-                    .text()
                     .lines()
                     .filter(line -> !line.isBlank())
                     .toList();

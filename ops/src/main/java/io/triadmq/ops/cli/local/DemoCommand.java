@@ -179,7 +179,7 @@ public final class DemoCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.USAGE, "cannot read " + input + ": " + e.getMessage());
+            throw new CommandFailure(ExitCode.USAGE, "cannot read " + input + ": " + FileErrors.of(e));
         }
     }
 }

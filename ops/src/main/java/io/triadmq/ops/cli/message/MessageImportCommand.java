@@ -17,7 +17,6 @@ import io.triadmq.ops.imports.SourceQueue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,10 +97,8 @@ final class MessageImportCommand implements Callable<Integer> {
             importFrom(copy);
             return ExitCode.OK;
         } catch (IOException e) {
-            String cause =
-                    e instanceof CharacterCodingException ? "it mixes encodings; save it as UTF-8" : FileErrors.of(e);
             throw new CommandFailure(
-                    position == 0 ? ExitCode.USAGE : ExitCode.FAILED, "cannot read " + file + ": " + cause);
+                    position == 0 ? ExitCode.USAGE : ExitCode.FAILED, "cannot read " + file + ": " + FileErrors.of(e));
         }
     }
 

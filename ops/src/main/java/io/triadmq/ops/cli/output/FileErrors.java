@@ -1,6 +1,8 @@
 package io.triadmq.ops.cli.output;
 
+import io.triadmq.protocol.text.TextFile;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -19,6 +21,8 @@ public final class FileErrors {
             return "permission denied";
         } else if (error instanceof NoSuchFileException) {
             return "no such file or directory";
+        } else if (error instanceof CharacterCodingException) {
+            return TextFile.NOT_UTF_8;
         } else if (error instanceof FileAlreadyExistsException inTheWay) {
             return inTheWay.getFile() + " is in the way";
         } else if (error instanceof FileSystemException other && other.getReason() != null) {

@@ -53,7 +53,7 @@ public final class SsoFile {
     /** @throws IOException with the file's name, and each error with its line */
     public static SsoConfig read(Path file) throws IOException {
         try {
-            List<Node> documents = YamlNodes.documents(TextFile.read(file).text()).stream()
+            List<Node> documents = YamlNodes.documents(TextFile.read(file)).stream()
                     .filter(document -> !YamlNodes.isEmpty(document))
                     .toList();
             if (documents.size() != 1) {

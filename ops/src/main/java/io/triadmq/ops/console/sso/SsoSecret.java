@@ -17,11 +17,11 @@ public record SsoSecret(Path file, String setting) {
     String read() throws IOException {
         String secret;
         try {
-            secret = TextFile.read(file, MAX_BYTES).text().strip();
+            secret = TextFile.read(file, MAX_BYTES).strip();
         } catch (NoSuchFileException e) {
             throw new IOException(setting + " names a file that does not exist");
         } catch (IOException e) {
-            throw new IOException("cannot read " + setting + ": " + e.getMessage(), e);
+            throw new IOException("cannot read " + setting + " " + file + ": " + e.getMessage(), e);
         }
         if (secret.isEmpty() || secret.contains("\n")) {
             throw new IOException(setting + " must hold the secret alone, on one line");

@@ -9,7 +9,6 @@ import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.protocol.body.TopicConfig;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,17 +115,22 @@ final class ImportIT {
         assertTrue(cluster.err().contains("broker-x"), cluster.err());
     }
 
+    @Test
+    void filesSavedOnWindows_areImported() throws IOException {
+        String json = "\uFEFF// 订单主题的配置\r\n[{\"topicName\":\"Saved\",\"perm\":4,},]\r\n";
+        assertEquals(ExitCode.OK, run("config", json.getBytes(StandardCharsets.UTF_8)), cluster.err());
+        assertEquals(4, topic("Saved").perm());
+        String yaml = "\uFEFF# 订单系统的账号\r\naccounts:\r\n- accessKey: Saved\r\n  secretKey: 密码-123456\r\n";
+        assertEquals(ExitCode.OK, run("acl", yaml.getBytes(StandardCharsets.UTF_8)), cluster.err());
+        assertEquals(List.of("密码-123456"), passwords("Saved"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "GBK"})
-    void filesSavedOnWindows_areImported(String encoding) throws IOException {
-        String start = encoding.equals("GBK") ? "" : "\uFEFF";
-        String name = "Saved-" + encoding;
-        String json = start + "// 订单主题的配置\r\n[{\"topicName\":\"" + name + "\",\"perm\":4,},]\r\n";
-        assertEquals(ExitCode.OK, run("config", json.getBytes(Charset.forName(encoding))), cluster.err());
-        assertEquals(4, topic(name).perm());
-        String yaml = start + "# 订单系统的账号\r\naccounts:\r\n- accessKey: " + name + "\r\n  secretKey: 密码-123456\r\n";
-        assertEquals(ExitCode.OK, run("acl", yaml.getBytes(Charset.forName(encoding))), cluster.err());
-        assertEquals(List.of("密码-123456"), passwords(name));
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "GBK"})
+    void fileInAnotherEncoding_isRefusedWithTheCure(String encoding) throws IOException {
+        String yaml = "accounts:\r\n- accessKey: Encoded\r\n  secretKey: 密码-123456\r\n";
+        assertEquals(ExitCode.USAGE, run("acl", yaml.getBytes(encoding)), cluster.err());
+        assertTrue(cluster.err().contains("save it as UTF-8"), cluster.err());
     }
 
     @Test

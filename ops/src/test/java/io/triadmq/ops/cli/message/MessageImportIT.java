@@ -1,6 +1,5 @@
 package io.triadmq.ops.cli.message;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -101,9 +100,9 @@ final class MessageImportIT extends OneBrokerFixture {
                         .formatted(topic, body))
                 .collect(Collectors.joining("\r\n", "\r\n", ""));
 
-        withInput(lines.getBytes(UTF_16), "message", "import", "-", "--dry-run");
+        withInput(lines.getBytes(UTF_8), "message", "import", "-", "--dry-run");
         assertSaid("would have imported 700 message(s)");
-        withInput(lines.getBytes(UTF_16), "message", "import", "-", "--skip", "50");
+        withInput(("\uFEFF" + lines).getBytes(UTF_8), "message", "import", "-", "--skip", "50");
 
         assertEquals(numbers.subList(50, 700), bodies(browse(topic)));
     }

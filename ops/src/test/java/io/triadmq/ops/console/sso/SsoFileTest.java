@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.triadmq.client.Credentials;
 import io.triadmq.ops.console.ConsoleConfig;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +31,7 @@ final class SsoFileTest {
     Path directory;
 
     private SsoConfig read(String text) throws IOException {
-        Files.writeString(directory.resolve("secret"), "hunter2\r\n", StandardCharsets.UTF_16);
+        Files.writeString(directory.resolve("secret"), "\uFEFFhunter2\r\n");
         return SsoFile.read(Files.writeString(directory.resolve("sso.yaml"), text));
     }
 

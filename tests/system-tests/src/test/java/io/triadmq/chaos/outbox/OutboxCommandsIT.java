@@ -30,7 +30,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -78,7 +77,7 @@ final class OutboxCommandsIT {
                 "ALTER USER reader SET default_transaction_read_only = on",
                 "ALTER DEFAULT PRIVILEGES GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO relay",
                 "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader");
-        Files.writeString(directory.resolve("password"), PASSWORD + "\r\n", StandardCharsets.UTF_16);
+        Files.writeString(directory.resolve("password"), "\uFEFF" + PASSWORD + "\r\n");
         cluster.awaitReady(TIMEOUT);
         admin = new Admin(cluster.nameServerAddresses(), TIMEOUT);
     }

@@ -1,4 +1,4 @@
-package io.triadmq.broker.config.syntax;
+package io.triadmq.protocol.text.internal;
 
 import java.util.Collection;
 import java.util.Locale;
@@ -23,7 +23,7 @@ public final class Spelling {
     }
 
     /** Number of characters to insert, delete, replace or swap with the next one (optimal string alignment). */
-    static int distance(String from, String to) {
+    public static int distance(String from, String to) {
         int[][] cost = new int[from.length() + 1][to.length() + 1];
         for (int i = 0; i <= from.length(); i++) {
             cost[i][0] = i;
