@@ -61,7 +61,6 @@
                             <sourceFileExcludes>
                                 <exclude>**/internal/**</exclude>
                                 <exclude>**/client/route/**</exclude>
-                                <exclude>**/jdbc/sql/**</exclude>
                                 <exclude>**/BatchLimit.java</exclude>
                                 <exclude>**/HalfProducer.java</exclude>
                                 <exclude>**/OpenMarks.java</exclude>

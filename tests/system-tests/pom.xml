@@ -41,14 +41,6 @@
         <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-test-databases</artifactId><scope>test</scope></dependency>
-        <dependency>
-            <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>1.1.0</version><scope>test</scope>
-            <!-- Servers start from this class path and keep their own Guava. JAXB is only for XML reports. -->
-            <exclusions>
-                <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
-                <exclusion><groupId>org.glassfish.jaxb</groupId><artifactId>*</artifactId></exclusion>
-            </exclusions>
-        </dependency>
         <!-- Only to have it built first: PublishedTestkitIT gives its jar to a Maven project. -->
         <dependency>
             <groupId>io.triadmq</groupId><artifactId>triadmq-testkit</artifactId><version>${project.version}</version>

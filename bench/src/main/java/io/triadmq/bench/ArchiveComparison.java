@@ -304,7 +304,7 @@ public final class ArchiveComparison implements Callable<Integer> {
         }
 
         private void awaitArchive() throws InterruptedException {
-            awaitAll(status -> Objects.requireNonNullElse(status.extensions().getArchiveLagMillis(), 0L) == 0);
+            awaitAll(status -> Objects.requireNonNullElse(status.archiveLagMillis(), 0L) == 0);
         }
 
         void awaitAll(Predicate<NodeStatus> condition) throws InterruptedException {

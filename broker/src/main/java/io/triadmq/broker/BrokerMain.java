@@ -175,7 +175,7 @@ public final class BrokerMain implements Callable<Integer> {
 
     private void print(BrokerConfig config) {
         Map<String, String> settings = new HashMap<>(config.effective());
-        if (!config.access().extensions().isStatedOff()) {
+        if (!config.access().statedOff()) {
             // The output may become a file, in which false would state that the broker is open.
             settings.replace("authenticationEnabled", "false", "");
         }

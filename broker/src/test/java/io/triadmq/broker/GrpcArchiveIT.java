@@ -47,8 +47,7 @@ final class GrpcArchiveIT {
             for (String number : sent) {
                 RootClient.execute(cluster.group(0), WireClient.send("Orders", 0, number + " ".repeat(50_000), ""));
             }
-            IntPredicate isSmall =
-                    node -> brokers.broker(node).status().extensions().getArchivedOnlyBytes() >= 10 * SEGMENT_BYTES;
+            IntPredicate isSmall = node -> brokers.broker(node).status().archivedOnlyBytes() >= 10 * SEGMENT_BYTES;
             Waits.until(
                     "the deletion",
                     () -> IntStream.range(0, 3).filter(node -> node != behind).allMatch(isSmall));

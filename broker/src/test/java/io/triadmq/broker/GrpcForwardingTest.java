@@ -81,7 +81,7 @@ final class GrpcForwardingTest {
         String host = TestPorts.OWN_HOST;
         leader = new ScriptedGrpcNode(CallLimits.of(1 << 20, 1 << 28), 10, timer);
         List<Peer> peers = List.of(new Peer("n0", host, 2), new Peer("n1", host, 3), new Peer("n2", host, 4));
-        LiveRoster roster = new LiveRoster(new NodeIdentity("c", GROUP, "n0", peers, "", true));
+        LiveRoster roster = new LiveRoster(new NodeIdentity("c", GROUP, "n0", peers, "", true, /* joins= */ false));
         GrpcMember remote = new GrpcMember("n1", host, host, "", leader.port);
         NodeStatus status = NodeStatus.fromJson("{\"nodeId\":\"n1\"}".getBytes(StandardCharsets.UTF_8))
                 .withGrpc(remote.address(), List.of(remote, GrpcMember.without("n2")));

@@ -69,7 +69,11 @@ final class GrpcPortIT {
                 null,
                 config.effective(),
                 List.of(),
-                List.of());
+                List.of(),
+                config.mistakes(),
+                config.restrictions(),
+                config.discovery(),
+                config.tls());
     }
 
     private static Broker start(BrokerConfig config) throws IOException {
@@ -88,8 +92,11 @@ final class GrpcPortIT {
             try (Broker broker = start(asDefaultPort(config))) {
                 assertEquals(0, broker.grpcPort());
                 assertNull(broker.status().grpcAddress());
-                Waits.until("the condition", () -> broker.status().conditions().stream()
-                        .anyMatch(condition -> condition.kind().equals("grpc-port-taken") && !condition.fails()));
+                Waits.until(
+                        "the condition",
+                        () -> broker.status().conditions().stream()
+                                .anyMatch(
+                                        condition -> condition.kind().equals("grpc-port-taken") && !condition.fails()));
             }
         }
     }

@@ -141,7 +141,7 @@ public final class Tls {
         ClientTls on = requireOn();
         TlsFiles files =
                 new TlsFiles(certificateFile, keyFile, keyPassword, on.files().trusted());
-        return new Tls(new ClientTls(files, on.verification(), on.extensions()));
+        return new Tls(new ClientTls(files, on.verification(), on.policy()));
     }
 
     /**
@@ -153,7 +153,7 @@ public final class Tls {
         ClientTls on = requireOn();
         return on.verification() == Verification.NONE
                 ? this
-                : new Tls(new ClientTls(on.files(), Verification.CHAIN, on.extensions()));
+                : new Tls(new ClientTls(on.files(), Verification.CHAIN, on.policy()));
     }
 
     /** Whether connections are encrypted. */

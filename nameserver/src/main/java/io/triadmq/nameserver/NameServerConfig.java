@@ -57,23 +57,6 @@ public record NameServerConfig(
         }
     }
 
-    /** Without a port for external clients. */
-    public NameServerConfig(
-            String bindAddress,
-            int listenPort,
-            long nodeSilenceMillis,
-            int maxConnections,
-            MetricsConfig metrics,
-            Disclosure disclosure) {
-        this(bindAddress, listenPort, nodeSilenceMillis, maxConnections, metrics, disclosure, 0, AccessSettings.OPEN);
-    }
-
-    /** With nothing hidden from clients. */
-    public NameServerConfig(
-            String bindAddress, int listenPort, long nodeSilenceMillis, int maxConnections, MetricsConfig metrics) {
-        this(bindAddress, listenPort, nodeSilenceMillis, maxConnections, metrics, Disclosure.ALL);
-    }
-
     /** With the defaults of all other keys. */
     public NameServerConfig(String bindAddress, int listenPort, long nodeSilenceMillis) {
         this(
@@ -81,7 +64,10 @@ public record NameServerConfig(
                 listenPort,
                 nodeSilenceMillis,
                 DEFAULT_CONNECTIONS,
-                new MetricsConfig(/* enabled= */ false, "", MetricsConfig.NAME_SERVER_PORT));
+                new MetricsConfig(/* enabled= */ false, "", MetricsConfig.NAME_SERVER_PORT),
+                Disclosure.ALL,
+                0,
+                AccessSettings.OPEN);
     }
 
     /** The settings of an empty file. Such a NameServer refuses callers from other machines. */
@@ -100,9 +86,9 @@ public record NameServerConfig(
     /** @throws IllegalArgumentException if the NameServer must not start with these security settings */
     StartVerdict.Starts requireSecurity(TlsSettings tls) {
         access.requireComplete();
-        boolean local = access.extensions().isBindAddressUnset() || Loopback.isHost(bindAddress);
+        boolean local = access.bindAddressUnset() || Loopback.isHost(bindAddress);
         ServerSecurity facts = new ServerSecurity(
-                Authentication.of(access.enabled(), access.extensions().isStatedOff()),
+                Authentication.of(access.enabled(), access.statedOff()),
                 access.secretKey().isEmpty() ? null : AccessSettings.CREDENTIALS_KEY,
                 tls,
                 RaftPort.NONE,

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.metrics.MetricsConfig;
+import io.triadmq.nameserver.access.AccessSettings;
+import io.triadmq.nameserver.handler.Disclosure;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -34,7 +36,8 @@ final class ConnectionLimitIT {
     @BeforeEach
     void start() throws Exception {
         MetricsConfig metrics = new MetricsConfig(false, "", 0);
-        server = NameServer.start(new NameServerConfig("127.0.0.1", 0, 60_000, MAX_CONNECTIONS, metrics));
+        server = NameServer.start(new NameServerConfig(
+                "127.0.0.1", 0, 60_000, MAX_CONNECTIONS, metrics, Disclosure.ALL, 0, AccessSettings.OPEN));
         fill(MAX_CONNECTIONS);
     }
 

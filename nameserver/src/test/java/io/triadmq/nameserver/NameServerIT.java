@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.metrics.MetricsConfig;
+import io.triadmq.nameserver.access.AccessSettings;
+import io.triadmq.nameserver.handler.Disclosure;
 import io.triadmq.protocol.cluster.RouteRules;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.CommandCodec;
@@ -408,7 +410,8 @@ final class NameServerIT {
     @Test
     void metrics_areServedWhenAskedFor() throws Exception {
         assertEquals(0, server.metricsPort());
-        NameServerConfig config = new NameServerConfig("127.0.0.1", 0, 5_000, 10, new MetricsConfig(true, "", 0));
+        NameServerConfig config = new NameServerConfig(
+                "127.0.0.1", 0, 5_000, 10, new MetricsConfig(true, "", 0), Disclosure.ALL, 0, AccessSettings.OPEN);
         try (NameServer measured = NameServer.start(config)) {
             URI address = URI.create("http://127.0.0.1:" + measured.metricsPort() + "/metrics");
             String text = HttpClient.newHttpClient()

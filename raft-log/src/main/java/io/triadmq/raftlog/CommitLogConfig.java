@@ -3,7 +3,6 @@ package io.triadmq.raftlog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param listenHost address that the Raft port listens on; empty: this node's own host in {@code peers}
  * @param mayFound false: with an empty store this node only joins an existing group
  * @param security TLS on the Raft port
- * @param extensions the fields of later releases
+ * @param compression of the entries that this replica sends on the Raft port; null for none
  */
 public record CommitLogConfig(
         String group,
@@ -36,98 +35,9 @@ public record CommitLogConfig(
         String listenHost,
         boolean mayFound,
         PeerSecurity security,
-        Extensions extensions) {
-    /** A replica without compression. */
-    public CommitLogConfig(
-            String group,
-            String selfId,
-            List<Peer> peers,
-            Path directory,
-            long segmentBytes,
-            FlushMode flushMode,
-            Duration flushInterval,
-            Duration electionTimeout,
-            long maxInFlightBytes,
-            boolean mayLead,
-            String listenHost,
-            boolean mayFound,
-            PeerSecurity security) {
-        this(
-                group,
-                selfId,
-                peers,
-                directory,
-                segmentBytes,
-                flushMode,
-                flushInterval,
-                electionTimeout,
-                maxInFlightBytes,
-                mayLead,
-                listenHost,
-                mayFound,
-                security,
-                Extensions.NONE);
-    }
+        @Nullable PeerCompression compression) {
 
-    /** A replica without TLS. */
-    public CommitLogConfig(
-            String group,
-            String selfId,
-            List<Peer> peers,
-            Path directory,
-            long segmentBytes,
-            FlushMode flushMode,
-            Duration flushInterval,
-            Duration electionTimeout,
-            long maxInFlightBytes,
-            boolean mayLead,
-            String listenHost,
-            boolean mayFound) {
-        this(
-                group,
-                selfId,
-                peers,
-                directory,
-                segmentBytes,
-                flushMode,
-                flushInterval,
-                electionTimeout,
-                maxInFlightBytes,
-                mayLead,
-                listenHost,
-                mayFound,
-                PeerSecurity.NONE);
-    }
-
-    /** A replica that founds a group if all its peers are empty. */
-    public CommitLogConfig(
-            String group,
-            String selfId,
-            List<Peer> peers,
-            Path directory,
-            long segmentBytes,
-            FlushMode flushMode,
-            Duration flushInterval,
-            Duration electionTimeout,
-            long maxInFlightBytes,
-            boolean mayLead,
-            String listenHost) {
-        this(
-                group,
-                selfId,
-                peers,
-                directory,
-                segmentBytes,
-                flushMode,
-                flushInterval,
-                electionTimeout,
-                maxInFlightBytes,
-                mayLead,
-                listenHost,
-                true);
-    }
-
-    /** A replica that listens on its own host in {@code peers}. */
+    /** A replica that may found a group, and listens on its own host in {@code peers}, without TLS or compression. */
     public CommitLogConfig(
             String group,
             String selfId,
@@ -150,7 +60,10 @@ public record CommitLogConfig(
                 electionTimeout,
                 maxInFlightBytes,
                 mayLead,
-                "");
+                "",
+                /* mayFound= */ true,
+                PeerSecurity.NONE,
+                null);
     }
 
     /** This configuration with other TLS on the Raft port. */
@@ -169,11 +82,11 @@ public record CommitLogConfig(
                 listenHost,
                 mayFound,
                 other,
-                extensions);
+                compression);
     }
 
-    /** This configuration with other extensions. */
-    public CommitLogConfig withExtensions(Extensions other) {
+    /** This configuration with other compression on the Raft port. */
+    public CommitLogConfig withCompression(@Nullable PeerCompression other) {
         return new CommitLogConfig(
                 group,
                 selfId,
@@ -189,40 +102,6 @@ public record CommitLogConfig(
                 mayFound,
                 security,
                 other);
-    }
-
-    /** The fields that this record has gained since 0.3.0. Start from {@link #NONE}. Immutable. */
-    public static final class Extensions {
-        public static final Extensions NONE = new Extensions(null);
-
-        private final @Nullable PeerCompression compression;
-
-        private Extensions(@Nullable PeerCompression compression) {
-            this.compression = compression;
-        }
-
-        public @Nullable PeerCompression getCompression() {
-            return compression;
-        }
-
-        public Extensions withCompression(@Nullable PeerCompression changed) {
-            return new Extensions(changed);
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Extensions that && Objects.equals(compression, that.compression);
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hashCode(compression);
-        }
-
-        @Override
-        public String toString() {
-            return "[compression=" + compression + "]";
-        }
     }
 
     /** When an entry counts as durable on a node, and so towards the quorum. */

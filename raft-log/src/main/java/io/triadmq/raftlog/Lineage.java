@@ -1,7 +1,6 @@
 package io.triadmq.raftlog;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the history that a log continues.
@@ -9,48 +8,20 @@ import org.jspecify.annotations.Nullable;
  * @param groupId as in the {@link Roster}
  * @param founded as {@link StateMachine#founded}; 0 while unknown
  * @param generation of the last forced roster; 0 if there was none
- * @param extensions the fields of later releases
+ * @param ancestors the generations that a takeover has continued or given up to make this one; empty if no takeover made it
  */
-public record Lineage(String groupId, long founded, long generation, Extensions extensions) {
+public record Lineage(String groupId, long founded, long generation, List<Long> ancestors) {
+    public Lineage {
+        ancestors = List.copyOf(ancestors);
+    }
 
     /** A lineage that no takeover has made. */
     public Lineage(String groupId, long founded, long generation) {
-        this(groupId, founded, generation, Extensions.NONE);
-    }
-
-    /** The generations that a takeover has continued or given up to make this one; empty if no takeover made it. */
-    public List<Long> ancestors() {
-        return extensions.ancestors;
+        this(groupId, founded, generation, List.of());
     }
 
     public Lineage withAncestors(List<Long> ancestors) {
-        return new Lineage(groupId, founded, generation, new Extensions(ancestors));
-    }
-
-    /** Holds the fields that the record has gained since its release. Immutable. */
-    public static final class Extensions {
-        private static final Extensions NONE = new Extensions(List.of());
-
-        private final List<Long> ancestors;
-
-        private Extensions(List<Long> ancestors) {
-            this.ancestors = List.copyOf(ancestors);
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Extensions that && ancestors.equals(that.ancestors);
-        }
-
-        @Override
-        public int hashCode() {
-            return ancestors.hashCode();
-        }
-
-        @Override
-        public String toString() {
-            return "[ancestors=" + ancestors + "]";
-        }
+        return new Lineage(groupId, founded, generation, ancestors);
     }
 
     /** How one lineage relates to another. */

@@ -32,36 +32,6 @@ public record LogStatus(
      */
     public record Wait(String problem, String advice) {}
 
-    /** A status that gives no reason for a wait. */
-    public LogStatus(
-            String nodeId,
-            Role role,
-            long term,
-            @Nullable String leaderId,
-            long firstIndex,
-            long lastIndex,
-            long durableIndex,
-            long committedIndex,
-            long appliedIndex,
-            long minPosition,
-            long endPosition,
-            List<String> awaited) {
-        this(
-                nodeId,
-                role,
-                term,
-                leaderId,
-                firstIndex,
-                lastIndex,
-                durableIndex,
-                committedIndex,
-                appliedIndex,
-                minPosition,
-                endPosition,
-                awaited,
-                null);
-    }
-
     /** Raft role of a replica. */
     public enum Role {
         LEADER,

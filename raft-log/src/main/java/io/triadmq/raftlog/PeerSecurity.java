@@ -10,33 +10,23 @@ import javax.net.ssl.SSLEngine;
  *
  * @param mode which connections this node accepts and opens
  * @param context this node's key and the CAs of the nodes; asked for each new connection, so it may reload them
+ * @param credentials what connections without TLS prove
  */
-public record PeerSecurity(Mode mode, Supplier<SSLContext> context) {
+public record PeerSecurity(Mode mode, Supplier<SSLContext> context, PeerCredentials credentials) {
     /** No TLS. */
-    public static final PeerSecurity NONE = new PeerSecurity(Mode.DISABLED, () -> {
-        throw new IllegalStateException("TLS is disabled on the Raft port");
-    });
+    public static final PeerSecurity NONE = new PeerSecurity(
+            Mode.DISABLED,
+            () -> {
+                throw new IllegalStateException("TLS is disabled on the Raft port");
+            },
+            PeerCredentials.NONE);
 
     /**
      * Returns a copy whose connections without TLS prove these credentials. An enforcing node has no such connections,
      * and is returned as it is.
      */
     public PeerSecurity withCredentials(PeerCredentials credentials) {
-        return mode == Mode.ENFORCING ? this : new PeerSecurity(mode, new WithCredentials(context, credentials));
-    }
-
-    /** The credentials that connections without TLS prove. */
-    public PeerCredentials credentials() {
-        return context instanceof WithCredentials with ? with.credentials : PeerCredentials.NONE;
-    }
-
-    /** Carries the credentials, because a released record gains no component. */
-    private record WithCredentials(Supplier<SSLContext> context, PeerCredentials credentials)
-            implements Supplier<SSLContext> {
-        @Override
-        public SSLContext get() {
-            return context.get();
-        }
+        return mode == Mode.ENFORCING ? this : new PeerSecurity(mode, context, credentials);
     }
 
     /** A {@code context} that implements this interface makes the engines itself, for example with a native library. */

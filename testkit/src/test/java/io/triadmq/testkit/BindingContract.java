@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.GroupSpec;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.testing.TestPorts;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -201,17 +201,17 @@ abstract class BindingContract extends BindingFixture {
                 Connection connection = DriverManager.getConnection(url)) {
             send(test, "1");
             awaitBodies(laptop, "1");
-            Sql.update(connection, "DELETE FROM triad_metadata");
+            Statements.update(connection, "DELETE FROM triad_metadata");
             send(test, "2");
             awaitBodies(laptop, "1", "2");
             assertEquals(1, number(bindings));
 
-            Sql.update(connection, "DROP TABLE triad_metadata");
+            Statements.update(connection, "DROP TABLE triad_metadata");
             await("a transaction to commit", () -> trySend(test, "3"));
             awaitBodies(laptop, "1", "2", "3");
             assertEquals(1, number(bindings));
 
-            Sql.update(connection, "DROP TABLE triad_outcomes");
+            Statements.update(connection, "DROP TABLE triad_outcomes");
             await("a transaction to commit", () -> trySend(test, "4"));
             awaitBodies(laptop, "1", "2", "3", "4");
         }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.ConnectionPool;
 import io.triadmq.testing.Waiter;
 import java.sql.Connection;
@@ -127,13 +127,13 @@ abstract class BindingFixture {
 
     long number(String sql) throws SQLException {
         try (Connection connection = pool.getConnection()) {
-            return Sql.number(connection, sql);
+            return Statements.number(connection, sql);
         }
     }
 
     int update(String sql, Object... values) throws SQLException {
         try (Connection connection = pool.getConnection()) {
-            return Sql.update(connection, sql, values);
+            return Statements.update(connection, sql, values);
         }
     }
 

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.GroupSpec;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.testing.TestPorts;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -59,17 +59,17 @@ final class JdbcCleanUpIT {
                         .retention(Duration.ofMillis(1))
                         .build()) {
                     var unused = producer.dedupStore("billing");
-                    Sql.update(
+                    Statements.update(
                             connection, "INSERT INTO triad_outcomes VALUES ('shop', '0000000000001', 'COMMIT', 1, 1)");
-                    Sql.update(connection, "INSERT INTO triad_consumed VALUES ('billing', 'old', 1)");
+                    Statements.update(connection, "INSERT INTO triad_consumed VALUES ('billing', 'old', 1)");
 
                     assertEquals(0, producer.cleanUp());
-                    assertEquals(2, Sql.number(connection, ROWS));
+                    assertEquals(2, Statements.number(connection, ROWS));
 
                     second.start();
                     await(() -> {
                         producer.cleanUp();
-                        return Sql.number(connection, ROWS) == 0;
+                        return Statements.number(connection, ROWS) == 0;
                     });
                 }
             } finally {

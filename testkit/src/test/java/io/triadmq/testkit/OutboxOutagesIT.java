@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
 import io.triadmq.client.jdbc.OutboxStatus;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.database.ConnectionPool;
 import io.triadmq.protocol.body.Quota;
@@ -217,7 +217,7 @@ final class OutboxOutagesIT {
                 Connection turn = pool.getConnection()) {
 
             turn.setAutoCommit(false);
-            Sql.number(turn, "SELECT content FROM triad_metadata WHERE name = 'outbox:shop' FOR UPDATE");
+            Statements.number(turn, "SELECT content FROM triad_metadata WHERE name = 'outbox:shop' FOR UPDATE");
             producer.run(tx -> tx.cancel(topic, "name"));
             send(producer, topic, "key", "row");
 
@@ -258,8 +258,8 @@ final class OutboxOutagesIT {
 
     private void awaitOnlyHeldRows(long count) throws Exception {
         try (Connection connection = pool.getConnection()) {
-            await(() -> Sql.number(connection, "SELECT count(*) FROM triad_outbox") == count
-                    && Sql.number(connection, "SELECT count(*) FROM triad_outbox WHERE held_key > 0") == count);
+            await(() -> Statements.number(connection, "SELECT count(*) FROM triad_outbox") == count
+                    && Statements.number(connection, "SELECT count(*) FROM triad_outbox WHERE held_key > 0") == count);
         }
     }
 

@@ -8,7 +8,6 @@ import io.triadmq.protocol.internal.access.ServerSecurity.Authentication;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param firstUser the super user that a new broker group creates; null for none
  * @param node the credentials with which the servers authenticate to each other; null for none
  * @param keyFile holds the cluster keys that encrypt stored passwords; null for none
- * @param extensions the fields of later releases
+ * @param loginsWaitForCatalog whether a node refuses logins after a start or an outage until it has reached the catalog's owner, the
+ *     broker group that decides all changes of users
+ * @param secondNodeSecret the secret that is accepted too while the node credentials are rotated; otherwise null
+ * @param statedOff whether the configuration has {@code authenticationEnabled=false}, written out
+ * @param bindAddressUnset whether the broker listens on all addresses only by default, which does not ask for remote callers
  */
 public record AccessConfig(
         boolean authenticate,
@@ -28,32 +31,25 @@ public record AccessConfig(
         @Nullable Login firstUser,
         @Nullable Login node,
         @Nullable Path keyFile,
-        Extensions extensions) {
+        boolean loginsWaitForCatalog,
+        @Nullable SecondSecret secondNodeSecret,
+        boolean statedOff,
+        boolean bindAddressUnset) {
     /** No authentication and no authorization are configured, so the broker serves only loopback. */
-    public static final AccessConfig OPEN =
-            new AccessConfig(/* authenticate= */ false, /* authorize= */ false, null, null);
-
-    /** Creates the settings with the default {@link Extensions}. */
-    public AccessConfig(
-            boolean authenticate,
-            boolean authorize,
-            @Nullable Login firstUser,
-            @Nullable Login node,
-            @Nullable Path keyFile) {
-        this(authenticate, authorize, firstUser, node, keyFile, Extensions.NONE);
-    }
-
-    /**
-     * Whether a node refuses logins after a start or an outage until it has reached the catalog's owner, the broker
-     * group that decides all changes of users.
-     */
-    public boolean loginsWaitForCatalog() {
-        return extensions.isLoginsWaitForCatalog();
-    }
+    public static final AccessConfig OPEN = new AccessConfig(
+            /* authenticate= */ false,
+            /* authorize= */ false,
+            null,
+            null,
+            null,
+            /* loginsWaitForCatalog= */ false,
+            null,
+            /* statedOff= */ false,
+            /* bindAddressUnset= */ false);
 
     /** What the configuration says about passwords. */
     Authentication authentication() {
-        return Authentication.of(authenticate, extensions.isStatedOff());
+        return Authentication.of(authenticate, statedOff);
     }
 
     static Authentication authentication(ConfigValues values) {
@@ -61,30 +57,21 @@ public record AccessConfig(
         return Authentication.of(enabled, values.text("authenticationEnabled") != null);
     }
 
-    /** The secret that is accepted too while the node credentials are rotated; otherwise null. */
-    public @Nullable SecondSecret secondNodeSecret() {
-        return extensions.getSecondNodeSecret();
-    }
-
     /** The secrets with which another node may sign, the {@code secretKey} first. Empty without node credentials. */
     public List<String> nodeSecrets() {
-        SecondSecret second = secondNodeSecret();
+
         if (node == null) {
             return List.of();
         }
-        return second == null ? List.of(node.secret()) : List.of(node.secret(), second.value());
+        return secondNodeSecret == null ? List.of(node.secret()) : List.of(node.secret(), secondNodeSecret.value());
     }
 
     /** Whether one of the {@link #nodeSecrets} has made a signature. */
     public boolean isSignedByNode(Predicate<String> isSignedWith) {
-        SecondSecret second = secondNodeSecret();
-        return node != null
-                && (isSignedWith.test(node.secret()) || (second != null && isSignedWith.test(second.value())));
-    }
 
-    /** Without a cluster key. */
-    public AccessConfig(boolean authenticate, boolean authorize, @Nullable Login firstUser, @Nullable Login node) {
-        this(authenticate, authorize, firstUser, node, null);
+        return node != null
+                && (isSignedWith.test(node.secret())
+                        || (secondNodeSecret != null && isSignedWith.test(secondNodeSecret.value())));
     }
 
     /** A name with its secret. */
@@ -120,11 +107,10 @@ public record AccessConfig(
                 login(values, "initAuthenticationUser", "username", "password"),
                 node,
                 keyFile(values),
-                Extensions.NONE
-                        .withLoginsWaitForCatalog(values.flag("loginsWaitForCatalog", false))
-                        .withStatedOff(authentication == Authentication.STATED_OFF)
-                        .withBindAddressUnset(values.text("bindAddress") == null)
-                        .withSecondNodeSecret(secondNodeSecret(values)));
+                values.flag("loginsWaitForCatalog", false),
+                secondNodeSecret(values),
+                authentication == Authentication.STATED_OFF,
+                values.text("bindAddress") == null);
     }
 
     private static @Nullable SecondSecret secondNodeSecret(ConfigValues values) {
@@ -168,81 +154,5 @@ public record AccessConfig(
             throw values.wrong(key, "...", "{\"" + name + "\":\"...\",\"" + secret + "\":\"...\"}");
         }
         throw values.wrong(key, "...", "{\"" + name + "\":\"...\",\"" + secret + "\":\"...\"}");
-    }
-
-    /** The fields that this record has gained since 0.3.0. Start from {@link #NONE}. Immutable. */
-    public static final class Extensions {
-        public static final Extensions NONE = new Extensions(
-                /* loginsWaitForCatalog= */ false, null, /* statedOff= */ false, /* bindAddressUnset= */ false);
-
-        private final boolean loginsWaitForCatalog;
-        private final @Nullable SecondSecret secondNodeSecret;
-        private final boolean statedOff;
-        private final boolean bindAddressUnset;
-
-        private Extensions(
-                boolean loginsWaitForCatalog,
-                @Nullable SecondSecret secondNodeSecret,
-                boolean statedOff,
-                boolean bindAddressUnset) {
-            this.secondNodeSecret = secondNodeSecret;
-            this.loginsWaitForCatalog = loginsWaitForCatalog;
-            this.statedOff = statedOff;
-            this.bindAddressUnset = bindAddressUnset;
-        }
-
-        public boolean isLoginsWaitForCatalog() {
-            return loginsWaitForCatalog;
-        }
-
-        public Extensions withLoginsWaitForCatalog(boolean changed) {
-            return new Extensions(changed, secondNodeSecret, statedOff, bindAddressUnset);
-        }
-
-        public @Nullable SecondSecret getSecondNodeSecret() {
-            return secondNodeSecret;
-        }
-
-        public Extensions withSecondNodeSecret(@Nullable SecondSecret changed) {
-            return new Extensions(loginsWaitForCatalog, changed, statedOff, bindAddressUnset);
-        }
-
-        /** Whether the configuration has {@code authenticationEnabled=false}, written out. */
-        public boolean isStatedOff() {
-            return statedOff;
-        }
-
-        public Extensions withStatedOff(boolean changed) {
-            return new Extensions(loginsWaitForCatalog, secondNodeSecret, changed, bindAddressUnset);
-        }
-
-        /** Whether the broker listens on all addresses only by default, which does not ask for remote callers. */
-        public boolean isBindAddressUnset() {
-            return bindAddressUnset;
-        }
-
-        Extensions withBindAddressUnset(boolean changed) {
-            return new Extensions(loginsWaitForCatalog, secondNodeSecret, statedOff, changed);
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Extensions that
-                    && loginsWaitForCatalog == that.loginsWaitForCatalog
-                    && Objects.equals(secondNodeSecret, that.secondNodeSecret)
-                    && statedOff == that.statedOff
-                    && bindAddressUnset == that.bindAddressUnset;
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(loginsWaitForCatalog, secondNodeSecret, statedOff, bindAddressUnset);
-        }
-
-        @Override
-        public String toString() {
-            return "[loginsWaitForCatalog=" + loginsWaitForCatalog + ", secondNodeSecret=" + secondNodeSecret
-                    + ", statedOff=" + statedOff + ", bindAddressUnset=" + bindAddressUnset + "]";
-        }
     }
 }

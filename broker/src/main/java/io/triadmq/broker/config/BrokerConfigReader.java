@@ -53,7 +53,7 @@ final class BrokerConfigReader {
                         MessagingKeys.maxMessageBytes(
                                 values, store, identity.peers().size()),
                         Duration.ofMillis(values.clamped("syncFlushTimeout", 5000, 100, 60_000)),
-                        SendLimits.Extensions.NONE.withMinCopies(minCopies(values, identity))),
+                        minCopies(values, identity)),
                 MessagingKeys.pulls(values),
                 MessagingKeys.transactions(values),
                 MessagingKeys.delayLevels(values),

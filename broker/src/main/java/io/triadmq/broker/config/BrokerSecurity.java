@@ -60,7 +60,7 @@ public final class BrokerSecurity {
 
     private static @Nullable String namedRemoteAddress(BrokerConfig config) {
         NetworkConfig network = config.network();
-        if (!config.access().extensions().isBindAddressUnset() && !Loopback.isHost(network.bindAddress())) {
+        if (!config.access().bindAddressUnset() && !Loopback.isHost(network.bindAddress())) {
             return beyondLoopback("bindAddress", network.bindAddress());
         }
         if (!Loopback.isHost(network.advertisedHost())) {

@@ -20,10 +20,9 @@ final class MessagingKeys {
         return new TopicPolicy(
                 values.flag("autoCreateTopicEnable", true),
                 values.flag("autoCreateSubscriptionGroup", true),
-                conflicts == Conflicts.REJECT_ALL,
                 values.flag("traceTopicEnable", false),
                 values.clamped("defaultTopicQueueNums", 8, 1, 1024),
-                TopicPolicyExtensions.NONE.withSubscriptions(new SubscriptionPolicy(conflicts, grace)));
+                new SubscriptionPolicy(conflicts, grace));
     }
 
     private static Conflicts conflicts(ConfigValues values, String key) {

@@ -20,20 +20,4 @@ public record NetworkConfig(
         int vipPort,
         int maxConnections,
         AddressAliases aliases,
-        GrpcConfig grpc) {
-
-    /** Of a node without a gRPC port. */
-    public NetworkConfig(
-            String bindAddress,
-            String advertisedHost,
-            int listenPort,
-            int vipPort,
-            int maxConnections,
-            AddressAliases aliases) {
-        this(bindAddress, advertisedHost, listenPort, vipPort, maxConnections, aliases, GrpcConfig.OFF);
-    }
-    /** Of a node that has only its advertised address. */
-    public NetworkConfig(String bindAddress, String advertisedHost, int listenPort, int vipPort, int maxConnections) {
-        this(bindAddress, advertisedHost, listenPort, vipPort, maxConnections, AddressAliases.NONE);
-    }
-}
+        GrpcConfig grpc) {}

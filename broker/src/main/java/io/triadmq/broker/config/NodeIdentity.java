@@ -20,10 +20,6 @@ import java.util.List;
  */
 public record NodeIdentity(
         String cluster, String group, String nodeId, List<Peer> peers, String zone, boolean mayLead, boolean joins) {
-    /** Of a node that founds its group, or finds it through {@code peers}. */
-    public NodeIdentity(String cluster, String group, String nodeId, List<Peer> peers, String zone, boolean mayLead) {
-        this(cluster, group, nodeId, peers, zone, mayLead, /* joins= */ false);
-    }
 
     public NodeIdentity {
         peers = List.copyOf(peers);

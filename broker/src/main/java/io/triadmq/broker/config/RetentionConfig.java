@@ -34,15 +34,4 @@ public record RetentionConfig(
         cleanForcibly = Math.min(cleanForcibly, stopWrites - RESUME_MARGIN);
         hours = Set.copyOf(hours);
     }
-
-    /** With segments deleted before their time when the disk is full. */
-    public RetentionConfig(
-            Duration keep,
-            Set<Integer> hours,
-            double startCleaning,
-            double cleanForcibly,
-            boolean protectUnread,
-            double stopWrites) {
-        this(keep, hours, startCleaning, cleanForcibly, protectUnread, stopWrites, /* deleteEarly= */ true);
-    }
 }

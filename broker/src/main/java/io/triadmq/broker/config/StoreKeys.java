@@ -29,7 +29,7 @@ final class StoreKeys {
                 values.number("maxInFlightBytes", defaultInFlight(), 64 * 1024, 1L << 30),
                 values.clampedNumber("maxHaTransferByteInSecond", DEFAULT_INSTALL_BYTES, 1L << 20, Long.MAX_VALUE),
                 RaftTlsConfig.of(values),
-                StoreConfig.Extensions.NONE.withRaftCompressed(isRaftCompressed(values)));
+                isRaftCompressed(values));
     }
 
     private static boolean isRaftCompressed(ConfigValues values) {

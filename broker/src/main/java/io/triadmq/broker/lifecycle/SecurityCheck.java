@@ -24,7 +24,7 @@ public final class SecurityCheck {
     /** @throws ConfigException if the broker must not start */
     public static StartVerdict.Starts require(BrokerConfig config) {
         StartVerdict.Starts verdict = BrokerSecurity.require(config);
-        if (!verdict.isLoopbackOnly() || !config.access().extensions().isBindAddressUnset()) {
+        if (!verdict.isLoopbackOnly() || !config.access().bindAddressUnset()) {
             return verdict;
         }
         return BrokerSecurity.require(

@@ -48,8 +48,8 @@ public final class ConditionReadings {
                     condition.severity(),
                     ProblemScope.ofKind(condition.kind()).label(),
                     condition.team(),
-                    condition.extensions().getTopic(),
-                    condition.extensions().getConsumerGroup(),
+                    condition.topic(),
+                    condition.consumerGroup(),
                     Boolean.toString(ConditionKind.blocks(condition)));
         }
     }

@@ -14,7 +14,6 @@ import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
-import io.triadmq.protocol.command.NodeStatusExtensions;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.LogStatus;
@@ -96,16 +95,17 @@ final class NodeStatuses {
                 replica.log().lastTerm(),
                 null,
                 List.of(),
-                NodeStatusExtensions.NONE
-                        .withIdentity(own.group())
-                        .withStoreId(own.storeId())
-                        .withZone(identity.zone())
-                        .withConsumerStates(true)
-                        .withStoppedCleanly(stoppedCleanly)
-                        .withArchiveLagMillis(archiver == null ? null : archiver.lagMillis())
-                        .withRestorable(archiver == null ? null : archiver.restorable())
-                        .withArchivedOnlyBytes(replica.wholeLog().archivedOnlyBytes())
-                        .withTimeMillis(replica.clock().millis()));
+                own.group(),
+                own.storeId(),
+                replica.clock().millis(),
+                stoppedCleanly,
+                archiver == null ? null : archiver.lagMillis(),
+                replica.wholeLog().archivedOnlyBytes(),
+                archiver == null ? null : archiver.restorable(),
+                /* restricted= */ false,
+                identity.zone(),
+                /* consumerStates= */ true,
+                /* byRights= */ false);
     }
 
     private static String role(LogStatus log, LiveRoster live) {

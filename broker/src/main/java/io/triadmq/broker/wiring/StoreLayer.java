@@ -15,6 +15,7 @@ import io.triadmq.broker.store.sequencer.GroupClock;
 import io.triadmq.protocol.tls.NodeTls;
 import io.triadmq.protocol.tls.ReloadingSslContext;
 import io.triadmq.raftlog.CommitLogConfig;
+import io.triadmq.raftlog.PeerCredentials;
 import io.triadmq.raftlog.PeerSecurity;
 import io.triadmq.raftlog.jraft.JRaftCommitLog;
 import io.triadmq.raftlog.jraft.OtherGroupException;
@@ -39,8 +40,8 @@ public final class StoreLayer {
         tls.watch("raft", context);
         PeerSecurity.Mode mode = config.store().raftTls().mode();
         // A permissive node goes on without TLS after a failed handshake, so it needs the JDK's support of all keys.
-        PeerSecurity security =
-                new PeerSecurity(mode, mode == PeerSecurity.Mode.ENFORCING ? new RaftEngines(context) : context);
+        PeerSecurity security = new PeerSecurity(
+                mode, mode == PeerSecurity.Mode.ENFORCING ? new RaftEngines(context) : context, PeerCredentials.NONE);
         return (logConfig, machine) -> opener.open(logConfig.withSecurity(security), machine);
     }
 
@@ -60,11 +61,9 @@ public final class StoreLayer {
     /** Opens the log on SOFAJRaft. */
     public static LogOpener raftLog(StoreConfig store) {
         return (logConfig, machine) -> {
-            RaftZstd zstd = store.extensions().isRaftCompressed() ? new RaftZstd() : null;
-            JRaftCommitLog<EntryAnswer> log = JRaftCommitLog.start(
-                    logConfig.withExtensions(logConfig.extensions().withCompression(zstd)),
-                    machine,
-                    LiveIdentity::comparePeers);
+            RaftZstd zstd = store.raftCompressed() ? new RaftZstd() : null;
+            JRaftCommitLog<EntryAnswer> log =
+                    JRaftCommitLog.start(logConfig.withCompression(zstd), machine, LiveIdentity::comparePeers);
             log.limitInstall(store.maxInstallBytesPerSecond());
             return log;
         };
@@ -121,6 +120,8 @@ public final class StoreLayer {
                 store.maxInFlightBytes(),
                 config.identity().mayLead(),
                 StartCheck.raftListenHost(config),
-                mayFound);
+                mayFound,
+                PeerSecurity.NONE,
+                null);
     }
 }

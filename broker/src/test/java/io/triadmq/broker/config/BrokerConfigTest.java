@@ -73,8 +73,8 @@ final class BrokerConfigTest {
 
     @Test
     void raftCompression_isOffUnlessItNamesZstd() {
-        assertFalse(config().store().extensions().isRaftCompressed());
-        assertTrue(config("raftCompression", "zstd").store().extensions().isRaftCompressed());
+        assertFalse(config().store().raftCompressed());
+        assertTrue(config("raftCompression", "zstd").store().raftCompressed());
         assertTrue(problem("raftCompression", "lz4").contains("none or zstd"));
     }
 

@@ -271,7 +271,8 @@ public final class MemoryCommitLog<R> implements CommitLog<R> {
                     applied,
                     stored.minPosition,
                     stored.endPosition,
-                    List.of());
+                    List.of(),
+                    null);
         }
     }
 

@@ -39,7 +39,7 @@ public final class TestRetention implements AutoCloseable {
         Replica whole = replica.replica();
         ReplicaState state = replica.state();
         OldRecords old = new OldRecords(whole.log(), () -> KEEP, clock);
-        RetentionConfig config = new RetentionConfig(KEEP, Set.of(4), 0.75, 0.85, true, 0.90);
+        RetentionConfig config = new RetentionConfig(KEEP, Set.of(4), 0.75, 0.85, true, 0.90, /* deleteEarly= */ true);
         deadLetters =
                 new DeadLetters(whole.proposals(), old, group -> state.topics().get("%DLQ%" + group));
         timers = new TimerService(

@@ -119,7 +119,7 @@ final class FaultMonitor implements AutoCloseable {
         if (before == null || before.startMillis() == status.startMillis()) {
             return;
         }
-        Boolean clean = status.extensions().getStoppedCleanly();
+        Boolean clean = status.stoppedCleanly();
         String crash = before.serving() ? RunningCluster.LEADER_CRASH : RunningCluster.FOLLOWER_CRASH;
         String kind = clean == null ? "restart of a node that does not report its cause" : clean ? "clean stop" : crash;
         screen.note(node + " is back after a " + kind);

@@ -1,7 +1,6 @@
 package io.triadmq.spring;
 
 import io.triadmq.client.Fate;
-import io.triadmq.client.FateExtensions;
 import java.time.Duration;
 
 /** The decision of a {@link ListenerErrorHandler}. The listener's {@code maxRetries} ends all retries but {@link #hold}. */
@@ -22,12 +21,12 @@ public record Recovery(Fate fate) {
      * Any other listener retries the message within its limit, also after a {@link DeadLetterException}.
      */
     public static Recovery hold() {
-        return new Recovery(new Fate(Fate.Kind.AGAIN, null, FateExtensions.NONE.withHeld(true)));
+        return new Recovery(new Fate(Fate.Kind.AGAIN, null, null, /* held= */ true));
     }
 
     /** Moves the message to the dead-letter topic, with the reason as its property {@code DLQ_REASON}. */
     public static Recovery deadLetter(String reason) {
-        return new Recovery(new Fate(Fate.Kind.DEAD_LETTER, null, FateExtensions.NONE.withReason(reason)));
+        return new Recovery(new Fate(Fate.Kind.DEAD_LETTER, null, reason, /* held= */ false));
     }
 
     /** Counts the message as consumed. {@code triad explain} shows it as dropped by the application. */

@@ -111,8 +111,9 @@ public final class ClusterCatalog {
      * catalog.
      */
     Optional<Map<String, TopicConfig>> placementAt(String group, String topic) {
-        return topicsAt(group, () -> Command.request(ClusterCode.GET_CATALOG_TOPICS)
-                        .with("topic", topic))
+        return topicsAt(
+                        group,
+                        () -> Command.request(ClusterCode.GET_CATALOG_TOPICS).with("topic", topic))
                 .map(answer -> {
                     CatalogTopics.Topic found = topicsIn(answer).get(topic);
                     return found == null ? Map.of() : found.placement();
@@ -137,8 +138,9 @@ public final class ClusterCatalog {
     private void addTopics(String source, Set<String> wanted, Map<String, SortedMap<String, TopicConfig>> found) {
         for (String after = ""; after != null; ) {
             String start = after;
-            Command answer = topicsAt(source, () -> calls.listing(ClusterCode.GET_CATALOG_TOPICS)
-                            .with("after", start))
+            Command answer = topicsAt(
+                            source,
+                            () -> calls.listing(ClusterCode.GET_CATALOG_TOPICS).with("after", start))
                     .orElse(null);
             if (answer == null) {
                 break;
@@ -299,7 +301,7 @@ public final class ClusterCatalog {
     }
 
     private static boolean isTakingOver(CatalogStatus copy) {
-        return copy.extensions().isTakingOver();
+        return copy.takingOver();
     }
 
     static Optional<CatalogStatus.Ownership> newest(Collection<CatalogStatus> copies) {

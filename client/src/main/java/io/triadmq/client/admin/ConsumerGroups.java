@@ -154,8 +154,9 @@ public final class ConsumerGroups {
 
     /** The settings of a consumer group in one broker group; empty if it does not exist there. */
     Optional<SubscriptionGroupConfig> at(String brokerName, String group) {
-        Command answer = calls.ask(brokerName, () -> Command.request(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG)
-                .with("group", group));
+        Command answer = calls.ask(
+                brokerName,
+                () -> Command.request(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG).with("group", group));
         return answer.code() == ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST
                 ? Optional.empty()
                 : Optional.of(BodyCodec.decode(
@@ -286,8 +287,9 @@ public final class ConsumerGroups {
     public List<GroupMember> members(String group) {
         Map<String, GroupMember> members = new TreeMap<>();
         Map<String, Command> answers = calls.catalog()
-                .readEach(brokerName ->
-                        calls.ask(brokerName, () -> Command.request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
+                .readEach(brokerName -> calls.ask(
+                        brokerName,
+                        () -> Command.request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
                                 .with("consumerGroup", group)));
         for (Command answer : answers.values()) {
             if (answer.code() == ResponseCode.SUCCESS) {
@@ -310,7 +312,7 @@ public final class ConsumerGroups {
                 client.language(),
                 model.name(),
                 client.subscriptions(),
-                GroupMemberExtensions.NONE.withPops(client.pops()));
+                client.pops());
     }
 
     /**
@@ -351,9 +353,8 @@ public final class ConsumerGroups {
                             offsets.brokerOffset(),
                             offsets.consumerOffset(),
                             offsets.lastTimestamp(),
-                            QueueProgressExtensions.NONE
-                                    .withAcknowledgedAhead(offsets.acknowledgedAhead())
-                                    .withLagMillis(offsets.extensions().getLagMillis()))));
+                            offsets.acknowledgedAhead(),
+                            offsets.lagMillis())));
         }
         progress.sort(Comparator.comparing(QueueProgress::queue));
         return progress;
@@ -487,10 +488,12 @@ public final class ConsumerGroups {
     public long dismissPassedOverBefore(String group, String topic, Instant before) {
         long messages = 0;
         for (String brokerName : brokerGroupsOf(topic)) {
-            Command answer = calls.ask(brokerName, () -> Command.request(TriadCode.DISMISS_PASSED_OVER_BEFORE)
-                    .with("group", group)
-                    .with("topic", topic)
-                    .with("before", before.toEpochMilli()));
+            Command answer = calls.ask(
+                    brokerName,
+                    () -> Command.request(TriadCode.DISMISS_PASSED_OVER_BEFORE)
+                            .with("group", group)
+                            .with("topic", topic)
+                            .with("before", before.toEpochMilli()));
             messages += AdminCalls.require(answer, "dismissing messages by time in " + brokerName)
                     .fields()
                     .requiredLong("messages");
@@ -525,8 +528,9 @@ public final class ConsumerGroups {
     public List<BlockingMessage> blockingMessages(String group) {
         return calls
                 .catalog()
-                .readEach(
-                        brokerName -> calls.ask(brokerName, () -> Command.request(DeadLetterCode.LIST_BLOCKING_MESSAGES)
+                .readEach(brokerName -> calls.ask(
+                        brokerName,
+                        () -> Command.request(DeadLetterCode.LIST_BLOCKING_MESSAGES)
                                 .with("group", group)))
                 .values()
                 .stream()
@@ -543,11 +547,13 @@ public final class ConsumerGroups {
      * @throws RequestFailedException also if the message blocks nothing, or while a listener call has it
      */
     public SkipResult skip(String group, MessageQueue queue, long offset) {
-        Command answer = calls.ask(queue.brokerName(), () -> Command.request(DeadLetterCode.SKIP_MESSAGE)
-                .with("group", group)
-                .with("topic", queue.topic())
-                .with("queueId", queue.queueId())
-                .with("queueOffset", offset));
+        Command answer = calls.ask(
+                queue.brokerName(),
+                () -> Command.request(DeadLetterCode.SKIP_MESSAGE)
+                        .with("group", group)
+                        .with("topic", queue.topic())
+                        .with("queueId", queue.queueId())
+                        .with("queueOffset", offset));
         if (DeadLetters.isTooOld(answer)) {
             throw new RequestFailedException(
                     answer.code(),

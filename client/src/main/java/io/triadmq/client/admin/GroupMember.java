@@ -15,7 +15,7 @@ import java.util.Set;
  * @param model CLUSTERING if it shares the messages with the others; BROADCASTING if it gets all of them
  * @param subscriptions the filter expression by topic, for example {@code *} or {@code TagA || TagB}; equal filters have
  *     the same text
- * @param extensions the fields added since 0.2.0
+ * @param pops whether it leases single messages and owns no queue, as gRPC consumers and {@code SharedConsumer} do
  */
 public record GroupMember(
         String clientId,
@@ -23,22 +23,10 @@ public record GroupMember(
         String language,
         String model,
         Map<String, String> subscriptions,
-        GroupMemberExtensions extensions) {
-    /** Copies the subscriptions. Null extensions count as none. */
+        boolean pops) {
+    /** Copies the subscriptions. */
     public GroupMember {
         subscriptions = Ordered.copyOf(subscriptions);
-        extensions = extensions == null ? GroupMemberExtensions.NONE : extensions;
-    }
-
-    /** A member that owns queues. */
-    public GroupMember(
-            String clientId, String address, String language, String model, Map<String, String> subscriptions) {
-        this(clientId, address, language, model, subscriptions, GroupMemberExtensions.NONE);
-    }
-
-    /** Whether it leases single messages and owns no queue, as gRPC consumers and {@code SharedConsumer} do. */
-    public boolean pops() {
-        return extensions.isPops();
     }
 
     /**

@@ -6,8 +6,10 @@ import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.internal.GroupChoices;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     delivery, unless {@link #withRetries} has set it.
  * @param orderly whether it is a FIFO group, whose gRPC and shared consumers get every topic in order; null keeps the current
  *     setting, which is false for a new consumer group. With false, a FIFO topic is still ordered, unless {@link #withOrderly} has set it.
+ * @param attributes the attributes to set, by name; see {@link GroupAttributes}. An empty value removes an attribute. The others stay,
+ *     except that a spec that switches {@code orderly} off also ends the order per key.
  */
 public record GroupSpec(
         String name,
@@ -27,13 +31,18 @@ public record GroupSpec(
         boolean broadcasts,
         int retries,
         @Nullable Boolean orderly,
-        GroupSpecExtensions extensions) {
+        Map<String, String> attributes) {
     /** The default limit of unordered delivery. Ordered delivery has no default limit. */
     public static final int DEFAULT_RETRIES = GroupChoices.DEFAULT_RETRIES;
 
-    /** Creates a spec without extensions. */
+    /** Copies the attributes. */
+    public GroupSpec {
+        attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+    }
+
+    /** A spec that sets no attribute. */
     public GroupSpec(String name, boolean consumes, boolean broadcasts, int retries, @Nullable Boolean orderly) {
-        this(name, consumes, broadcasts, retries, orderly, GroupSpecExtensions.NONE);
+        this(name, consumes, broadcasts, retries, orderly, Map.of());
     }
 
     /** A spec that keeps the group's {@code orderly} setting. */
@@ -43,44 +52,49 @@ public record GroupSpec(
 
     /** The same spec with a retry limit, which applies to ordered delivery too. */
     public GroupSpec withRetries(int limit) {
-        GroupSpecExtensions chosen =
-                limit == DEFAULT_RETRIES ? with(extensions, GroupChoices.RETRIES, "true") : extensions;
+        Map<String, String> chosen =
+                limit == DEFAULT_RETRIES ? with(attributes, GroupChoices.RETRIES, "true") : attributes;
         return new GroupSpec(name, consumes, broadcasts, limit, orderly, chosen);
     }
 
     /** The same spec with the default retries: 16, and no limit for ordered delivery. */
     public GroupSpec withDefaultRetries() {
         return new GroupSpec(
-                name, consumes, broadcasts, DEFAULT_RETRIES, orderly, with(extensions, GroupChoices.RETRIES, ""));
+                name, consumes, broadcasts, DEFAULT_RETRIES, orderly, with(attributes, GroupChoices.RETRIES, ""));
     }
 
     /** Whether the spec sets a retry limit, which applies to ordered delivery too. */
     public boolean hasRetryLimit() {
-        return GroupChoices.hasRetryLimit(retries, extensions.getAttributes());
+        return GroupChoices.hasRetryLimit(retries, attributes);
     }
 
     /** The same spec for a FIFO group, or for one that gets even a FIFO topic's messages in any order. */
     public GroupSpec withOrderly(boolean value) {
-        GroupSpecExtensions chosen =
-                value ? extensions : with(extensions.withOrderPerKey(null), GroupChoices.UNORDERED, "true");
+        Map<String, String> chosen = value ? attributes : with(withoutOrderPerKey(), GroupChoices.UNORDERED, "true");
         return new GroupSpec(name, consumes, broadcasts, retries, value, chosen);
     }
 
     /** The same spec with the default order: gRPC and shared consumers get only FIFO topics in order. */
     public GroupSpec withDefaultOrder() {
-        GroupSpecExtensions unset = with(extensions.withOrderPerKey(null), GroupChoices.UNORDERED, "");
+        Map<String, String> unset = with(withoutOrderPerKey(), GroupChoices.UNORDERED, "");
         return new GroupSpec(name, consumes, broadcasts, retries, Boolean.FALSE, unset);
     }
 
     /** Whether the spec switches order off, also for FIFO topics. */
     public boolean declinesOrder() {
-        return GroupChoices.declinesOrder(Boolean.TRUE.equals(orderly), extensions.getAttributes());
+        return GroupChoices.declinesOrder(Boolean.TRUE.equals(orderly), attributes);
     }
 
-    private static GroupSpecExtensions with(GroupSpecExtensions extensions, String attribute, String value) {
-        Map<String, String> attributes = new HashMap<>(extensions.getAttributes());
-        attributes.put(attribute, value);
-        return extensions.withAttributes(attributes);
+    private static Map<String, String> with(Map<String, String> attributes, String attribute, String value) {
+        Map<String, String> changed = new HashMap<>(attributes);
+        changed.put(attribute, value);
+        return changed;
+    }
+
+    private Map<String, String> withoutOrderPerKey() {
+        Map<String, String> others = new TreeMap<>(attributes);
+        others.remove(ORDER_PER_KEY.name());
+        return others;
     }
 
     /**
@@ -89,23 +103,28 @@ public record GroupSpec(
      */
     public GroupSpec withOrderPerKey(boolean value) {
         return new GroupSpec(
-                name, consumes, broadcasts, retries, value ? Boolean.TRUE : orderly, extensions.withOrderPerKey(value));
+                name,
+                consumes,
+                broadcasts,
+                retries,
+                value ? Boolean.TRUE : orderly,
+                with(attributes, ORDER_PER_KEY.name(), Boolean.toString(value)));
     }
 
     /** Whether the spec asks for order per key. */
     public boolean orderPerKey() {
-        return Boolean.TRUE.equals(extensions.getOrderPerKey());
+        return attributes.containsKey(ORDER_PER_KEY.name()) && ORDER_PER_KEY.read(attributes);
     }
 
     /** The same spec with the team that owns the consumer group's problems and alerts. An empty name removes the team. */
     public GroupSpec withTeam(String team) {
         return new GroupSpec(
-                name, consumes, broadcasts, retries, orderly, with(extensions, GroupAttributes.TEAM.name(), team));
+                name, consumes, broadcasts, retries, orderly, with(attributes, GroupAttributes.TEAM.name(), team));
     }
 
     /** The team that the spec names; empty if it names none. */
     public String team() {
-        return GroupAttributes.TEAM.read(extensions.getAttributes());
+        return GroupAttributes.TEAM.read(attributes);
     }
 
     /** The spec of a consumer group's stored settings. */
@@ -130,29 +149,29 @@ public record GroupSpec(
                 stored.consumeBroadcastEnable(),
                 stored.retryMaxTimes(),
                 stored.consumeMessageOrderly(),
-                GroupSpecExtensions.NONE.withAttributes(declared));
+                declared);
         return spec.orderPerKey() ? spec.withOrderPerKey(true) : spec;
     }
 
     /** The stored attributes as this spec changes them. */
     Map<String, String> attributes(Map<String, String> stored) {
-        Map<String, String> attributes = new HashMap<>(stored);
-        extensions.withOrderPerKey(null).getAttributes().forEach((attribute, value) -> {
+        Map<String, String> changed = new HashMap<>(stored);
+        withoutOrderPerKey().forEach((attribute, value) -> {
             if (!value.isEmpty()) {
-                attributes.put(attribute, value);
+                changed.put(attribute, value);
             } else if (attribute.equals(GroupAttributes.TEAM.name())) {
-                attributes.replace(attribute, ""); // Brokers keep a team that the request leaves out.
+                changed.replace(attribute, ""); // Brokers keep a team that the request leaves out.
             } else {
-                attributes.remove(attribute);
+                changed.remove(attribute);
             }
         });
         // Order per key depends on the setting orderly, and is stored as false only where it was set before.
         if (orderPerKey()) {
-            attributes.put(ORDER_PER_KEY.name(), "true");
-        } else if (extensions.getOrderPerKey() != null || Boolean.FALSE.equals(orderly)) {
-            attributes.replace(ORDER_PER_KEY.name(), "false");
+            changed.put(ORDER_PER_KEY.name(), "true");
+        } else if (attributes.containsKey(ORDER_PER_KEY.name()) || Boolean.FALSE.equals(orderly)) {
+            changed.replace(ORDER_PER_KEY.name(), "false");
         }
-        return attributes;
+        return changed;
     }
 
     /** Returns the default spec: the consumer group may consume and broadcast, and has the default retries and order. */

@@ -74,7 +74,8 @@ final class OlderBrokerStories {
                 0,
                 /* producerAbsent= */ false,
                 groups,
-                omitted);
+                omitted,
+                /* fromOutbox= */ false);
     }
 
     private GroupStory in(String group, ReceivedMessage message) {

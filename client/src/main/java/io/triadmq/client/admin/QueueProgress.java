@@ -2,7 +2,9 @@ package io.triadmq.client.admin;
 
 import io.triadmq.client.MessageQueue;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group's progress in a queue.
@@ -10,28 +12,16 @@ import java.util.Optional;
  * @param endOffset the offset of the queue's next message
  * @param savedOffset the committed offset: the next message to consume
  * @param lastConsumedMillis the store time of the message before that, in milliseconds since 1970; 0 if unknown
- * @param extensions the fields added since 0.2.0
+ * @param acknowledgedAhead the messages after the committed offset that POP or gRPC consumers have acknowledged
+ * @param lagMillis the broker's value for {@link #lagTime()}. It grows without any progress, so {@link #equals} ignores it
  */
 public record QueueProgress(
         MessageQueue queue,
         long endOffset,
         long savedOffset,
         long lastConsumedMillis,
-        QueueProgressExtensions extensions) {
-    /** Treats null extensions as none. */
-    public QueueProgress {
-        extensions = extensions == null ? QueueProgressExtensions.NONE : extensions;
-    }
-
-    /** The progress of a consumer group that has acknowledged nothing after its committed offset. */
-    public QueueProgress(MessageQueue queue, long endOffset, long savedOffset, long lastConsumedMillis) {
-        this(queue, endOffset, savedOffset, lastConsumedMillis, QueueProgressExtensions.NONE);
-    }
-
-    /** The messages after the committed offset that POP or gRPC consumers have acknowledged. */
-    public long acknowledgedAhead() {
-        return extensions.getAcknowledgedAhead();
-    }
+        long acknowledgedAhead,
+        @Nullable Long lagMillis) {
 
     /**
      * How long the oldest unconsumed message has been in the queue, by the broker's clock. Zero without a backlog. Empty if the
@@ -40,11 +30,26 @@ public record QueueProgress(
     public Optional<Duration> lagTime() {
         return lag() == 0
                 ? Optional.of(Duration.ZERO)
-                : Optional.ofNullable(extensions.getLagMillis()).map(Duration::ofMillis);
+                : Optional.ofNullable(lagMillis).map(Duration::ofMillis);
     }
 
     /** Messages that are still to be consumed. */
     public long lag() {
-        return Math.max(0, endOffset - savedOffset - acknowledgedAhead());
+        return Math.max(0, endOffset - savedOffset - acknowledgedAhead);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof QueueProgress that
+                && queue.equals(that.queue)
+                && endOffset == that.endOffset
+                && savedOffset == that.savedOffset
+                && lastConsumedMillis == that.lastConsumedMillis
+                && acknowledgedAhead == that.acknowledgedAhead;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(queue, endOffset, savedOffset, lastConsumedMillis, acknowledgedAhead);
     }
 }

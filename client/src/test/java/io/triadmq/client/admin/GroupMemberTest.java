@@ -9,13 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class GroupMemberTest {
     private static GroupMember member(boolean pops, String topic, String filter) {
-        return new GroupMember(
-                "id",
-                "127.0.0.1:1",
-                "JAVA",
-                "CLUSTERING",
-                Map.of(topic, filter),
-                GroupMemberExtensions.NONE.withPops(pops));
+        return new GroupMember("id", "127.0.0.1:1", "JAVA", "CLUSTERING", Map.of(topic, filter), pops);
     }
 
     @Test

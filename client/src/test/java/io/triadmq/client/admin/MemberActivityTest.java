@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 final class MemberActivityTest {
     private static MemberActivity of(String json) {
-        GroupMember member = new GroupMember("c@1", "10.0.0.1:1", "JAVA", "CLUSTERING", Map.of("Orders", "*"));
+        GroupMember member =
+                new GroupMember("c@1", "10.0.0.1:1", "JAVA", "CLUSTERING", Map.of("Orders", "*"), /* pops= */ false);
         return MemberActivity.reported(
                 member, BodyCodec.decode(json.getBytes(StandardCharsets.UTF_8), ConsumerRunningInfo.class));
     }

@@ -10,7 +10,6 @@ import io.triadmq.protocol.transport.RequestHandler;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +18,19 @@ import org.jspecify.annotations.Nullable;
  * @param enabled registrations and changes must be signed
  * @param accessKey of the node credentials; empty when none are set
  * @param secretKey of the node credentials; empty when none are set
- * @param extensions the fields of later releases
+ * @param secondSecret the secret that is accepted too while the node credentials are rotated; otherwise null
+ * @param statedOff whether the configuration has {@code authenticationEnabled=false}, written out
+ * @param authorizing whether the configuration has {@code authorizationEnabled=true}
+ * @param bindAddressUnset whether the server listens on all addresses only by default, which does not ask for remote callers
  */
-public record AccessSettings(boolean enabled, String accessKey, String secretKey, Extensions extensions) {
+public record AccessSettings(
+        boolean enabled,
+        String accessKey,
+        String secretKey,
+        @Nullable SecondSecret secondSecret,
+        boolean statedOff,
+        boolean authorizing,
+        boolean bindAddressUnset) {
     public static final String ENABLED_KEY = "authenticationEnabled";
     public static final String CREDENTIALS_KEY = "innerClientAuthenticationCredentials";
 
@@ -29,24 +38,21 @@ public record AccessSettings(boolean enabled, String accessKey, String secretKey
      * No authentication is configured, so the NameServer serves only loopback. {@code OPEN.withEnabled(false)} lets it
      * serve everybody, as {@code authenticationEnabled=false} does in a file.
      */
-    public static final AccessSettings OPEN = new AccessSettings(/* enabled= */ false, "", "");
+    public static final AccessSettings OPEN = new AccessSettings(
+            /* enabled= */ false,
+            "",
+            "",
+            null,
+            /* statedOff= */ false,
+            /* authorizing= */ false,
+            /* bindAddressUnset= */ false);
 
     private static final String FORM = "{\"accessKey\":\"...\",\"secretKey\":\"...\"}";
 
-    /** With one secret. */
-    public AccessSettings(boolean enabled, String accessKey, String secretKey) {
-        this(enabled, accessKey, secretKey, Extensions.NONE);
-    }
-
-    /** The secret that is accepted too while the node credentials are rotated; otherwise null. */
-    public @Nullable SecondSecret secondSecret() {
-        return extensions.getSecondSecret();
-    }
-
     /** The secrets with which a broker may sign. */
     List<String> acceptedSecrets() {
-        SecondSecret second = secondSecret();
-        return second == null ? List.of(secretKey) : List.of(secretKey, second.value());
+
+        return secondSecret == null ? List.of(secretKey) : List.of(secretKey, secondSecret.value());
     }
 
     /** Answers each {@link SecretProbe}, and passes all other requests on. */
@@ -63,17 +69,18 @@ public record AccessSettings(boolean enabled, String accessKey, String secretKey
 
     /** Sets {@code authenticationEnabled}. False states that the NameServer is open, unless authorization is on. */
     public AccessSettings withEnabled(boolean on) {
-        return new AccessSettings(on || extensions.authorizing, accessKey, secretKey, extensions.withStatedOff(!on));
+        return new AccessSettings(
+                on || authorizing, accessKey, secretKey, secondSecret, !on, authorizing, bindAddressUnset);
     }
 
     /** Sets {@code authorizationEnabled}. As on a broker, true implies authentication in any order of the keys. */
     public AccessSettings withAuthorization(boolean on) {
-        return new AccessSettings(on || enabled, accessKey, secretKey, extensions.withAuthorizing(on));
+        return new AccessSettings(on || enabled, accessKey, secretKey, secondSecret, statedOff, on, bindAddressUnset);
     }
 
-    /** See {@link Extensions#isBindAddressUnset}. */
+    /** Sets {@link #bindAddressUnset}. */
     public AccessSettings withBindAddressUnset(boolean unset) {
-        return new AccessSettings(enabled, accessKey, secretKey, extensions.withBindAddressUnset(unset));
+        return new AccessSettings(enabled, accessKey, secretKey, secondSecret, statedOff, authorizing, unset);
     }
 
     /** @throws IllegalArgumentException on a bad value; the message does not repeat it */
@@ -85,7 +92,7 @@ public record AccessSettings(boolean enabled, String accessKey, String secretKey
             throw new IllegalArgumentException(CREDENTIALS_KEY + " should be " + FORM + ", as on the brokers");
         }
         SecondSecret second = SecondSecret.of(field -> tree.path(field).asText(""));
-        return new AccessSettings(enabled, name, secret, extensions.withSecondSecret(second));
+        return new AccessSettings(enabled, name, secret, second, statedOff, authorizing, bindAddressUnset);
     }
 
     private static JsonNode parse(String json) {
@@ -109,9 +116,10 @@ public record AccessSettings(boolean enabled, String accessKey, String secretKey
     public Map<String, String> shown() {
         Map<String, String> shown = new LinkedHashMap<>();
         shown.put(ENABLED_KEY, Boolean.toString(enabled));
-        SecondSecret second = secondSecret();
-        String masked =
-                second == null ? "(secret)" : "(secret, with " + second.kind().field() + ")";
+
+        String masked = secondSecret == null
+                ? "(secret)"
+                : "(secret, with " + secondSecret.kind().field() + ")";
         shown.put(CREDENTIALS_KEY, secretKey.isEmpty() ? "" : masked);
         return shown;
     }
@@ -119,74 +127,5 @@ public record AccessSettings(boolean enabled, String accessKey, String secretKey
     @Override
     public String toString() {
         return shown().toString();
-    }
-
-    /** The fields that this record has gained since 0.4.0. Start from {@link #NONE}. Immutable. */
-    public static final class Extensions {
-        public static final Extensions NONE =
-                new Extensions(null, /* statedOff= */ false, /* authorizing= */ false, /* bindAddressUnset= */ false);
-
-        private final @Nullable SecondSecret secondSecret;
-        private final boolean statedOff;
-        private final boolean authorizing;
-        private final boolean bindAddressUnset;
-
-        private Extensions(
-                @Nullable SecondSecret secondSecret, boolean statedOff, boolean authorizing, boolean bindAddressUnset) {
-            this.secondSecret = secondSecret;
-            this.statedOff = statedOff;
-            this.authorizing = authorizing;
-            this.bindAddressUnset = bindAddressUnset;
-        }
-
-        public @Nullable SecondSecret getSecondSecret() {
-            return secondSecret;
-        }
-
-        public Extensions withSecondSecret(@Nullable SecondSecret changed) {
-            return new Extensions(changed, statedOff, authorizing, bindAddressUnset);
-        }
-
-        /** Whether the configuration has {@code authenticationEnabled=false}, written out. */
-        public boolean isStatedOff() {
-            return statedOff;
-        }
-
-        private Extensions withStatedOff(boolean changed) {
-            return new Extensions(secondSecret, changed, authorizing, bindAddressUnset);
-        }
-
-        private Extensions withAuthorizing(boolean changed) {
-            return new Extensions(secondSecret, statedOff, changed, bindAddressUnset);
-        }
-
-        /** Whether the server listens on all addresses only by default, which does not ask for remote callers. */
-        public boolean isBindAddressUnset() {
-            return bindAddressUnset;
-        }
-
-        private Extensions withBindAddressUnset(boolean changed) {
-            return new Extensions(secondSecret, statedOff, authorizing, changed);
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Extensions that
-                    && Objects.equals(secondSecret, that.secondSecret)
-                    && statedOff == that.statedOff
-                    && authorizing == that.authorizing
-                    && bindAddressUnset == that.bindAddressUnset;
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(secondSecret, statedOff, authorizing, bindAddressUnset);
-        }
-
-        @Override
-        public String toString() {
-            return "[secondSecret=" + secondSecret + ", statedOff=" + statedOff + ", authorizing=" + authorizing
-                    + ", bindAddressUnset=" + bindAddressUnset + "]";
-        }
     }
 }

@@ -20,16 +20,16 @@ public final class ArchiveHealth {
 
     /** Null unless the node leads and has an archive. */
     public static @Nullable RestorableMoment restorable(NodeStatus node, List<NodeStatus> group) {
-        Long lag = node.extensions().getArchiveLagMillis();
+        Long lag = node.archiveLagMillis();
         if (!node.serving() || lag == null) {
             return null;
         }
-        RestorableMoment own = node.extensions().getRestorable();
+        RestorableMoment own = node.restorable();
         if (own != null) {
             return own;
         }
         List<RestorableMoment> checked = group.stream()
-                .flatMap(other -> Stream.ofNullable(other.extensions().getRestorable()))
+                .flatMap(other -> Stream.ofNullable(other.restorable()))
                 .sorted(Comparator.comparingLong(RestorableMoment::untilMillis).reversed())
                 .toList();
         Optional<RestorableMoment> faulty =
@@ -41,7 +41,7 @@ public final class ArchiveHealth {
         if (lag > 0 && node.conditions().stream().anyMatch(ArchiveHealth::stopsUploads)) {
             return checked.isEmpty() ? new RestorableMoment(RestorableMoment.UNKNOWN, null) : checked.get(0);
         }
-        return new RestorableMoment(node.extensions().getTimeMillis() - lag, null);
+        return new RestorableMoment(node.timeMillis() - lag, null);
     }
 
     private static boolean stopsUploads(NodeCondition condition) {
@@ -50,15 +50,13 @@ public final class ArchiveHealth {
 
     /** The condition that a leader of an older release cannot report itself. */
     static Stream<NodeCondition> foundByFollowers(List<NodeStatus> group) {
-        return group.stream()
-                .filter(node -> node.extensions().getRestorable() == null)
-                .flatMap(node -> {
-                    RestorableMoment moment = restorable(node, group);
-                    return moment == null || moment.problem() == null
-                            ? Stream.empty()
-                            : Stream.of(ConditionKind.ARCHIVE_UNRESTORABLE.of(
-                                    node.nodeId(),
-                                    "a restore from the archive would fail or lose messages: " + moment.describe()));
-                });
+        return group.stream().filter(node -> node.restorable() == null).flatMap(node -> {
+            RestorableMoment moment = restorable(node, group);
+            return moment == null || moment.problem() == null
+                    ? Stream.empty()
+                    : Stream.of(ConditionKind.ARCHIVE_UNRESTORABLE.of(
+                            node.nodeId(),
+                            "a restore from the archive would fail or lose messages: " + moment.describe()));
+        });
     }
 }

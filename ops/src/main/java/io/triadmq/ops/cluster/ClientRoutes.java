@@ -75,7 +75,7 @@ final class ClientRoutes {
                 .filter(step -> step.term() == leader.status().term() && TAKEOVER_STEPS.contains(step.kind()))
                 .mapToLong(ElectionSteps.Step::timeMillis)
                 .max();
-        long now = leader.status().extensions().getTimeMillis();
+        long now = leader.status().timeMillis();
         return Duration.ofMillis(Math.max(0, now - takeover.orElse(now)));
     }
 

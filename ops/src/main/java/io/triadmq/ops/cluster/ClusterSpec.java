@@ -46,46 +46,6 @@ public record ClusterSpec(
         brokerProperties = Map.copyOf(brokerProperties);
     }
 
-    /** A cluster without gRPC. */
-    public ClusterSpec(
-            Path directory,
-            int groups,
-            int nodesPerGroup,
-            int nameServers,
-            FlushMode flush,
-            JvmSpec jvm,
-            Map<String, String> brokerProperties,
-            Placement placement,
-            boolean leashed,
-            boolean secure) {
-        this(
-                directory,
-                groups,
-                nodesPerGroup,
-                nameServers,
-                flush,
-                jvm,
-                brokerProperties,
-                placement,
-                leashed,
-                secure,
-                false);
-    }
-
-    /** A cluster that is not secure. */
-    public ClusterSpec(
-            Path directory,
-            int groups,
-            int nodesPerGroup,
-            int nameServers,
-            FlushMode flush,
-            JvmSpec jvm,
-            Map<String, String> brokerProperties,
-            Placement placement,
-            boolean leashed) {
-        this(directory, groups, nodesPerGroup, nameServers, flush, jvm, brokerProperties, placement, leashed, false);
-    }
-
     /** Begins with one group of three brokers and one NameServer, SYNC_FLUSH, leashed, run like this JVM. */
     public static Builder in(Path directory) {
         return new Builder(directory);

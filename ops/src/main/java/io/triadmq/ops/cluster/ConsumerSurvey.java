@@ -66,7 +66,7 @@ public final class ConsumerSurvey {
             throws InterruptedException {
         List<CompletableFuture<Answer<Command>>> asked = new ArrayList<>();
         new TreeMap<>(leaders).forEach((address, status) -> {
-            if (status.extensions().isConsumerStates()) {
+            if (status.consumerStates()) {
                 asked.add(Answer.to(
                         rpc,
                         address,

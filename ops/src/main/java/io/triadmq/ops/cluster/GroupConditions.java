@@ -45,9 +45,9 @@ public final class GroupConditions {
                         (first, second) -> URGENCY.compare(first, second) >= 0 ? first : second);
             }
         }
-        if (statuses.stream().anyMatch(status -> status.extensions().getArchiveLagMillis() != null)) {
+        if (statuses.stream().anyMatch(status -> status.archiveLagMillis() != null)) {
             statuses.stream()
-                    .filter(status -> status.extensions().getArchiveLagMillis() == null)
+                    .filter(status -> status.archiveLagMillis() == null)
                     .map(status -> ConditionKind.ARCHIVE_UNSET.of(
                             status.nodeId(),
                             status.nodeId() + " has no archiveUrl, so nothing is archived while it leads"))
@@ -73,8 +73,7 @@ public final class GroupConditions {
     }
 
     private static NodeCondition describeFirstLevel(NodeStatus leader) {
-        if (leader.extensions().isRestricted()
-                && leader.conditions().stream().anyMatch(GroupConditions::reportsNoUser)) {
+        if (leader.restricted() && leader.conditions().stream().anyMatch(GroupConditions::reportsNoUser)) {
             return ConditionKind.FIRST_LEVEL.of(
                     leader.group(),
                     Severity.ERROR,
@@ -98,7 +97,7 @@ public final class GroupConditions {
         GroupIdentity identity = leader.identity();
         return identity != null
                 && identity.founded() != 0
-                && leader.extensions().getTimeMillis() - identity.founded() > FOUNDING_TIME.toMillis();
+                && leader.timeMillis() - identity.founded() > FOUNDING_TIME.toMillis();
     }
 
     /** Describes the conditions that fail a health check, without trailing periods. */

@@ -35,6 +35,6 @@ public final class GroupTimes {
     }
 
     private static long millis(NodeStatus status) {
-        return status.extensions().getTimeMillis();
+        return status.timeMillis();
     }
 }

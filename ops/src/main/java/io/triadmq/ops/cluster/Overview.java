@@ -32,22 +32,6 @@ public record Overview(
     private static final Set<ConditionKind> LAYOUT_WARNINGS =
             Set.of(ConditionKind.ZONE_AT_RISK, ConditionKind.NO_SPARE_VOTER);
 
-    /** Without running nodes that are in no route. */
-    public Overview(
-            SortedMap<String, List<Member>> groups, Set<String> closed, List<String> refused, List<GoneGroup> gone) {
-        this(groups, closed, refused, gone, List.of());
-    }
-
-    /** Without broker groups that are gone. */
-    public Overview(SortedMap<String, List<Member>> groups, Set<String> closed, List<String> refused) {
-        this(groups, closed, refused, List.of());
-    }
-
-    /** Without refused nodes. */
-    public Overview(SortedMap<String, List<Member>> groups, Set<String> closed) {
-        this(groups, closed, List.of());
-    }
-
     /**
      * Asks the NameServers, and then all nodes at once.
      *

@@ -52,9 +52,11 @@ final class UnroutedCauses {
 
     /** For a node that only other NameServers route to, as behind a cut link. Empty if it belongs with the routed nodes. */
     Optional<NodeCondition> ofRoutedElsewhere(NodeStatus node) {
-        return secondFounding(node).or(() -> leftByTakeover(node)).or(() -> routed.stream()
-                .flatMap(other -> Stream.ofNullable(conflict(node, other)))
-                .findFirst());
+        return secondFounding(node)
+                .or(() -> leftByTakeover(node))
+                .or(() -> routed.stream()
+                        .flatMap(other -> Stream.ofNullable(conflict(node, other)))
+                        .findFirst());
     }
 
     /**
@@ -195,7 +197,7 @@ final class UnroutedCauses {
                     // A node hides its texts from a user without rights, and only the NameServer knows who holds the
                     // name.
                     return Optional.of(
-                            node.extensions().isRestricted() || kind == ConditionKind.BROKER_NAME_TAKEN
+                            node.restricted() || kind == ConditionKind.BROKER_NAME_TAKEN
                                     ? kind.of(node.nodeId(), refusal)
                                     : kind.of(
                                             node.nodeId(), name(node) + " is refused: " + own.problem(), own.advice()));

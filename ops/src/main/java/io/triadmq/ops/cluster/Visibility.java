@@ -13,10 +13,10 @@ public enum Visibility {
     NO_NAMES;
 
     public static Visibility of(NodeStatus node) {
-        if (!node.extensions().isRestricted()) {
+        if (!node.restricted()) {
             return WHOLE_CLUSTER;
         }
-        return node.extensions().isByRights() ? OWN : NO_NAMES;
+        return node.byRights() ? OWN : NO_NAMES;
     }
 
     /** The least that one of these nodes shows. Without a node, nothing is known to be hidden. */

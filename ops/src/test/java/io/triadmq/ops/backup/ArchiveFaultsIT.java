@@ -260,7 +260,7 @@ final class ArchiveFaultsIT {
                 fixture.run("backup", "restore", archive, "-c", configureSmall("small"), "--replace"),
                 fixture::output);
         broker = startSmall("small");
-        assertTrue(broker.status().extensions().getArchivedOnlyBytes() >= 10 * SEGMENT_BYTES);
+        assertTrue(broker.status().archivedOnlyBytes() >= 10 * SEGMENT_BYTES);
         assertEquals(left + 1, fixture.readAll());
         broker.close();
 
@@ -283,7 +283,7 @@ final class ArchiveFaultsIT {
 
     private int fillSmall(Broker broker) throws Exception {
         send(broker, 125);
-        await(() -> broker.status().extensions().getArchivedOnlyBytes() >= 11 * SEGMENT_BYTES);
+        await(() -> broker.status().archivedOnlyBytes() >= 11 * SEGMENT_BYTES);
         return 125;
     }
 
@@ -300,9 +300,9 @@ final class ArchiveFaultsIT {
 
     /** Returns when the archive has the messages, and its first restore point is before them. */
     private void send(Broker broker, int count) throws Exception {
-        await(() -> broker.status().extensions().getArchiveLagMillis() == 0);
+        await(() -> broker.status().archiveLagMillis() == 0);
         fixture.send(count);
-        await(() -> broker.status().extensions().getArchiveLagMillis() == 0);
+        await(() -> broker.status().archiveLagMillis() == 0);
     }
 
     private static boolean hasCondition(Broker broker, String kind) {

@@ -101,10 +101,10 @@ final class ArchiveRestoreIT {
 
     /** Returns when the archive has the messages, and the node has only its last segment. */
     private void fill(Broker broker, int count) throws Exception {
-        await(() -> broker.status().extensions().getArchiveLagMillis() == 0);
+        await(() -> broker.status().archiveLagMillis() == 0);
         fixture.send(count);
         await(() -> broker.status().endPosition() - broker.status().minPosition() <= SEGMENT_BYTES);
-        await(() -> broker.status().extensions().getArchiveLagMillis() == 0);
+        await(() -> broker.status().archiveLagMillis() == 0);
     }
 
     private void restore(String url, String name) throws IOException {

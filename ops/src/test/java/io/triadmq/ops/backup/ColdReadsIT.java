@@ -43,7 +43,7 @@ final class ColdReadsIT {
                 producer.send(
                         new Message("Orders", ByteBuffer.allocate(4).putInt(i).array()).withKeys(List.of("order-7")));
             }
-            await(() -> broker.status().extensions().getArchivedOnlyBytes() >= 7 * SEGMENT_BYTES);
+            await(() -> broker.status().archivedOnlyBytes() >= 7 * SEGMENT_BYTES);
             bucket.rangeDelayMillis = 60;
 
             assertEquals(IntStream.range(MESSAGES - 30, MESSAGES).boxed().toList(), search(admin, 30));

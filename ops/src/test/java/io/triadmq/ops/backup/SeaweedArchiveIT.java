@@ -81,7 +81,7 @@ final class SeaweedArchiveIT {
             List<Broker> brokers = start(site, configure(site, conf, ports, url));
             admin.putTopic(TopicSpec.of(TOPIC, 2));
             admin.awaitRoute(TOPIC, List.of("broker-a", "broker-b"));
-            await(() -> brokers.stream().allMatch(it -> it.status().extensions().getArchiveLagMillis() == 0));
+            await(() -> brokers.stream().allMatch(it -> it.status().archiveLagMillis() == 0));
             List<MessageQueue> queues =
                     admin.content(TOPIC).stream().map(QueueContent::queue).toList();
             try (PushConsumer consumer = PushConsumer.builder("billing")
@@ -93,8 +93,7 @@ final class SeaweedArchiveIT {
                     })) {
                 for (int i = 0; i < 400; i++) {
                     if (i == 200) {
-                        await(() -> brokers.stream()
-                                .allMatch(it -> it.status().extensions().getArchiveLagMillis() == 0));
+                        await(() -> brokers.stream().allMatch(it -> it.status().archiveLagMillis() == 0));
                     }
                     MessageQueue queue = queues.get(i % queues.size());
                     Message message = new Message(TOPIC, ("old-" + i + " ".repeat(3_000)).getBytes(UTF_8));
@@ -123,8 +122,7 @@ final class SeaweedArchiveIT {
                     producer.send(new Message(TOPIC, fresh.get(fresh.size() - 1).getBytes(UTF_8)), queue);
                 }
                 await(() -> received.containsAll(fresh));
-                await(() -> restored.stream()
-                        .allMatch(it -> it.status().extensions().getArchiveLagMillis() == 0));
+                await(() -> restored.stream().allMatch(it -> it.status().archiveLagMillis() == 0));
                 assertEquals(0, site.run("backup", "verify", "s3://bucket/after" + options), site::output);
             }
         }

@@ -7,6 +7,8 @@ import io.triadmq.broker.fixture.TestNameServer;
 import io.triadmq.broker.fixture.TestNode;
 import io.triadmq.metrics.MetricsConfig;
 import io.triadmq.nameserver.NameServerConfig;
+import io.triadmq.nameserver.access.AccessSettings;
+import io.triadmq.nameserver.handler.Disclosure;
 import io.triadmq.testing.TestPorts;
 import io.triadmq.testing.Waiter;
 import java.io.IOException;
@@ -51,7 +53,10 @@ public final class MonitoredGroup implements AutoCloseable {
                 TestPorts.ownPort(),
                 usual.nodeSilenceMillis(),
                 100,
-                new MetricsConfig(true, "", nameServerMetricsPort)));
+                new MetricsConfig(true, "", nameServerMetricsPort),
+                Disclosure.ALL,
+                0,
+                AccessSettings.OPEN));
         group = TestGroup.configure(
                 directory,
                 NODES,

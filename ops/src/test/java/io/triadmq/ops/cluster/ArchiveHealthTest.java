@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.NodeStatusFixture;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
-import io.triadmq.protocol.command.NodeStatusExtensions;
 import io.triadmq.protocol.command.RestorableMoment;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -58,43 +57,22 @@ final class ArchiveHealthTest {
     private static NodeStatus node(
             String id, long lag, @Nullable RestorableMoment moment, NodeCondition... conditions) {
         boolean leads = id.equals("n0");
-        return new NodeStatus(
-                "c",
-                "g",
-                id,
-                1,
-                id,
-                leads ? "LEADER" : "FOLLOWER",
-                leads,
-                1,
-                "n0",
-                null,
-                Map.of(),
-                null,
-                null,
-                null,
-                "SYNC",
-                1,
-                9,
-                9,
-                9,
-                9,
-                0,
-                0,
-                0,
-                0,
-                "v",
-                List.of(conditions),
-                5,
-                5,
-                "id",
-                List.of(),
-                1L,
-                null,
-                List.of(),
-                NodeStatusExtensions.NONE
-                        .withTimeMillis(NOW)
-                        .withArchiveLagMillis(lag)
-                        .withRestorable(moment));
+        return NodeStatusFixture.of(id, leads ? "LEADER" : "FOLLOWER")
+                .with("address", id)
+                .with("serving", leads)
+                .with("leaderId", "n0")
+                .with("lastIndex", 9)
+                .with("durableIndex", 9)
+                .with("committedIndex", 9)
+                .with("appliedIndex", 9)
+                .with("conditions", List.of(conditions))
+                .with("featureLevel", 5)
+                .with("knownLevel", 5)
+                .with("groupId", "id")
+                .with("lastTerm", 1L)
+                .with("timeMillis", NOW)
+                .with("archiveLagMillis", lag)
+                .with("restorable", moment)
+                .build();
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.triadmq.broker.NodeStatusFixture;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
 import java.nio.charset.StandardCharsets;
@@ -126,31 +127,17 @@ final class StopSafetyTest {
         for (int i = 0; i < members; i++) {
             peers.put("n" + i, "host" + i + ":10912");
         }
-        return new NodeStatus(
-                "c",
-                "g",
-                id,
-                1,
-                id + ":10911",
-                role,
-                role.equals("LEADER"),
-                term,
-                leaderId,
-                null,
-                peers,
-                null,
-                refuses,
-                null,
-                "SYNC",
-                1,
-                COMMITTED,
-                COMMITTED,
-                COMMITTED,
-                applied,
-                0,
-                0,
-                0,
-                0,
-                "v");
+        return NodeStatusFixture.of(id, role)
+                .with("address", id + ":10911")
+                .with("serving", role.equals("LEADER"))
+                .with("term", term)
+                .with("leaderId", leaderId)
+                .with("peers", peers)
+                .with("refuses", refuses)
+                .with("lastIndex", COMMITTED)
+                .with("durableIndex", COMMITTED)
+                .with("committedIndex", COMMITTED)
+                .with("appliedIndex", applied)
+                .build();
     }
 }

@@ -145,7 +145,8 @@ final class ConsoleSsoIT {
                 file.groupsClaim(),
                 idleTimeout,
                 file.sessionLifetime(),
-                file.mappings());
+                file.mappings(),
+                null);
         console = Console.start(
                 new ConsoleConfig("127.0.0.1", port, null, brokers.nameServers(), "admin-secret", sso), null, ROOT);
         browser = new Operator(console.address());

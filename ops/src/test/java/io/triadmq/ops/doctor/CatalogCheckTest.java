@@ -22,7 +22,8 @@ final class CatalogCheckTest {
     }
 
     private static Optional<CatalogStatus> copy(String member) {
-        return Optional.of(new CatalogStatus(member.hashCode(), 1, List.of(member), List.of()));
+        return Optional.of(
+                new CatalogStatus(member.hashCode(), 1, List.of(member), List.of(), null, /* takingOver= */ false));
     }
 
     @Test

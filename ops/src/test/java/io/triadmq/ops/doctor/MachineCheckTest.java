@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.BrokerConfig;
+import io.triadmq.broker.config.GrpcConfig;
 import io.triadmq.broker.config.LocalAddresses.Candidate;
 import io.triadmq.broker.config.NetworkConfig;
 import io.triadmq.broker.config.RetentionConfig;
 import io.triadmq.broker.service.upkeep.retention.DiskSpace;
 import io.triadmq.ops.cluster.NodeProbe;
 import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.protocol.command.AddressAliases;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class MachineCheckTest {
     private static final RetentionConfig LIMITS =
-            new RetentionConfig(Duration.ofHours(72), Set.of(4), 0.75, 0.85, true, 0.90);
+            new RetentionConfig(Duration.ofHours(72), Set.of(4), 0.75, 0.85, true, 0.90, /* deleteEarly= */ true);
 
     @TempDir
     Path root;
@@ -156,6 +158,6 @@ final class MachineCheckTest {
 
     private static Finding told(String host, Candidate own, boolean inContainer, boolean local) {
         return new AdvertisedAddressCheck(List.of(own), inContainer)
-                .look(new NetworkConfig("127.0.0.1", host, 0, 0, 10), local);
+                .look(new NetworkConfig("127.0.0.1", host, 0, 0, 10, AddressAliases.NONE, GrpcConfig.OFF), local);
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.config.AccessConfig;
+import io.triadmq.broker.config.AccessFixture;
 import io.triadmq.broker.remoting.RequestTable;
 import io.triadmq.broker.remoting.access.AccessGate;
 import io.triadmq.broker.service.access.Accounts;
@@ -186,7 +186,7 @@ final class PlainAclFileTest {
                 (proxy, method, arguments) -> new InetSocketAddress(address, 1));
         AtomicBoolean passed = new AtomicBoolean();
         new AccessGate(
-                        new AccessConfig(true, true, null, null),
+                        AccessFixture.of(true, true, null),
                         new Accounts(settings),
                         (from, user) -> {},
                         null,

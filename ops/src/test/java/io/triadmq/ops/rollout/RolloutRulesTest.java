@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.triadmq.broker.NodeStatusFixture;
 import io.triadmq.ops.rollout.RolloutRules.Step;
 import io.triadmq.protocol.command.NodeStatus;
 import java.io.IOException;
@@ -189,8 +190,16 @@ final class RolloutRulesTest {
         }
         boolean leads = id.equals("n0");
         String role = leads ? "LEADER" : "FOLLOWER";
-        return new NodeStatus(
-                "c", "g", id, 1, id, role, leads, 1, "n0", null, peers, null, refuses, null, "SYNC", 1, 9, 9, 9, 9, 0,
-                0, 0, 0, "v");
+        return NodeStatusFixture.of(id, role)
+                .with("address", id)
+                .with("serving", leads)
+                .with("leaderId", "n0")
+                .with("peers", peers)
+                .with("refuses", refuses)
+                .with("lastIndex", 9)
+                .with("durableIndex", 9)
+                .with("committedIndex", 9)
+                .with("appliedIndex", 9)
+                .build();
     }
 }

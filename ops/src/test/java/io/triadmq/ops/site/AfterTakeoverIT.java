@@ -272,7 +272,7 @@ final class AfterTakeoverIT {
     }
 
     private void awaitArchive() {
-        Waits.until("a complete archive", () -> leader().extensions().getArchiveLagMillis() == 0);
+        Waits.until("a complete archive", () -> leader().archiveLagMillis() == 0);
     }
 
     private long restoredOrders(String name, String... source) throws Exception {

@@ -1,7 +1,6 @@
 package io.triadmq.protocol.body;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param messageModel of a consumer; only TriadMQ sends it, because the members of a consumer group may differ
  * @param subscriptions of a consumer: topic to expression, equal for equal filters; only TriadMQ sends it, and stock tools
  *     ignore it
- * @param extensions the fields added since 0.2.0
+ * @param pops whether the consumer leases single messages and owns no queue; stock peers leave it out
  */
 public record ClientConnection(
         String clientId,
@@ -24,31 +23,16 @@ public record ClientConnection(
         @Nullable MessageModel messageModel,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> subscriptions,
-        @JsonUnwrapped ClientConnectionExtensions extensions) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean pops) {
     public ClientConnection {
         clientId = Absent.text(clientId);
         clientAddr = Absent.text(clientAddr);
         language = Absent.text(language);
         subscriptions = Absent.map(subscriptions);
-        extensions = extensions == null ? ClientConnectionExtensions.NONE : extensions;
     }
 
-    public ClientConnection(
-            String clientId,
-            String clientAddr,
-            String language,
-            int version,
-            @Nullable MessageModel messageModel,
-            Map<String, String> subscriptions) {
-        this(clientId, clientAddr, language, version, messageModel, subscriptions, ClientConnectionExtensions.NONE);
-    }
-
+    /** The connection of a producer. */
     public ClientConnection(String clientId, String clientAddr, String language, int version) {
-        this(clientId, clientAddr, language, version, null, Map.of());
-    }
-
-    /** Whether the consumer leases single messages and owns no queue; stock peers leave it out. */
-    public boolean pops() {
-        return extensions.isPops();
+        this(clientId, clientAddr, language, version, null, Map.of(), /* pops= */ false);
     }
 }

@@ -1,9 +1,10 @@
 package io.triadmq.protocol.body;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answer of GET_CONSUME_STATS: a consumer group's progress.
@@ -25,30 +26,22 @@ public record ConsumeStats(
      * @param consumerOffset committed offset of the consumer group
      * @param pullOffset offset up to which the group has pulled
      * @param lastTimestamp store time of the last message that was read in milliseconds; 0: unknown
-     * @param extensions the fields added since 0.2.0
+     * @param acknowledgedAhead messages after the committed offset that POP consumers have acknowledged; only TriadMQ sends it
+     * @param lagMillis the age of the oldest unconsumed message; 0 without one. Null unless the request has {@code withLagTime=true}
      */
     public record OffsetWrapper(
             long brokerOffset,
             long consumerOffset,
             long pullOffset,
             long lastTimestamp,
-            @JsonUnwrapped OffsetWrapperExtensions extensions) {
-        public OffsetWrapper {
-            extensions = extensions == null ? OffsetWrapperExtensions.NONE : extensions;
-        }
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long acknowledgedAhead,
 
-        public OffsetWrapper(long brokerOffset, long consumerOffset, long pullOffset, long lastTimestamp) {
-            this(brokerOffset, consumerOffset, pullOffset, lastTimestamp, OffsetWrapperExtensions.NONE);
-        }
-
-        /** Messages after the committed offset that POP consumers have acknowledged; only TriadMQ sends it. */
-        public long acknowledgedAhead() {
-            return extensions.getAcknowledgedAhead();
-        }
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Long lagMillis) {
 
         /** Messages that are still to be consumed. */
         public long backlog() {
-            return Math.max(0, brokerOffset - consumerOffset - acknowledgedAhead());
+            return Math.max(0, brokerOffset - consumerOffset - acknowledgedAhead);
         }
     }
 }

@@ -17,8 +17,4 @@ public record LockBatchResponse(
     public LockBatchResponse {
         lockOKMQSet = Absent.set(lockOKMQSet);
     }
-
-    public LockBatchResponse(Set<MessageQueue> lockOKMQSet) {
-        this(lockOKMQSet, null);
-    }
 }

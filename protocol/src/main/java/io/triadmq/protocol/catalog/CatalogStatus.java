@@ -1,6 +1,6 @@
 package io.triadmq.protocol.catalog;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.triadmq.protocol.body.Body;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,25 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param entries the number of entries, including deletions
  * @param members the broker groups that share the catalog, including those that are down
  * @param differences the first 1,000 entries that need an operator's decision
- * @param extensions the fields of later releases
+ * @param ownership null while the catalog has no owner
+ * @param takingOver whether this copy names its broker group as the owner, but may lack changes that other members have. A restore
+ *     leads to that
  */
 public record CatalogStatus(
         long digest,
         int entries,
         List<String> members,
         List<Difference> differences,
-        @JsonUnwrapped CatalogStatusExtensions extensions)
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Ownership ownership,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean takingOver)
         implements Body {
-
-    /** Of a catalog without an owner. */
-    public CatalogStatus(long digest, int entries, List<String> members, List<Difference> differences) {
-        this(digest, entries, members, differences, CatalogStatusExtensions.NONE);
-    }
-
-    /** Null below feature level 5, and until the upgrade to it is complete. */
-    public @Nullable Ownership ownership() {
-        return extensions.getOwnership();
-    }
 
     /**
      * The broker group that orders the catalog's changes, and how far this copy has got.
@@ -41,7 +34,6 @@ public record CatalogStatus(
     public record Ownership(String clusterId, String owner, long epoch, long sequence) {}
 
     public CatalogStatus {
-        extensions = extensions == null ? CatalogStatusExtensions.NONE : extensions;
         members = members == null ? List.of() : List.copyOf(members);
         differences = differences == null ? List.of() : List.copyOf(differences);
     }

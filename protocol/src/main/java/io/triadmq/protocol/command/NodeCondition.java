@@ -1,7 +1,8 @@
 package io.triadmq.protocol.command;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Objects;
 
 /**
  * A state of a broker node in which messages are not delivered as they were sent. Part of {@link NodeStatus}.
@@ -11,6 +12,10 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
  * @param severity {@link #ERROR} or {@link #WARNING}; readers treat an unknown value as a warning
  * @param problem what is wrong; names the subject, and has no full stop
  * @param advice what the operator should do; has no full stop
+ * @param topic the topic whose team owns the condition; empty if there is none
+ * @param consumerGroup the consumer group whose team owns the condition; empty if there is none
+ * @param team the team of that topic or consumer group, as the reporting node knows it; empty if there is none
+ * @param nonBlocking whether later messages go on, although conditions of this kind usually block their consumer group
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record NodeCondition(
@@ -19,7 +24,10 @@ public record NodeCondition(
         String severity,
         String problem,
         String advice,
-        @JsonUnwrapped NodeConditionExtensions extensions) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String topic,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String consumerGroup,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String team,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean nonBlocking) {
     /** Fails {@code triad status} and {@code triad doctor}. */
     public static final String ERROR = "error";
 
@@ -36,12 +44,14 @@ public record NodeCondition(
     public static final String ARCHIVE_MISSING = "archive-missing";
 
     public NodeCondition {
-        extensions = extensions == null ? NodeConditionExtensions.NONE : extensions;
+        topic = Objects.requireNonNullElse(topic, "");
+        consumerGroup = Objects.requireNonNullElse(consumerGroup, "");
+        team = Objects.requireNonNullElse(team, "");
     }
 
-    /** Creates a condition without extensions. */
+    /** Creates a condition that names no topic, no consumer group and no team. */
     public NodeCondition(String kind, String subject, String severity, String problem, String advice) {
-        this(kind, subject, severity, problem, advice, NodeConditionExtensions.NONE);
+        this(kind, subject, severity, problem, advice, "", "", "", /* nonBlocking= */ false);
     }
 
     public static NodeCondition error(String kind, String subject, String problem, String advice) {
@@ -56,28 +66,23 @@ public record NodeCondition(
         return ERROR.equals(severity);
     }
 
-    /** The team that owns the condition; empty if there is none. */
-    public String team() {
-        return extensions.getTeam();
-    }
-
     /** Returns a copy that belongs to this topic's team. */
     public NodeCondition withTopic(String topic) {
-        return new NodeCondition(kind, subject, severity, problem, advice, extensions.withTopic(topic));
+        return new NodeCondition(kind, subject, severity, problem, advice, topic, consumerGroup, team, nonBlocking);
     }
 
     /** Returns a copy that belongs to this consumer group's team. */
     public NodeCondition withConsumerGroup(String consumerGroup) {
-        return new NodeCondition(kind, subject, severity, problem, advice, extensions.withConsumerGroup(consumerGroup));
+        return new NodeCondition(kind, subject, severity, problem, advice, topic, consumerGroup, team, nonBlocking);
     }
 
     /** Returns a copy that belongs to this team. */
     public NodeCondition withTeam(String team) {
-        return new NodeCondition(kind, subject, severity, problem, advice, extensions.withTeam(team));
+        return new NodeCondition(kind, subject, severity, problem, advice, topic, consumerGroup, team, nonBlocking);
     }
 
-    /** Returns a copy with this value of {@link NodeConditionExtensions#isNonBlocking}. */
+    /** Returns a copy with this value of {@link #nonBlocking}. */
     public NodeCondition withNonBlocking(boolean nonBlocking) {
-        return new NodeCondition(kind, subject, severity, problem, advice, extensions.withNonBlocking(nonBlocking));
+        return new NodeCondition(kind, subject, severity, problem, advice, topic, consumerGroup, team, nonBlocking);
     }
 }

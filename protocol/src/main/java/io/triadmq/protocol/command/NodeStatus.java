@@ -2,7 +2,6 @@ package io.triadmq.protocol.command;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.protocol.identity.GroupIdentity;
@@ -55,7 +54,18 @@ import org.jspecify.annotations.Nullable;
  * @param lastTerm term of the newest entry in the log; 0 when the log is empty or the node does not say
  * @param grpcAddress {@code host:port} for gRPC clients; null when the node serves none
  * @param grpcMembers the gRPC ports of the members that this node knows; empty when it serves no gRPC
- * @param extensions the fields added since 0.2.0
+ * @param identity the broker group that the store belongs to; null when the node does not say
+ * @param storeId changes whenever the store is emptied or found to have lost entries; 0 when the node does not say
+ * @param timeMillis the broker group's time on that node; 0 when the node does not say
+ * @param stoppedCleanly false if the node's previous process crashed; null for a new store
+ * @param archiveLagMillis how far the archive is behind a leader; 0 on another node, and null on a node without an archive
+ * @param archivedOnlyBytes the size of the log that the node reads from the archive, because its disk no longer holds it
+ * @param restorable how far a restore from the archive would go; null on a node without an archive
+ * @param restricted whether the node has left out names, because the sender lacks Get on the cluster
+ * @param zone the node's setting {@code zone}; empty if it is not set
+ * @param consumerStates whether the node knows {@link TriadCode#GET_CONSUMER_STATES}
+ * @param byRights whether a restricted node has accepted the sender's user, and answers its status and its lists by that
+ *     user's rights
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -93,7 +103,17 @@ public record NodeStatus(
         long lastTerm,
         @Nullable String grpcAddress,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<GrpcMember> grpcMembers,
-        @JsonUnwrapped NodeStatusExtensions extensions) {
+        @Nullable GroupIdentity identity,
+        long storeId,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) long timeMillis,
+        @Nullable Boolean stoppedCleanly,
+        @Nullable Long archiveLagMillis,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) long archivedOnlyBytes,
+        @Nullable RestorableMoment restorable,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restricted,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String zone,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean consumerStates,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean byRights) {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     public NodeStatus {
@@ -102,148 +122,7 @@ public record NodeStatus(
         knownLevel = Math.max(1, knownLevel);
         roster = roster == null || roster.isEmpty() ? allVoters(peers) : List.copyOf(roster);
         grpcMembers = grpcMembers == null ? List.of() : List.copyOf(grpcMembers);
-        extensions = extensions == null ? NodeStatusExtensions.NONE : extensions;
-    }
-
-    /** A status without extensions. */
-    public NodeStatus(
-            String cluster,
-            String group,
-            String nodeId,
-            int number,
-            String address,
-            String role,
-            boolean serving,
-            long term,
-            @Nullable String leaderId,
-            @Nullable String leaderAddress,
-            Map<String, String> peers,
-            @Nullable List<String> awaited,
-            @Nullable String refuses,
-            @Nullable Long logWantedBefore,
-            String flush,
-            long firstIndex,
-            long lastIndex,
-            long durableIndex,
-            long committedIndex,
-            long appliedIndex,
-            long minPosition,
-            long endPosition,
-            long pid,
-            long startMillis,
-            String version,
-            List<NodeCondition> conditions,
-            int featureLevel,
-            int knownLevel,
-            @Nullable String groupId,
-            List<RosterEntry> roster,
-            long lastTerm,
-            @Nullable String grpcAddress,
-            List<GrpcMember> grpcMembers) {
-        this(
-                cluster,
-                group,
-                nodeId,
-                number,
-                address,
-                role,
-                serving,
-                term,
-                leaderId,
-                leaderAddress,
-                peers,
-                awaited,
-                refuses,
-                logWantedBefore,
-                flush,
-                firstIndex,
-                lastIndex,
-                durableIndex,
-                committedIndex,
-                appliedIndex,
-                minPosition,
-                endPosition,
-                pid,
-                startMillis,
-                version,
-                conditions,
-                featureLevel,
-                knownLevel,
-                groupId,
-                roster,
-                lastTerm,
-                grpcAddress,
-                grpcMembers,
-                NodeStatusExtensions.NONE);
-    }
-
-    /** The status of a node that serves no gRPC. */
-    public NodeStatus(
-            String cluster,
-            String group,
-            String nodeId,
-            int number,
-            String address,
-            String role,
-            boolean serving,
-            long term,
-            @Nullable String leaderId,
-            @Nullable String leaderAddress,
-            Map<String, String> peers,
-            @Nullable List<String> awaited,
-            @Nullable String refuses,
-            @Nullable Long logWantedBefore,
-            String flush,
-            long firstIndex,
-            long lastIndex,
-            long durableIndex,
-            long committedIndex,
-            long appliedIndex,
-            long minPosition,
-            long endPosition,
-            long pid,
-            long startMillis,
-            String version,
-            List<NodeCondition> conditions,
-            int featureLevel,
-            int knownLevel,
-            @Nullable String groupId,
-            List<RosterEntry> roster,
-            long lastTerm) {
-        this(
-                cluster,
-                group,
-                nodeId,
-                number,
-                address,
-                role,
-                serving,
-                term,
-                leaderId,
-                leaderAddress,
-                peers,
-                awaited,
-                refuses,
-                logWantedBefore,
-                flush,
-                firstIndex,
-                lastIndex,
-                durableIndex,
-                committedIndex,
-                appliedIndex,
-                minPosition,
-                endPosition,
-                pid,
-                startMillis,
-                version,
-                conditions,
-                featureLevel,
-                knownLevel,
-                groupId,
-                roster,
-                lastTerm,
-                null,
-                List.of());
+        zone = zone == null ? "" : zone;
     }
 
     /** The same status of a node that serves gRPC. */
@@ -282,7 +161,17 @@ public record NodeStatus(
                 lastTerm,
                 ownAddress,
                 members,
-                extensions);
+                identity,
+                storeId,
+                timeMillis,
+                stoppedCleanly,
+                archiveLagMillis,
+                archivedOnlyBytes,
+                restorable,
+                restricted,
+                zone,
+                consumerStates,
+                byRights);
     }
 
     /**
@@ -299,143 +188,6 @@ public record NodeStatus(
         return IntStream.range(0, ids.size())
                 .mapToObj(i -> new RosterEntry(ids.get(i), i + 1, true))
                 .toList();
-    }
-
-    /** A status in which all peers vote. */
-    public NodeStatus(
-            String cluster,
-            String group,
-            String nodeId,
-            int number,
-            String address,
-            String role,
-            boolean serving,
-            long term,
-            @Nullable String leaderId,
-            @Nullable String leaderAddress,
-            Map<String, String> peers,
-            @Nullable List<String> awaited,
-            @Nullable String refuses,
-            @Nullable Long logWantedBefore,
-            String flush,
-            long firstIndex,
-            long lastIndex,
-            long durableIndex,
-            long committedIndex,
-            long appliedIndex,
-            long minPosition,
-            long endPosition,
-            long pid,
-            long startMillis,
-            String version,
-            List<NodeCondition> conditions,
-            int featureLevel,
-            int knownLevel) {
-        this(
-                cluster,
-                group,
-                nodeId,
-                number,
-                address,
-                role,
-                serving,
-                term,
-                leaderId,
-                leaderAddress,
-                peers,
-                awaited,
-                refuses,
-                logWantedBefore,
-                flush,
-                firstIndex,
-                lastIndex,
-                durableIndex,
-                committedIndex,
-                appliedIndex,
-                minPosition,
-                endPosition,
-                pid,
-                startMillis,
-                version,
-                conditions,
-                featureLevel,
-                knownLevel,
-                null,
-                List.of(),
-                0);
-    }
-
-    /** A status without conditions, at feature level 1. */
-    public NodeStatus(
-            String cluster,
-            String group,
-            String nodeId,
-            int number,
-            String address,
-            String role,
-            boolean serving,
-            long term,
-            @Nullable String leaderId,
-            @Nullable String leaderAddress,
-            Map<String, String> peers,
-            @Nullable List<String> awaited,
-            @Nullable String refuses,
-            @Nullable Long logWantedBefore,
-            String flush,
-            long firstIndex,
-            long lastIndex,
-            long durableIndex,
-            long committedIndex,
-            long appliedIndex,
-            long minPosition,
-            long endPosition,
-            long pid,
-            long startMillis,
-            String version) {
-        this(
-                cluster,
-                group,
-                nodeId,
-                number,
-                address,
-                role,
-                serving,
-                term,
-                leaderId,
-                leaderAddress,
-                peers,
-                awaited,
-                refuses,
-                logWantedBefore,
-                flush,
-                firstIndex,
-                lastIndex,
-                durableIndex,
-                committedIndex,
-                appliedIndex,
-                minPosition,
-                endPosition,
-                pid,
-                startMillis,
-                version,
-                List.of(),
-                1,
-                1);
-    }
-
-    /** The broker group that the store belongs to; null when the node does not say. */
-    public @Nullable GroupIdentity identity() {
-        return extensions.getIdentity();
-    }
-
-    /** Changes whenever the store is emptied or found to have lost entries; 0 when the node does not say. */
-    public long storeId() {
-        return extensions.getStoreId();
-    }
-
-    /** The node's setting {@code zone}; empty if it is not set, or when the node does not say. */
-    public String zone() {
-        return extensions.getZone();
     }
 
     /** Node ids of the members that count for a majority. */

@@ -957,7 +957,7 @@ public enum ConditionKind {
 
     /** Whether a condition stops a consumer group, even as a warning. The subject of such a condition begins with the consumer group. */
     public static boolean blocks(NodeCondition condition) {
-        return !condition.extensions().isNonBlocking() && usuallyBlocks(condition.kind());
+        return !condition.nonBlocking() && usuallyBlocks(condition.kind());
     }
 
     /** Whether conditions with this code {@linkplain #blocks block}, unless their node says otherwise. */

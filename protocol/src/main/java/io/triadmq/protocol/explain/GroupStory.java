@@ -1,6 +1,5 @@
 package io.triadmq.protocol.explain;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.triadmq.protocol.deadletter.DeadLetterState;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param filter the tag or SQL92 expression that excludes the message
  * @param letter the state of the message's newest dead letter; null if it has none. After a resend or a reset, {@code state} is that of
  *     the new delivery
- * @param extensions the fields added since 0.6.0
+ * @param rewoundMillis when the consumer group last went back to the message, as at an offset reset; 0 if it never did. A delivery before
+ *     that time may have had an effect, whatever {@code state} says
+ * @param mayBeProcessed whether a listener may have processed the message, although {@code state} says that it was left out, was given up
+ *     or waits. A crash, a rebalance, a reset or a changed filter can cause another delivery, and a call can succeed without a commit or
+ *     after its timeout
+ * @param wanted for a message that only a reset can deliver, whether the filter of a current member takes it; null for any other message,
+ *     and if no member is connected
+ * @param nonNumber the property that {@code filter} compares with a number although it is none, as {@code name=value}; null if there is
+ *     none
  */
 public record GroupStory(
         String group,
@@ -26,115 +33,192 @@ public record GroupStory(
         long ahead,
         @Nullable String filter,
         @Nullable DeadLetterState letter,
-        @JsonUnwrapped GroupStoryExtensions extensions) {
+        long rewoundMillis,
+        boolean mayBeProcessed,
+        @Nullable Boolean wanted,
+        @Nullable String nonNumber) {
     /** RocketMQ's gRPC consumers retry an ordered message within its lease, so only the lease's age shows their failures. */
     private static final long STUCK_LEASE_SECONDS = 60;
 
     /** Replaces a state of a later release with {@link GroupState#UNKNOWN}. */
     public GroupStory {
         state = Objects.requireNonNullElse(state, GroupState.UNKNOWN);
-        extensions = Objects.requireNonNullElse(extensions, GroupStoryExtensions.NONE);
-    }
-
-    /** Creates a story without extensions. */
-    public GroupStory(
-            String group,
-            GroupState state,
-            Attempts attempts,
-            @Nullable MessageRef blocker,
-            long timeMillis,
-            long ahead,
-            @Nullable String filter,
-            @Nullable DeadLetterState letter) {
-        this(group, state, attempts, blocker, timeMillis, ahead, filter, letter, GroupStoryExtensions.NONE);
     }
 
     /** A story without further facts. */
     public static GroupStory of(String group, GroupState state) {
-        return new GroupStory(group, state, Attempts.NONE, null, 0, -1, null, null);
+        return new GroupStory(
+                group, state, Attempts.NONE, null, 0, -1, null, null, 0, /* mayBeProcessed= */ false, null, null);
     }
 
     /** Returns a copy with another {@link #attempts}. */
     public GroupStory withAttempts(Attempts changed) {
-        return new GroupStory(group, state, changed, blocker, timeMillis, ahead, filter, letter, extensions);
+        return new GroupStory(
+                group,
+                state,
+                changed,
+                blocker,
+                timeMillis,
+                ahead,
+                filter,
+                letter,
+                rewoundMillis,
+                mayBeProcessed,
+                wanted,
+                nonNumber);
     }
 
     /** Returns a copy with another {@link #blocker}. */
     public GroupStory withBlocker(@Nullable MessageRef changed) {
-        return new GroupStory(group, state, attempts, changed, timeMillis, ahead, filter, letter, extensions);
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                changed,
+                timeMillis,
+                ahead,
+                filter,
+                letter,
+                rewoundMillis,
+                mayBeProcessed,
+                wanted,
+                nonNumber);
     }
 
     /** Returns a copy with another {@link #timeMillis}. */
     public GroupStory withTimeMillis(long changed) {
-        return new GroupStory(group, state, attempts, blocker, changed, ahead, filter, letter, extensions);
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                blocker,
+                changed,
+                ahead,
+                filter,
+                letter,
+                rewoundMillis,
+                mayBeProcessed,
+                wanted,
+                nonNumber);
     }
 
     /** Returns a copy with another {@link #ahead}. */
     public GroupStory withAhead(long changed) {
-        return new GroupStory(group, state, attempts, blocker, timeMillis, changed, filter, letter, extensions);
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                blocker,
+                timeMillis,
+                changed,
+                filter,
+                letter,
+                rewoundMillis,
+                mayBeProcessed,
+                wanted,
+                nonNumber);
     }
 
     /** Returns a copy with another {@link #filter}. */
     public GroupStory withFilter(@Nullable String changed) {
-        return new GroupStory(group, state, attempts, blocker, timeMillis, ahead, changed, letter, extensions);
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                blocker,
+                timeMillis,
+                ahead,
+                changed,
+                letter,
+                rewoundMillis,
+                mayBeProcessed,
+                wanted,
+                nonNumber);
     }
 
     /** Returns a copy with another {@link #letter}. */
     public GroupStory withLetter(@Nullable DeadLetterState changed) {
-        return new GroupStory(group, state, attempts, blocker, timeMillis, ahead, filter, changed, extensions);
-    }
-
-    /**
-     * When the consumer group last went back to the message, as at an offset reset; 0 if it never did. A delivery before that time may have
-     * had an effect, whatever {@link #state} says.
-     */
-    public long rewoundMillis() {
-        return extensions.getRewoundMillis();
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                blocker,
+                timeMillis,
+                ahead,
+                filter,
+                changed,
+                rewoundMillis,
+                mayBeProcessed,
+                wanted,
+                nonNumber);
     }
 
     /** Returns a copy with another {@link #rewoundMillis}. */
     public GroupStory withRewoundMillis(long changed) {
-        return with(extensions.withRewoundMillis(changed));
-    }
-
-    /**
-     * Whether a listener may have processed the message, although {@link #state} says that it was left out, was given up or waits. A
-     * crash, a rebalance, a reset or a changed filter can cause another delivery, and a call can succeed without a commit or after its timeout.
-     */
-    public boolean mayBeProcessed() {
-        return extensions.getMayBeProcessed();
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                blocker,
+                timeMillis,
+                ahead,
+                filter,
+                letter,
+                changed,
+                mayBeProcessed,
+                wanted,
+                nonNumber);
     }
 
     /** Returns a copy with another {@link #mayBeProcessed}. */
     public GroupStory withMayBeProcessed(boolean changed) {
-        return with(extensions.withMayBeProcessed(changed));
-    }
-
-    /**
-     * For a message that only a reset can deliver, whether the filter of a current member takes it. Null for any other message, and if no
-     * member is connected.
-     */
-    public @Nullable Boolean wanted() {
-        return extensions.getWanted();
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                blocker,
+                timeMillis,
+                ahead,
+                filter,
+                letter,
+                rewoundMillis,
+                changed,
+                wanted,
+                nonNumber);
     }
 
     /** Returns a copy with another {@link #wanted}. */
     public GroupStory withWanted(@Nullable Boolean changed) {
-        return with(extensions.withWanted(changed));
-    }
-
-    /** The property that {@link #filter} compares with a number although it is none, as {@code name=value}. Null if there is none. */
-    public @Nullable String nonNumber() {
-        return extensions.getNonNumber();
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                blocker,
+                timeMillis,
+                ahead,
+                filter,
+                letter,
+                rewoundMillis,
+                mayBeProcessed,
+                changed,
+                nonNumber);
     }
 
     /** Returns a copy with another {@link #nonNumber}. */
     public GroupStory withNonNumber(@Nullable String changed) {
-        return with(extensions.withNonNumber(changed));
-    }
-
-    private GroupStory with(GroupStoryExtensions changed) {
-        return new GroupStory(group, state, attempts, blocker, timeMillis, ahead, filter, letter, changed);
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                blocker,
+                timeMillis,
+                ahead,
+                filter,
+                letter,
+                rewoundMillis,
+                mayBeProcessed,
+                wanted,
+                changed);
     }
 
     /** What an operator can do. */

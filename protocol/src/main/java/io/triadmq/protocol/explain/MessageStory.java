@@ -1,6 +1,5 @@
 package io.triadmq.protocol.explain;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.triadmq.protocol.body.Body;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups the topic's consumer groups that the user may see, by name. For a message outside its queue, only those with a
  *     scheduled retry
  * @param groupsOmitted whether the topic has further consumer groups, which the user's rights hide or which exceed the limit of 200
+ * @param fromOutbox whether the relay of an outbox table has sent the message
  */
 public record MessageStory(
         MessageRef message,
@@ -31,44 +31,12 @@ public record MessageStory(
         boolean producerAbsent,
         List<GroupStory> groups,
         boolean groupsOmitted,
-        @JsonUnwrapped MessageStoryExtensions extensions)
+        boolean fromOutbox)
         implements Body {
     /** Replaces a state of a later release with {@link MessageState#UNKNOWN}. */
     public MessageStory {
         state = Objects.requireNonNullElse(state, MessageState.UNKNOWN);
         groups = List.copyOf(groups);
-        extensions = Objects.requireNonNullElse(extensions, MessageStoryExtensions.NONE);
-    }
-
-    /** A story without extensions. */
-    public MessageStory(
-            MessageRef message,
-            MessageState state,
-            long storedMillis,
-            long queuedMillis,
-            long dueMillis,
-            @Nullable String producerGroup,
-            int checks,
-            boolean producerAbsent,
-            List<GroupStory> groups,
-            boolean groupsOmitted) {
-        this(
-                message,
-                state,
-                storedMillis,
-                queuedMillis,
-                dueMillis,
-                producerGroup,
-                checks,
-                producerAbsent,
-                groups,
-                groupsOmitted,
-                MessageStoryExtensions.NONE);
-    }
-
-    /** See {@link MessageStoryExtensions#isFromOutbox}. */
-    public boolean fromOutbox() {
-        return extensions.isFromOutbox();
     }
 
     /** Returns a copy with another state. */
@@ -84,7 +52,7 @@ public record MessageStory(
                 producerAbsent,
                 groups,
                 groupsOmitted,
-                extensions);
+                fromOutbox);
     }
 
     /** Returns a copy with other consumer groups. */
@@ -100,7 +68,7 @@ public record MessageStory(
                 producerAbsent,
                 changed,
                 omitted,
-                extensions);
+                fromOutbox);
     }
 
     /** The story in one consumer group; empty if {@link #groups} lacks it. */

@@ -1,7 +1,7 @@
 package io.triadmq.protocol.identity;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  * @param founded log time of the first term under this id; 0 while unknown
  * @param recovered time of the last recovery or site takeover; 0 if there was none, {@link #NOT_REPORTED} from a release before 0.3.0
  * @param established whether the {@link #origin} is at least a day ago
- * @param extensions the fields of later releases
+ * @param ancestors the values of {@link #recovered} that site takeovers have continued or given up; empty if no takeover made this
+ *     generation
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record GroupIdentity(
@@ -25,7 +26,7 @@ public record GroupIdentity(
         long founded,
         long recovered,
         boolean established,
-        @JsonUnwrapped GroupIdentityExtensions extensions) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> ancestors) {
     public static final long NOT_REPORTED = -1;
 
     /** Longer than machines take to come back from an outage. A broker group that is older holds more than a few messages. */
@@ -48,21 +49,16 @@ public record GroupIdentity(
             Pattern.compile("restored-(?:" + REPLACING + ")?\\p{XDigit}{16}" + PREDECESSOR + "-\\d+");
 
     public GroupIdentity {
-        extensions = extensions == null ? GroupIdentityExtensions.NONE : extensions;
+        ancestors = ancestors == null ? List.of() : List.copyOf(ancestors);
     }
 
     /** An identity that no site takeover has made. */
     public GroupIdentity(String groupId, long founded, long recovered, boolean established) {
-        this(groupId, founded, recovered, established, GroupIdentityExtensions.NONE);
-    }
-
-    /** The values of {@link #recovered} that site takeovers have continued or given up; empty if no takeover made this generation. */
-    public List<Long> ancestors() {
-        return extensions.getAncestors();
+        this(groupId, founded, recovered, established, List.of());
     }
 
     public GroupIdentity withAncestors(List<Long> ancestors) {
-        return new GroupIdentity(groupId, founded, recovered, established, extensions.withAncestors(ancestors));
+        return new GroupIdentity(groupId, founded, recovered, established, ancestors);
     }
 
     /** An identity as of {@code nowMillis}. */
@@ -117,7 +113,7 @@ public record GroupIdentity(
                         founded,
                         recovered,
                         false,
-                        extensions)
+                        ancestors)
                 : this;
     }
 

@@ -5,13 +5,10 @@ package io.triadmq.protocol.tls;
  *
  * @param files its client certificate, if any, and the CAs that it trusts
  */
-public record ClientTls(TlsFiles files, Verification verification, TlsExtensions extensions) {
+public record ClientTls(TlsFiles files, Verification verification, TlsPolicy policy) {
+    /** With the default protocols and ciphers. */
     public ClientTls(TlsFiles files, Verification verification) {
-        this(files, verification, TlsExtensions.NONE);
-    }
-
-    public TlsPolicy policy() {
-        return extensions.getPolicy();
+        this(files, verification, TlsPolicy.DEFAULT);
     }
 
     /** What the client checks of a server's certificate. */

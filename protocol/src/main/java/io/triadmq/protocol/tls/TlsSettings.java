@@ -6,6 +6,7 @@ import io.triadmq.protocol.tls.ServerTls.Mode;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -57,8 +58,7 @@ public record TlsSettings(ServerTls server, @Nullable ClientTls client) {
         }
         Mode mode = values.choice(TlsKey.SERVER_MODE, Mode.PERMISSIVE);
         ServerTls server = testMode
-                ? new ServerTls(
-                        mode, TlsFiles.NONE, ClientAuth.NONE, false, TlsExtensions.NONE.withPolicy(values.policy()))
+                ? new ServerTls(mode, TlsFiles.NONE, ClientAuth.NONE, false, values.policy(), Set.of())
                 : server(values, mode, warnings);
         boolean enabled = values.flag(TlsKey.ENABLE, false);
         TlsSettings settings =
@@ -90,27 +90,26 @@ public record TlsSettings(ServerTls server, @Nullable ClientTls client) {
         }
         ClientAuth clientAuth = values.choice(TlsKey.SERVER_CLIENT_AUTH, ClientAuth.NONE);
         boolean verifies = values.flag(TlsKey.SERVER_VERIFY_CLIENT, files.trusted() != null);
-        TlsExtensions extensions =
-                TlsExtensions.NONE.withPolicy(values.policy()).withUnsetKeys(values.unsetKeys());
-        return new ServerTls(mode, files, clientAuth, verifies, extensions);
+
+        return new ServerTls(mode, files, clientAuth, verifies, values.policy(), values.unsetKeys());
     }
 
     private static ClientTls client(TlsValues values, boolean chainByDefault, boolean hostNameByDefault) {
         if (values.flag(TlsKey.TEST_MODE, false)) {
-            return new ClientTls(TlsFiles.NONE, Verification.NONE, TlsExtensions.NONE.withPolicy(values.policy()));
+            return new ClientTls(TlsFiles.NONE, Verification.NONE, values.policy());
         }
         TlsFiles files =
                 values.files(TlsKey.CLIENT_CERT, TlsKey.CLIENT_KEY, TlsKey.CLIENT_KEY_PASSWORD, TlsKey.CLIENT_TRUST);
         boolean askedForHostName = values.flag(TlsKey.CLIENT_VERIFY_HOST_NAME, false);
         if (!values.flag(TlsKey.CLIENT_VERIFY_SERVER, chainByDefault || askedForHostName)) {
-            return new ClientTls(files, Verification.NONE, TlsExtensions.NONE.withPolicy(values.policy()));
+            return new ClientTls(files, Verification.NONE, values.policy());
         }
         return new ClientTls(
                 files,
                 values.flag(TlsKey.CLIENT_VERIFY_HOST_NAME, hostNameByDefault)
                         ? Verification.CHAIN_AND_HOST_NAME
                         : Verification.CHAIN,
-                TlsExtensions.NONE.withPolicy(values.policy()));
+                values.policy());
     }
 
     /** The values in force by key, wherever they were set. Keys without a value, and passwords, are left out. */

@@ -35,7 +35,26 @@ final class NodeStatusTest {
             4096,
             123,
             1_700_000_000_000L,
-            "0.1.0");
+            "0.1.0",
+            List.of(),
+            1,
+            1,
+            null,
+            List.of(),
+            0,
+            null,
+            List.of(),
+            null,
+            0,
+            0,
+            null,
+            null,
+            0,
+            null,
+            false,
+            "",
+            false,
+            false);
 
     @Test
     void writtenStatus_isReadBackEqual() {
@@ -43,7 +62,7 @@ final class NodeStatusTest {
     }
 
     @Test
-    void extensions_areTopLevelFieldsOfTheJson() {
+    void identityAndStoreId_areTopLevelFieldsOfTheJson() {
         String fields =
                 "\"identity\":{\"groupId\":\"g\",\"founded\":1,\"recovered\":2,\"established\":true},\"storeId\":9}";
         String plain = new String(STATUS.toJson(), StandardCharsets.UTF_8);

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
@@ -87,7 +88,8 @@ final class EngineSelectorIT {
     }
 
     private void serve(String key) throws IOException {
-        engines = ServerEngines.load(new ServerTls(ServerTls.Mode.ENFORCING, files(key), ClientAuth.REQUIRE, true));
+        engines = ServerEngines.load(new ServerTls(
+                ServerTls.Mode.ENFORCING, files(key), ClientAuth.REQUIRE, true, TlsPolicy.DEFAULT, Set.of()));
         server = NettyRpcServer.start(RpcServerConfig.of(HOST, List.of(0)), engines, OK, ConnectionListener.NONE);
     }
 

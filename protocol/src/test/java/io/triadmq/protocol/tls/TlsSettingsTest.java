@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +53,11 @@ final class TlsSettingsTest {
         TlsSettings settings = read(Map.of(TlsKey.SERVER_TRUST, "own-ca.crt"));
 
         TlsFiles files = new TlsFiles(Path.of("file.crt"), Path.of("system.key"), "a #b", Path.of("own-ca.crt"));
-        assertEquals(new TlsSettings(new ServerTls(Mode.ENFORCING, files, ClientAuth.REQUIRE, true), null), settings);
+        assertEquals(
+                new TlsSettings(
+                        new ServerTls(Mode.ENFORCING, files, ClientAuth.REQUIRE, true, TlsPolicy.DEFAULT, Set.of()),
+                        null),
+                settings);
         assertEquals(List.of(), warnings);
         assertFalse((settings + " " + settings.effective()).contains("a #b"));
     }

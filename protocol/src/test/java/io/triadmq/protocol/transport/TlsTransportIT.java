@@ -20,6 +20,7 @@ import io.triadmq.protocol.tls.ServerTls;
 import io.triadmq.protocol.tls.ServerTls.ClientAuth;
 import io.triadmq.protocol.tls.ServerTls.Mode;
 import io.triadmq.protocol.tls.TlsFiles;
+import io.triadmq.protocol.tls.TlsPolicy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,7 +56,8 @@ final class TlsTransportIT {
     }
 
     private void serve(Mode mode, ClientAuth clientAuth, Duration handshakeTimeout) throws IOException {
-        engines = ServerEngines.load(new ServerTls(mode, TlsFiles.NONE, clientAuth, false));
+        engines =
+                ServerEngines.load(new ServerTls(mode, TlsFiles.NONE, clientAuth, false, TlsPolicy.DEFAULT, Set.of()));
         server = NettyRpcServer.start(
                 RpcServerConfig.of("127.0.0.1", List.of(0)),
                 new TlsAcceptor(engines, handshakeTimeout),

@@ -127,11 +127,7 @@ final class Replica<R> {
         beginsGeneration = entry.isBase();
         rosterFile = new RosterFile(config);
         peers = rosterFile.load();
-        network = new PeerNetwork(
-                peers::addressOf,
-                peers::isMember,
-                config.security(),
-                config.extensions().getCompression());
+        network = new PeerNetwork(peers::addressOf, peers::isMember, config.security(), config.compression());
         fatalError = new FatalErrorLatch(config.group() + "/" + config.selfId(), machine::onBroken);
         inFlight = new InFlight(config.maxInFlightBytes());
         store = new ReplicaStore(config, machine, rule, peers, rosterFile, entry, network, fatalError);

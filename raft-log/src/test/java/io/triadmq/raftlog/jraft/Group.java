@@ -8,6 +8,7 @@ import io.triadmq.raftlog.CommitLogConfig.FlushMode;
 import io.triadmq.raftlog.CommitLogConfig.Peer;
 import io.triadmq.raftlog.LogStatus.Role;
 import io.triadmq.raftlog.PeerCompression;
+import io.triadmq.raftlog.PeerSecurity;
 import io.triadmq.raftlog.jraft.admission.AdmissionState;
 import io.triadmq.raftlog.jraft.admission.AdmissionStateFile;
 import io.triadmq.raftlog.jraft.base.FatalErrorLatch;
@@ -92,19 +93,20 @@ final class Group implements AutoCloseable {
 
     CommitLogConfig config(int node) {
         return new CommitLogConfig(
-                        name,
-                        peers.get(node).id(),
-                        seeds.getOrDefault(node, peers),
-                        directory(node),
-                        segmentBytes,
-                        flushMode,
-                        Duration.ofMillis(50),
-                        electionTimeout,
-                        maxInFlightBytes,
-                        !notPreferred.contains(node),
-                        listenHost,
-                        !neverFounding.contains(node))
-                .withExtensions(CommitLogConfig.Extensions.NONE.withCompression(compression.apply(node)));
+                name,
+                peers.get(node).id(),
+                seeds.getOrDefault(node, peers),
+                directory(node),
+                segmentBytes,
+                flushMode,
+                Duration.ofMillis(50),
+                electionTimeout,
+                maxInFlightBytes,
+                !notPreferred.contains(node),
+                listenHost,
+                !neverFounding.contains(node),
+                PeerSecurity.NONE,
+                compression.apply(node));
     }
 
     Peer peer(int node) {
@@ -147,8 +149,9 @@ final class Group implements AutoCloseable {
             start(i);
         }
         if (isNew) {
-            awaitTrue("all founders are members", () -> IntStream.range(0, size())
-                    .allMatch(node -> admissionState(node) == AdmissionState.MEMBER));
+            awaitTrue(
+                    "all founders are members",
+                    () -> IntStream.range(0, size()).allMatch(node -> admissionState(node) == AdmissionState.MEMBER));
         }
         return this;
     }

@@ -15,9 +15,9 @@ import io.triadmq.client.consume.dedup.JdbcDedupStore;
 import io.triadmq.client.consume.dedup.MemoryDedupStore;
 import io.triadmq.client.consume.dedup.OnceListener;
 import io.triadmq.client.consume.dedup.OnceListener.MessageEffect;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -83,7 +83,7 @@ abstract class BatchedOnceContract extends ReusedIdContract {
             increment(tx.connection(), 1);
             if (text(message).equals("odd")) {
                 try {
-                    Sql.execute(tx.connection(), sql);
+                    Statements.execute(tx.connection(), sql);
                 } catch (SQLException swallowed) {
                     // The effect goes on as if the statement had worked.
                 }

@@ -3,7 +3,7 @@ package io.triadmq.testkit.jdbc;
 import com.alibaba.druid.pool.DruidDataSource;
 import com.alibaba.druid.wall.WallFilter;
 import com.alibaba.druid.wall.WallProvider;
-import io.triadmq.client.jdbc.sql.Sql;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.database.ConnectionPool;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,7 +28,7 @@ final class DruidWall {
         of(pool).ifPresent(wall -> wall.getConfig().setDoPrivilegedAllow(true));
         SQLException failure = WallProvider.doPrivileged(() -> {
             try {
-                Sql.update(connection, sql);
+                Statements.update(connection, sql);
                 return null;
             } catch (SQLException e) {
                 return e;

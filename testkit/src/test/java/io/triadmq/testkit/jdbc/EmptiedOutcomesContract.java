@@ -3,9 +3,9 @@ package io.triadmq.testkit.jdbc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.protocol.transaction.PendingMessage;
 import io.triadmq.protocol.transaction.TransactionFilter;
@@ -86,7 +86,7 @@ abstract class EmptiedOutcomesContract extends JdbcFixture {
         String group;
         try (Connection connection = begin()) {
             connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-            assertEquals(2, Sql.number(connection, "SELECT COUNT(*) FROM account"));
+            assertEquals(2, Statements.number(connection, "SELECT COUNT(*) FROM account"));
             try (JdbcProducer crashing = crashingProducer()) {
                 group = crashing.producerGroup();
                 prepare(crashing, connection, "committed");

@@ -13,9 +13,9 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -83,7 +83,7 @@ abstract class JdbcContract extends BatchedOnceContract {
             tx.send(message("c"));
             DruidWall.runAllowed(pool, tx.connection(), "savepoint s");
             tx.send(message("undone"));
-            Sql.update(tx.connection(), "rollback to savepoint s");
+            Statements.update(tx.connection(), "rollback to savepoint s");
         });
         try (Connection connection = begin();
                 JdbcTransaction tx = producer.join(connection)) {
@@ -148,7 +148,7 @@ abstract class JdbcContract extends BatchedOnceContract {
                 SQLTransactionRollbackException.class,
                 () -> producer.dedupStore(topic).runOnce("key", tx -> {
                     increment(tx.connection(), 1);
-                    Sql.execute(tx.connection(), "ROLLBACK");
+                    Statements.execute(tx.connection(), "ROLLBACK");
                 }));
 
         assertTrue(producer.dedupStore(topic).runOnce("key", tx -> increment(tx.connection(), 1)));
@@ -411,16 +411,17 @@ abstract class JdbcContract extends BatchedOnceContract {
         try (Connection from = pool.getConnection();
                 Connection to = copy.getConnection();
                 ResultSet rows = from.createStatement().executeQuery("SELECT name, content FROM triad_metadata")) {
-            Sql.update(to, "DELETE FROM triad_metadata");
+            Statements.update(to, "DELETE FROM triad_metadata");
             while (rows.next()) {
-                Sql.update(to, "INSERT INTO triad_metadata VALUES (?, ?)", rows.getString(1), rows.getLong(2));
+                Statements.update(to, "INSERT INTO triad_metadata VALUES (?, ?)", rows.getString(1), rows.getLong(2));
             }
         }
     }
 
     private static long outcomesIn(DataSource database) throws SQLException {
         try (Connection connection = database.getConnection()) {
-            return Sql.number(connection, "SELECT COUNT(*) FROM triad_outcomes WHERE producer_group <> '!sentinel'");
+            return Statements.number(
+                    connection, "SELECT COUNT(*) FROM triad_outcomes WHERE producer_group <> '!sentinel'");
         }
     }
 

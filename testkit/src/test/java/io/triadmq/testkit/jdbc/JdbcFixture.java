@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.Message;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.ConnectionPool;
 import io.triadmq.testing.Waiter;
 import io.triadmq.testkit.EmbeddedCluster;
@@ -185,8 +185,8 @@ abstract class JdbcFixture {
     }
 
     static long increment(Connection connection, int account) throws SQLException {
-        Sql.update(connection, "UPDATE account SET version = version + 1 WHERE id = ?", account);
-        return Sql.number(connection, "SELECT version FROM account WHERE id = ?", account);
+        Statements.update(connection, "UPDATE account SET version = version + 1 WHERE id = ?", account);
+        return Statements.number(connection, "SELECT version FROM account WHERE id = ?", account);
     }
 
     long increments() throws SQLException {
@@ -195,13 +195,13 @@ abstract class JdbcFixture {
 
     long number(String sql, Object... values) throws SQLException {
         try (Connection connection = pool.getConnection()) {
-            return Sql.number(connection, sql, values);
+            return Statements.number(connection, sql, values);
         }
     }
 
     void update(String sql, Object... values) throws SQLException {
         try (Connection connection = pool.getConnection()) {
-            Sql.update(connection, sql, values);
+            Statements.update(connection, sql, values);
         }
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
-import io.triadmq.client.jdbc.sql.Sql;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.database.ConnectionPool;
 import io.triadmq.database.DatabaseServer;
 import java.sql.Connection;
@@ -31,9 +31,9 @@ class JdbcOnMariaDbIT extends JdbcServerContract {
     @Test
     void sendInRun_keepsTheRowCountOfTheStatementBefore() throws Exception {
         producer.run(tx -> {
-            Sql.update(tx.connection(), "UPDATE account SET version = 7");
+            Statements.update(tx.connection(), "UPDATE account SET version = 7");
             tx.send(message("a"));
-            assertEquals(2, Sql.number(tx.connection(), "SELECT ROW_COUNT()"));
+            assertEquals(2, Statements.number(tx.connection(), "SELECT ROW_COUNT()"));
         });
 
         expectDelivered("a");
@@ -44,7 +44,7 @@ class JdbcOnMariaDbIT extends JdbcServerContract {
         JdbcDedupStore store = new JdbcDedupStore(pool, "triad_consumed", topic);
         try (Connection first = begin();
                 Connection second = DriverManager.getConnection(url)) {
-            Sql.update(second, "SET innodb_lock_wait_timeout = 0");
+            Statements.update(second, "SET innodb_lock_wait_timeout = 0");
             second.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
             second.setAutoCommit(false);
             assertTrue(store.mark(first, "key"));

@@ -11,9 +11,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.dedup.DedupStore;
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.ConnectionPool;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.database.PgBouncer;
@@ -99,7 +99,7 @@ class JdbcOnPostgresIT extends JdbcServerContract {
             unprepared.send(message("b"));
             connection.commit();
             expectError("sent afterwards", unprepared::close);
-            assertEquals("", Sql.text(connection, "SHOW triadmq.sent"));
+            assertEquals("", Statements.text(connection, "SHOW triadmq.sent"));
         }
 
         expectDelivered("a", "b");
@@ -197,10 +197,12 @@ class JdbcOnPostgresIT extends JdbcServerContract {
                     increment(connection, 1);
                     connection.rollback();
                 }));
-        expectError("was rolled back", () -> producer.dedupStore(topic).runOnce("unwrapped", tx -> {
-            increment(tx.connection(), 1);
-            ((Connection) tx.connection().unwrap(Class.forName("org.postgresql.PGConnection"))).rollback();
-        }));
+        expectError(
+                "was rolled back",
+                () -> producer.dedupStore(topic).runOnce("unwrapped", tx -> {
+                    increment(tx.connection(), 1);
+                    ((Connection) tx.connection().unwrap(Class.forName("org.postgresql.PGConnection"))).rollback();
+                }));
         try (Connection connection = begin()) {
             JdbcDedupStore.Mark mark =
                     own.tryMarkFirst(connection, "own transaction").orElseThrow();
@@ -216,7 +218,7 @@ class JdbcOnPostgresIT extends JdbcServerContract {
     void effectWithAPostponedMark_mayChooseItsIsolationLevel() throws Exception {
         DedupStore.Effect<Connection> effect = connection -> {
             connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-            assertEquals("serializable", Sql.text(connection, "SHOW transaction_isolation"));
+            assertEquals("serializable", Statements.text(connection, "SHOW transaction_isolation"));
             increment(connection, 1);
         };
         try (ConnectionPool.Open own = setup.open(url, 3, Isolation.REPEATABLE_READ);
@@ -241,7 +243,7 @@ class JdbcOnPostgresIT extends JdbcServerContract {
             List<Executable> refusals = new ArrayList<>();
             // In the first round, the second session has never had the setting.
             for (String next : List.of("work", "work", "send", "savepoint")) {
-                Sql.execute(connection, REPEATABLE_READ);
+                Statements.execute(connection, REPEATABLE_READ);
                 try (JdbcTransaction tx = sender.join(connection)) {
                     tx.send(message("committed without prepare"));
                     connection.commit();
@@ -253,7 +255,7 @@ class JdbcOnPostgresIT extends JdbcServerContract {
             }
             assertAll(refusals);
 
-            Sql.execute(connection, REPEATABLE_READ);
+            Statements.execute(connection, REPEATABLE_READ);
             Savepoint savepoint = connection.setSavepoint();
             try (JdbcTransaction tx = sender.join(connection)) {
                 tx.send(message("undone"));
@@ -278,12 +280,12 @@ class JdbcOnPostgresIT extends JdbcServerContract {
             connection.setAutoCommit(false);
             other.setAutoCommit(false);
             // Both sessions know the setting, as on a server that has run for a while.
-            Sql.execute(connection, "SET triadmq.sent = ''");
-            Sql.execute(other, "SET triadmq.sent = ''");
+            Statements.execute(connection, "SET triadmq.sent = ''");
+            Statements.execute(other, "SET triadmq.sent = ''");
             connection.commit();
             other.commit();
 
-            Sql.execute(connection, REPEATABLE_READ);
+            Statements.execute(connection, REPEATABLE_READ);
             try (JdbcTransaction tx = sender.join(connection)) {
                 tx.send(message("only in the log's warning"));
                 connection.commit();
@@ -291,10 +293,10 @@ class JdbcOnPostgresIT extends JdbcServerContract {
             }
             other.rollback();
 
-            Sql.execute(connection, REPEATABLE_READ);
+            Statements.execute(connection, REPEATABLE_READ);
             JdbcTransaction next = sender.join(connection);
             next.send(message("a"));
-            String count = String.valueOf(Sql.text(connection, "SHOW triadmq.sent"));
+            String count = String.valueOf(Statements.text(connection, "SHOW triadmq.sent"));
             assertFalse(count.startsWith(next.id()), "the count still depends on the session");
             connection.commit();
             assertThrows(IllegalStateException.class, next::close);
@@ -317,7 +319,7 @@ class JdbcOnPostgresIT extends JdbcServerContract {
                 PgBouncer bouncer = PgBouncer.start(server());
                 Connection connection = DriverManager.getConnection(bouncer.inFrontOf(plainUrl))) {
             connection.setAutoCommit(false);
-            Sql.execute(connection, REPEATABLE_READ);
+            Statements.execute(connection, REPEATABLE_READ);
             try (JdbcTransaction tx = sender.join(connection)) {
                 tx.send(message("rolled back"));
                 connection.rollback();
@@ -334,7 +336,8 @@ class JdbcOnPostgresIT extends JdbcServerContract {
     /** PgBouncer refuses two of the driver's options, so the database itself must choose the schema. */
     private String urlForPgBouncer() throws SQLException {
         try (Connection direct = DriverManager.getConnection(url)) {
-            Sql.execute(direct, "ALTER DATABASE " + direct.getCatalog() + " SET search_path = " + direct.getSchema());
+            Statements.execute(
+                    direct, "ALTER DATABASE " + direct.getCatalog() + " SET search_path = " + direct.getSchema());
         }
         return url.replaceAll("&(currentSchema|options)=[^&]*", "");
     }
@@ -343,7 +346,7 @@ class JdbcOnPostgresIT extends JdbcServerContract {
     private static void occupySessionOf(JdbcTransaction tx, Connection connection) throws Exception {
         await("the session", () -> {
             connection.rollback();
-            String count = Sql.text(connection, "SELECT current_setting('triadmq.sent', true)");
+            String count = Statements.text(connection, "SELECT current_setting('triadmq.sent', true)");
             return String.valueOf(count).startsWith(tx.id());
         });
     }
@@ -351,7 +354,7 @@ class JdbcOnPostgresIT extends JdbcServerContract {
     /** Returns the error. */
     private String goOnAndCommit(JdbcTransaction tx, Connection connection, String next) {
         try {
-            Sql.execute(connection, REPEATABLE_READ);
+            Statements.execute(connection, REPEATABLE_READ);
             if (next.equals("send")) {
                 tx.send(message("later"));
             } else if (next.equals("savepoint")) {
@@ -368,10 +371,10 @@ class JdbcOnPostgresIT extends JdbcServerContract {
     @Test
     void markInAManagedTransaction_keepsTheFrameworksSettings() throws Exception {
         try (Connection connection = begin()) {
-            Sql.execute(connection, "SET LOCAL shop.tenant = 'acme'");
+            Statements.execute(connection, "SET LOCAL shop.tenant = 'acme'");
             try (JdbcTransaction tx = producer.joinManaged(connection)) {
                 assertTrue(tx.markOnce(topic, "key"));
-                assertEquals("acme", Sql.text(connection, "SHOW shop.tenant"));
+                assertEquals("acme", Statements.text(connection, "SHOW shop.tenant"));
                 tx.commit();
             }
         }
@@ -469,12 +472,12 @@ class JdbcOnPostgresIT extends JdbcServerContract {
     private long pagesReadBy(int sends) throws SQLException {
         String pages = "SELECT pg_stat_get_xact_blocks_fetched(CAST('triad_outcomes' AS regclass))";
         try (Connection connection = begin()) {
-            long before = Sql.number(connection, pages);
+            long before = Statements.number(connection, pages);
             JdbcTransaction tx = producer.joinManaged(connection);
             for (int i = 0; i < sends; i++) {
                 tx.send(message("a"));
             }
-            long read = Sql.number(connection, pages) - before;
+            long read = Statements.number(connection, pages) - before;
             connection.rollback();
             tx.closeAfterRollback();
             return Math.max(read, sends);
@@ -486,14 +489,14 @@ class JdbcOnPostgresIT extends JdbcServerContract {
         for (boolean sends : List.of(true, false)) {
             try (Connection connection = begin();
                     JdbcTransaction tx = producer.join(connection)) {
-                Sql.execute(connection, "SET LOCAL synchronous_commit = off");
+                Statements.execute(connection, "SET LOCAL synchronous_commit = off");
                 if (sends) {
                     tx.send(message("a"));
                 } else {
                     tx.markOnce(topic, "key");
                 }
                 tx.prepare();
-                assertEquals("on", Sql.text(connection, "SHOW synchronous_commit"));
+                assertEquals("on", Statements.text(connection, "SHOW synchronous_commit"));
                 connection.commit();
             }
         }
@@ -504,12 +507,12 @@ class JdbcOnPostgresIT extends JdbcServerContract {
         List<ReceivedMessage> input = inputs("a", "b", "c");
         for (List<ReceivedMessage> batch : List.of(input.subList(0, 2), input)) {
             try (Connection connection = pool.getConnection()) {
-                Sql.execute(connection, "SET synchronous_commit = off");
+                Statements.execute(connection, "SET synchronous_commit = off");
                 connection.setAutoCommit(false);
                 try (JdbcTransaction tx = producer.joinManaged(connection)) {
                     assertTrue(tx.markAll(topic, batch).isNew(batch.size() - 1));
                     tx.prepare();
-                    assertEquals("on", Sql.text(connection, "SHOW synchronous_commit"));
+                    assertEquals("on", Statements.text(connection, "SHOW synchronous_commit"));
                     connection.commit();
                 }
                 connection.setAutoCommit(true);
@@ -519,7 +522,7 @@ class JdbcOnPostgresIT extends JdbcServerContract {
     }
 
     private static void abort(Connection connection) {
-        assertThrows(SQLException.class, () -> Sql.number(connection, "SELECT 1 / 0"));
+        assertThrows(SQLException.class, () -> Statements.number(connection, "SELECT 1 / 0"));
     }
 
     @Test
@@ -531,7 +534,7 @@ class JdbcOnPostgresIT extends JdbcServerContract {
         SQLException failure = assertThrows(
                 SQLException.class,
                 () -> producer.run(tx -> {
-                    Sql.update(tx.connection(), "INSERT INTO seat VALUES (1), (1)");
+                    Statements.update(tx.connection(), "INSERT INTO seat VALUES (1), (1)");
                     tx.send(message("a"));
                 }));
 

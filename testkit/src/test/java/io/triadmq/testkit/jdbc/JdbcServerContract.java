@@ -9,13 +9,13 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.internal.sql.ConnectionLease;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.CommitUnknownException;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.jdbc.internal.outcome.OutcomeQuery;
 import io.triadmq.client.jdbc.internal.outcome.OutcomeTable;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.database.ConnectionPool;
@@ -100,7 +100,7 @@ abstract class JdbcServerContract extends JdbcContract {
         String newUrl = createDatabase("shop") + next.options();
         if (next.options().contains("currentSchema=sales")) {
             try (Connection connection = DriverManager.getConnection(newUrl)) {
-                Sql.execute(connection, "CREATE SCHEMA sales");
+                Statements.execute(connection, "CREATE SCHEMA sales");
             }
         }
         reconnect(newUrl, next.open(newUrl, POOL_SIZE, next.level()));
@@ -209,9 +209,9 @@ abstract class JdbcServerContract extends JdbcContract {
         List<ReceivedMessage> first = input.subList(0, 3);
         List<ReceivedMessage> second = input.subList(3, 6);
 
-        List<Boolean> consumed =
-                inParallel(List.of(() -> listener.consume(first).isConsumed(first), () -> listener.consume(second)
-                        .isConsumed(second)));
+        List<Boolean> consumed = inParallel(List.of(
+                () -> listener.consume(first).isConsumed(first),
+                () -> listener.consume(second).isConsumed(second)));
 
         assertEquals(List.of(true, true), consumed);
         assertTrue(deadlocks.get() > 0);

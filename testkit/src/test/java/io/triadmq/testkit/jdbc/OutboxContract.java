@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -98,7 +98,7 @@ abstract class OutboxContract extends OutboxFixture {
         }
         // Druid's filter cannot parse OVERRIDING.
         try (Connection restore = DriverManager.getConnection(url)) {
-            Sql.update(
+            Statements.update(
                     restore,
                     "INSERT INTO triad_outbox (id, producer_group, topic, sharding_key, body, message_id, created_at)"
                             + (url.matches("jdbc:(mysql|mariadb):.*") ? "" : " OVERRIDING SYSTEM VALUE")
@@ -125,7 +125,8 @@ abstract class OutboxContract extends OutboxFixture {
                 JdbcTransaction second = sender.join(connection)) {
             second.send(message("second"));
             assertEquals(
-                    0, Sql.number(connection, "SELECT count(*) FROM triad_outbox WHERE producer_group = ?", topic));
+                    0,
+                    Statements.number(connection, "SELECT count(*) FROM triad_outbox WHERE producer_group = ?", topic));
             sender.run(tx -> {
                 tx.send(message("first"));
                 increment(tx.connection(), 1);
@@ -157,7 +158,7 @@ abstract class OutboxContract extends OutboxFixture {
         insert("key", "b");
         long first = number("SELECT min(id) FROM triad_outbox WHERE producer_group = ?", topic);
         try (Connection operator = begin()) {
-            Sql.number(operator, "SELECT id FROM triad_outbox WHERE id = ? FOR UPDATE", first);
+            Statements.number(operator, "SELECT id FROM triad_outbox WHERE id = ? FOR UPDATE", first);
             try (JdbcProducer relay = relay()) {
                 TransactionFilter ofTopic = new TransactionFilter(null, topic, null, null);
                 await(
@@ -314,11 +315,13 @@ abstract class OutboxContract extends OutboxFixture {
             sender.run(tx -> tx.cancel(topic, "b"));
             await("an empty table", () -> rows() == 0);
             TransactionFilter ofTopic = new TransactionFilter(null, topic, null, null);
-            await("the commits", () -> cluster.admin()
-                    .transactions()
-                    .list(ofTopic, 1)
-                    .messages()
-                    .isEmpty());
+            await(
+                    "the commits",
+                    () -> cluster.admin()
+                            .transactions()
+                            .list(ofTopic, 1)
+                            .messages()
+                            .isEmpty());
         }
         assertEquals(List.of("overdue"), bodies(topic));
 
@@ -335,7 +338,7 @@ abstract class OutboxContract extends OutboxFixture {
             try (JdbcTransaction tx = sender.join(connection)) {
                 tx.send(message("a"));
                 tx.prepare();
-                id = Sql.text(connection, "SELECT message_id FROM triad_outbox WHERE producer_group = ?", topic);
+                id = Statements.text(connection, "SELECT message_id FROM triad_outbox WHERE producer_group = ?", topic);
                 connection.commit();
             }
             awaitBodies("a");
@@ -362,10 +365,12 @@ abstract class OutboxContract extends OutboxFixture {
     @Tag("release")
     void onlyTheOutboxMode_needsTheTable_andCreatesItAgain() throws Exception {
         builder(topic, pool).tablePrefix("own_").outbox(false).build().close();
-        JdbcContract.expectError("io/triadmq/client/jdbc/outbox-", () -> builder(topic, pool)
-                .tablePrefix("own_")
-                .createTables(false)
-                .build());
+        JdbcContract.expectError(
+                "io/triadmq/client/jdbc/outbox-",
+                () -> builder(topic, pool)
+                        .tablePrefix("own_")
+                        .createTables(false)
+                        .build());
 
         try (JdbcProducer sender = builder(topic, pool).tablePrefix("own_").build()) {
             for (String table : List.of("outbox", "metadata")) {

@@ -3,8 +3,8 @@ package io.triadmq.testkit.jdbc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.ConnectionPool;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -49,7 +49,7 @@ abstract class OutboxFixture extends JdbcFixture {
             row.put(columns[i], columns[i + 1]);
         }
         String names = row.keySet().stream().map(Object::toString).collect(Collectors.joining(", "));
-        Sql.update(
+        Statements.update(
                 connection,
                 "INSERT INTO triad_outbox (" + names + ") VALUES (?" + ", ?".repeat(row.size() - 1) + ")",
                 row.values().toArray());
@@ -71,8 +71,9 @@ abstract class OutboxFixture extends JdbcFixture {
     }
 
     static void awaitStatus(JdbcProducer instance, String part) throws Exception {
-        await("the status '" + part + "'", () -> String.valueOf(instance.outboxTableStatus())
-                .contains(part));
+        await(
+                "the status '" + part + "'",
+                () -> String.valueOf(instance.outboxTableStatus()).contains(part));
     }
 
     interface StatementHook {
@@ -113,7 +114,9 @@ abstract class OutboxFixture extends JdbcFixture {
             Connection real = pool.getConnection();
             return intercept(Connection.class, real, "commit", () -> {
                 boolean hasSent = Thread.currentThread().getName().startsWith("triad-outbox")
-                        && Sql.number(real, "SELECT count(*) FROM triad_outcomes WHERE producer_group = ?", topic) > 0;
+                        && Statements.number(
+                                        real, "SELECT count(*) FROM triad_outcomes WHERE producer_group = ?", topic)
+                                > 0;
                 if (hasSent && first.getAndSet(false)) {
                     hook.commit(real);
                 } else {

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.OutboxStatus;
-import io.triadmq.client.jdbc.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -51,7 +51,7 @@ abstract class OutboxMistakesContract extends OutboxContract {
                                 }
                             }));
                 }
-                assertEquals(0, Sql.number(observer, "SELECT count(*) FROM triad_outbox"));
+                assertEquals(0, Statements.number(observer, "SELECT count(*) FROM triad_outbox"));
             }
         }
     }
@@ -63,7 +63,8 @@ abstract class OutboxMistakesContract extends OutboxContract {
         try (JdbcProducer relay = relay()) {
             awaitError("key", WRONG_TOPIC);
             relay.run(tx -> {
-                Sql.update(tx.connection(), "UPDATE triad_outbox SET topic = ? WHERE topic = ?", topic, WRONG_TOPIC);
+                Statements.update(
+                        tx.connection(), "UPDATE triad_outbox SET topic = ? WHERE topic = ?", topic, WRONG_TOPIC);
                 tx.send(message("c"));
             });
             awaitBodies("a", "b", "c");
@@ -92,7 +93,7 @@ abstract class OutboxMistakesContract extends OutboxContract {
             for (int key = 0; key < keys; key++) {
                 insert("k" + key, "new" + key);
             }
-            Sql.update(
+            Statements.update(
                     operator,
                     "UPDATE triad_outbox SET topic = ?, held_key = 0, last_error = NULL WHERE producer_group = ? AND topic IN (?, ?)",
                     topic,
@@ -110,7 +111,7 @@ abstract class OutboxMistakesContract extends OutboxContract {
     }
 
     private void pauseRelays(Connection operator) throws SQLException {
-        Sql.update(
+        Statements.update(
                 operator,
                 "UPDATE triad_metadata SET content = content + 1 WHERE name IN (?, ?)",
                 "outbox:" + topic,
@@ -251,7 +252,8 @@ abstract class OutboxMistakesContract extends OutboxContract {
     }
 
     static void awaitHealthy(JdbcProducer instance) throws Exception {
-        await("a healthy status", () -> new OutboxStatus(0, 0, Duration.ZERO, null)
-                .equals(instance.outboxTableStatus()));
+        await(
+                "a healthy status",
+                () -> new OutboxStatus(0, 0, Duration.ZERO, null).equals(instance.outboxTableStatus()));
     }
 }

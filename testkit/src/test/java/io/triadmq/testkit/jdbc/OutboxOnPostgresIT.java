@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.database.PgBouncer;
 import java.sql.Connection;
@@ -48,7 +48,7 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
     void sequenceWithACache_isRefused() throws Exception {
         builder(topic, pool).tablePrefix("cached_").build().close();
         try (Connection connection = DriverManager.getConnection(url)) {
-            Sql.execute(connection, "ALTER TABLE cached_outbox ALTER id SET CACHE 20");
+            Statements.execute(connection, "ALTER TABLE cached_outbox ALTER id SET CACHE 20");
         }
 
         JdbcContract.expectError(
@@ -63,7 +63,7 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
         }
 
         try (Connection connection = DriverManager.getConnection(url)) {
-            Sql.execute(connection, "DROP FUNCTION triad_outbox_order CASCADE");
+            Statements.execute(connection, "DROP FUNCTION triad_outbox_order CASCADE");
         }
         relay().close();
         insertBeforeTheLock("c3", "c4");
@@ -88,17 +88,17 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
     void runInATenantsSchema_withACopyOfTheTables_fails() throws Exception {
         expectDelivered();
         try (Connection connection = DriverManager.getConnection(url)) {
-            Sql.execute(connection, "CREATE SCHEMA tenant");
+            Statements.execute(connection, "CREATE SCHEMA tenant");
             for (String table : List.of("triad_outbox", "triad_outcomes", "triad_metadata")) {
-                Sql.execute(connection, "CREATE TABLE tenant." + table + " (LIKE " + table + " INCLUDING ALL)");
+                Statements.execute(connection, "CREATE TABLE tenant." + table + " (LIKE " + table + " INCLUDING ALL)");
             }
-            Sql.execute(connection, "INSERT INTO tenant.triad_metadata SELECT * FROM triad_metadata");
+            Statements.execute(connection, "INSERT INTO tenant.triad_metadata SELECT * FROM triad_metadata");
         }
 
         JdbcContract.expectError(
                 "another database",
                 () -> producer.run(tx -> {
-                    Sql.text(tx.connection(), "SELECT set_config('search_path', 'tenant', true)");
+                    Statements.text(tx.connection(), "SELECT set_config('search_path', 'tenant', true)");
                     tx.send(message("a"));
                 }));
         assertEquals(0, number("SELECT count(*) FROM tenant.triad_outbox"));
@@ -112,7 +112,7 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
             Connection real = pool.getConnection();
             return intercept(Connection.class, real, "commit", () -> {
                 if (Thread.currentThread().equals(application)) {
-                    settings.add(Sql.text(real, "SELECT current_setting('synchronous_commit')"));
+                    settings.add(Statements.text(real, "SELECT current_setting('synchronous_commit')"));
                 }
                 real.commit();
                 return null;
@@ -122,7 +122,7 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
             settings.clear();
             for (String setting : List.of("on", "off", "off")) {
                 sender.run(tx -> {
-                    Sql.text(tx.connection(), "SELECT set_config('synchronous_commit', ?, true)", setting);
+                    Statements.text(tx.connection(), "SELECT set_config('synchronous_commit', ?, true)", setting);
                     tx.send(message(setting));
                 });
             }
@@ -134,12 +134,13 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
     void rowLevelSecurity_makesTheCountsUnknown_unlessThePoliciesAllowEveryRow() throws Exception {
         String direct = server.createDatabase("row_security");
         try (Connection admin = DriverManager.getConnection(direct)) {
-            Sql.execute(admin, "CREATE ROLE application");
-            Sql.execute(admin, "GRANT ALL ON SCHEMA public TO application");
+            Statements.execute(admin, "CREATE ROLE application");
+            Statements.execute(admin, "GRANT ALL ON SCHEMA public TO application");
             try (HikariDataSource restricted = pool(direct + "&options=-c%20role%3Dapplication", 5);
                     JdbcProducer relay = builder(topic, restricted).build()) {
-                Sql.execute(admin, "ALTER TABLE triad_outbox ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
-                Sql.execute(admin, "CREATE POLICY tenant ON triad_outbox USING (sharding_key = 'visible')");
+                Statements.execute(
+                        admin, "ALTER TABLE triad_outbox ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
+                Statements.execute(admin, "CREATE POLICY tenant ON triad_outbox USING (sharding_key = 'visible')");
                 insertOn(admin, "hidden", "a");
                 insertOn(admin, "visible", "b");
 
@@ -147,11 +148,11 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
                 assertFalse(relay.outboxStatus().isKnown());
                 awaitBodies("b");
 
-                Sql.execute(admin, "CREATE POLICY triad_relay ON triad_outbox TO application USING (true)");
+                Statements.execute(admin, "CREATE POLICY triad_relay ON triad_outbox TO application USING (true)");
                 awaitBodies("b", "a");
                 awaitHealthy(relay);
 
-                Sql.execute(admin, "CREATE POLICY kept ON triad_outbox AS RESTRICTIVE FOR DELETE USING (false)");
+                Statements.execute(admin, "CREATE POLICY kept ON triad_outbox AS RESTRICTIVE FOR DELETE USING (false)");
                 awaitStatus(relay, "row-level security");
             }
         }
@@ -161,14 +162,14 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
     void run_underARoleThatMayOnlyInsertRows_sends() throws Exception {
         try (JdbcProducer sender = builder(topic, pool).tablePrefix("roles_").build();
                 Connection owner = DriverManager.getConnection(url)) {
-            Sql.execute(owner, "CREATE ROLE web");
-            Sql.execute(owner, "GRANT SELECT ON roles_metadata TO web");
-            Sql.execute(owner, "GRANT INSERT ON roles_outbox TO web");
-            Sql.execute(owner, "ALTER TABLE roles_outbox ENABLE ROW LEVEL SECURITY");
-            Sql.execute(owner, "CREATE POLICY writers ON roles_outbox FOR INSERT WITH CHECK (true)");
+            Statements.execute(owner, "CREATE ROLE web");
+            Statements.execute(owner, "GRANT SELECT ON roles_metadata TO web");
+            Statements.execute(owner, "GRANT INSERT ON roles_outbox TO web");
+            Statements.execute(owner, "ALTER TABLE roles_outbox ENABLE ROW LEVEL SECURITY");
+            Statements.execute(owner, "CREATE POLICY writers ON roles_outbox FOR INSERT WITH CHECK (true)");
 
             sender.run(tx -> {
-                Sql.text(tx.connection(), "SELECT set_config('role', 'web', true)");
+                Statements.text(tx.connection(), "SELECT set_config('role', 'web', true)");
                 tx.send(message("a"));
             });
             awaitBodies("a");
@@ -181,7 +182,7 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
         try (HikariDataSource ascii = pool(server.url().replace("/postgres?", "/ascii?"), 5);
                 JdbcProducer relay = builder(topic, ascii).build();
                 Connection connection = ascii.getConnection()) {
-            Sql.update(
+            Statements.update(
                     connection,
                     "INSERT INTO triad_outbox (producer_group, topic, sharding_key, body) VALUES (?, ?, E'caf\\xe9', 'bad')",
                     topic,
@@ -235,18 +236,18 @@ final class OutboxOnPostgresIT extends OutboxServerContract {
                 Connection old = DriverManager.getConnection(direct)) {
             try (HikariDataSource own = pool(direct, 4);
                     JdbcProducer relay = builder(topic, own).build()) {
-                Sql.execute(observer, "VACUUM ANALYZE triad_outbox");
+                Statements.execute(observer, "VACUUM ANALYZE triad_outbox");
                 old.setAutoCommit(false);
                 old.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-                Sql.number(old, "SELECT 1");
-                Sql.update(
+                Statements.number(old, "SELECT 1");
+                Statements.update(
                         observer,
                         "INSERT INTO triad_outbox (producer_group, topic, body) SELECT ?, ?, 'x' FROM generate_series(1, 3000)",
                         topic,
                         topic);
-                await("the deletions", () -> Sql.number(observer, "SELECT n_tup_del" + statistics) >= 3_000);
+                await("the deletions", () -> Statements.number(observer, "SELECT n_tup_del" + statistics) >= 3_000);
             }
-            assertEquals(0, Sql.number(observer, "SELECT seq_tup_read" + statistics));
+            assertEquals(0, Statements.number(observer, "SELECT seq_tup_read" + statistics));
         }
     }
 }

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.internal.sql.ConnectionLease;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.OutboxStatus;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.client.jdbc.internal.outbox.UnsentRows;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.DatabaseServer;
 import java.sql.Connection;
 import java.time.Duration;
@@ -82,11 +82,11 @@ abstract class OutboxServerContract extends OutboxMistakesContract {
                 insertOn(connection, "key", "held", "topic", heldTopic, "priority", -1);
                 awaitStatus(relay, "negative");
             }
-            Sql.update(connection, "UPDATE triad_outbox SET priority = NULL, last_error = NULL");
+            Statements.update(connection, "UPDATE triad_outbox SET priority = NULL, last_error = NULL");
             insertOn(connection, "key", "ready");
             String columns = "producer_group, topic, sharding_key, body, held_key";
             for (int rows = 2; rows < Integer.getInteger("outbox.rows", 130_000); rows *= 2) {
-                Sql.update(
+                Statements.update(
                         connection,
                         "INSERT INTO triad_outbox (" + columns + ") SELECT " + columns + " FROM triad_outbox");
             }
@@ -123,13 +123,13 @@ abstract class OutboxServerContract extends OutboxMistakesContract {
         try (HikariDataSource one = pool(url, 1)) {
             String before;
             try (Connection connection = one.getConnection()) {
-                before = Sql.text(connection, query);
+                before = Statements.text(connection, query);
             }
             try (JdbcProducer sender = builder(topic, one).build()) {
                 sender.run(tx -> tx.send(message("a")));
                 awaitBodies("a");
                 try (Connection connection = one.getConnection()) {
-                    assertEquals(before, Sql.text(connection, query));
+                    assertEquals(before, Statements.text(connection, query));
                 }
             }
         }

@@ -11,10 +11,10 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.ConnectedProducer;
 import io.triadmq.client.admin.Transactions;
 import io.triadmq.client.consume.PushConsumer;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.client.produce.SharedConnections;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.protocol.transaction.PendingMessage;
@@ -220,7 +220,7 @@ class ProducerLifeCycleIT extends JdbcFixture {
                 group = running.producerGroup();
                 crash(own, LATE, true, message("committed"));
                 try (Connection connection = own.getConnection()) {
-                    Sql.update(connection, "DROP TABLE " + tables);
+                    Statements.update(connection, "DROP TABLE " + tables);
                 }
                 running.expectMissingTables();
                 // It has no key, so it does not wait behind the open transaction.
@@ -241,7 +241,8 @@ class ProducerLifeCycleIT extends JdbcFixture {
 
     private static void dropTables(DataSource source) throws SQLException {
         try (Connection connection = source.getConnection()) {
-            Sql.update(connection, "DROP TABLE IF EXISTS triad_metadata, triad_outcomes, triad_consumed, triad_outbox");
+            Statements.update(
+                    connection, "DROP TABLE IF EXISTS triad_metadata, triad_outcomes, triad_consumed, triad_outbox");
         }
     }
 

@@ -10,9 +10,9 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
 import io.triadmq.client.consume.dedup.MarkBatch;
 import io.triadmq.client.consume.dedup.OnceListener;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.ConnectionPool;
 import io.triadmq.protocol.message.HostAddress;
 import io.triadmq.protocol.message.MessageProperties;
@@ -309,7 +309,7 @@ abstract class ReusedIdContract extends JdbcFixture {
     }
 
     private void book(ReceivedMessage message, Connection connection) throws SQLException {
-        Sql.update(connection, "INSERT INTO booking VALUES (?, ?)", topic, new String(message.body(), UTF_8));
+        Statements.update(connection, "INSERT INTO booking VALUES (?, ?)", topic, new String(message.body(), UTF_8));
     }
 
     private void expectBooked(String... bodies) throws SQLException {

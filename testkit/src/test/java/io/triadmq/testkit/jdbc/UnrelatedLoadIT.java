@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.Message;
 import io.triadmq.client.consume.dedup.DedupStore;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.testkit.EmbeddedCluster;
 import java.sql.Connection;
@@ -40,9 +40,9 @@ final class UnrelatedLoadIT {
                         .build();
                 Connection connection = pool.getConnection()) {
             cluster.createTopic("Orders", 4);
-            Sql.update(connection, "CREATE TABLE account (id INT PRIMARY KEY, version INT NOT NULL)");
+            Statements.update(connection, "CREATE TABLE account (id INT PRIMARY KEY, version INT NOT NULL)");
             for (int account = 0; account < THREADS; account++) {
-                Sql.update(connection, "INSERT INTO account VALUES (?, 0)", account);
+                Statements.update(connection, "INSERT INTO account VALUES (?, 0)", account);
             }
             List<Callable<Void>> threads = IntStream.range(0, THREADS)
                     .<Callable<Void>>mapToObj(account -> () -> charge(producer.dedupStore("billing"), account))
@@ -50,7 +50,9 @@ final class UnrelatedLoadIT {
 
             JdbcFixture.inParallel(threads);
 
-            assertEquals(THREADS * TRANSACTIONS_PER_THREAD, Sql.number(connection, "SELECT SUM(version) FROM account"));
+            assertEquals(
+                    THREADS * TRANSACTIONS_PER_THREAD,
+                    Statements.number(connection, "SELECT SUM(version) FROM account"));
         }
     }
 

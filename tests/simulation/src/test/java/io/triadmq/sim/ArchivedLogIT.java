@@ -90,8 +90,9 @@ final class ArchivedLogIT extends ClusterFixture {
     }
 
     private void await(BooleanSupplier condition) {
-        assertTrue(Run.await(sim, Duration.ofSeconds(150), condition), () -> cluster.triad("triad status")
-                .output());
+        assertTrue(
+                Run.await(sim, Duration.ofSeconds(150), condition),
+                () -> cluster.triad("triad status").output());
     }
 
     private void awaitStatus(String text) {
@@ -113,31 +114,30 @@ final class ArchivedLogIT extends ClusterFixture {
                     .nameServers(cluster.addresses())
                     .subscribe(topic, "*")
                     .startPosition(StartPosition.first());
-            var unused =
-                    switch (style) {
-                        case SHARED ->
-                            SharedConsumer.builder(name)
-                                    .nameServers(cluster.addresses())
-                                    .subscribe(topic, "*")
-                                    .startPosition(StartPosition.first())
-                                    .start(it -> retrying.test(it)
-                                            ? SharedListener.Result.SUCCESS
-                                            : SharedListener.Result.later(Duration.ofSeconds(1)));
-                        case CONCURRENT ->
-                            push.startConcurrent(all -> all.stream().allMatch(retrying)
-                                    ? ConcurrentListener.Result.SUCCESS
-                                    : ConcurrentListener.Result.retryLater(Duration.ofSeconds(1)));
-                        case ORDERLY ->
-                            push.startOrderly(all -> {
-                                all.forEach(it -> got.add(text(it)));
-                                return OrderlyListener.Result.SUCCESS;
-                            });
-                        case BROADCASTING ->
-                            push.broadcasting(sim.directory().resolve(name)).startConcurrent(all -> {
-                                all.forEach(it -> got.add(text(it)));
-                                return ConcurrentListener.Result.SUCCESS;
-                            });
-                    };
+            var unused = switch (style) {
+                case SHARED ->
+                    SharedConsumer.builder(name)
+                            .nameServers(cluster.addresses())
+                            .subscribe(topic, "*")
+                            .startPosition(StartPosition.first())
+                            .start(it -> retrying.test(it)
+                                    ? SharedListener.Result.SUCCESS
+                                    : SharedListener.Result.later(Duration.ofSeconds(1)));
+                case CONCURRENT ->
+                    push.startConcurrent(all -> all.stream().allMatch(retrying)
+                            ? ConcurrentListener.Result.SUCCESS
+                            : ConcurrentListener.Result.retryLater(Duration.ofSeconds(1)));
+                case ORDERLY ->
+                    push.startOrderly(all -> {
+                        all.forEach(it -> got.add(text(it)));
+                        return OrderlyListener.Result.SUCCESS;
+                    });
+                case BROADCASTING ->
+                    push.broadcasting(sim.directory().resolve(name)).startConcurrent(all -> {
+                        all.forEach(it -> got.add(text(it)));
+                        return ConcurrentListener.Result.SUCCESS;
+                    });
+            };
         });
         return got;
     }
@@ -201,7 +201,7 @@ final class ArchivedLogIT extends ClusterFixture {
             replaced.wipe();
             replaced.start();
             await(() -> cluster.logs.votes(replaced.host));
-            assertTrue(replaced.status().extensions().getArchivedOnlyBytes() > 10 * 65_536);
+            assertTrue(replaced.status().archivedOnlyBytes() > 10 * 65_536);
             triad("broker lead broker-a " + replaced.status().nodeId());
             sim.sleep(Duration.ofSeconds(15));
             assertEquals(replaced, group.leader().orElseThrow());
@@ -312,7 +312,7 @@ final class ArchivedLogIT extends ClusterFixture {
                 assertTrue(cluster.output.toString().contains("stay in " + url));
                 group.start();
                 await(() -> cluster.triad("triad status").ok() && group.leader().isPresent());
-                assertTrue(group.leader().orElseThrow().status().extensions().getArchivedOnlyBytes() > 10 * 65_536);
+                assertTrue(group.leader().orElseThrow().status().archivedOnlyBytes() > 10 * 65_536);
                 assertEquals(then, browse(ORDERS));
                 await(() -> cluster.triad(Cluster.OPERATOR_HOST, "triad backup verify " + group.archiveUrl())
                         .ok());

@@ -123,9 +123,8 @@ final class Archives implements StepMenu.Source {
                 terms.put(group, new Term(group.archiveUrl(), status.term(), asked));
                 return;
             }
-            long complete = asked
-                    - Duration.ofMillis(status.extensions().getArchiveLagMillis() + 1)
-                            .toNanos();
+            long complete =
+                    asked - Duration.ofMillis(status.archiveLagMillis() + 1).toNanos();
             if (complete > term.seen() + 1_000_000_000) {
                 completeAt.merge(group.archiveUrl(), complete, Math::max);
             }

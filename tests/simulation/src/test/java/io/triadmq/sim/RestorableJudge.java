@@ -178,7 +178,7 @@ final class RestorableJudge implements StepMenu.Source {
     }
 
     private static RestorableMoment momentOf(NodeStatus status) {
-        return Objects.requireNonNull(status.extensions().getRestorable());
+        return Objects.requireNonNull(status.restorable());
     }
 
     private void judge(Cluster.Group group, @Nullable NodeStatus before) {

@@ -247,7 +247,12 @@ public final class CatalogService implements AccountCopies {
                 .limit(MAX_DIFFERENCES)
                 .toList();
         return new CatalogStatus(
-                catalog.digest(), (int) catalog.all().count(), List.copyOf(catalog.members()), differences);
+                catalog.digest(),
+                (int) catalog.all().count(),
+                List.copyOf(catalog.members()),
+                differences,
+                null,
+                /* takingOver= */ false);
     }
 
     @Override

@@ -63,8 +63,8 @@ final class AnonymousStatus {
 
     /** Sub on a topic is not enough, because teams subscribe to each other's topics. */
     private static boolean isOwn(NodeCondition condition, Caller caller) {
-        String group = condition.extensions().getConsumerGroup();
-        String topic = condition.extensions().getTopic();
+        String group = condition.consumerGroup();
+        String topic = condition.topic();
         return group.isEmpty()
                 ? !topic.isEmpty() && caller.problemWith(Resources.topic(topic, Need.Action.GET)) == null
                 : new Viewer(caller).maySee(group);
@@ -104,6 +104,6 @@ final class AnonymousStatus {
                                 condition.severity(),
                                 "a node reports " + condition.kind(),
                                 advice)
-                        .withNonBlocking(condition.extensions().isNonBlocking());
+                        .withNonBlocking(condition.nonBlocking());
     }
 }

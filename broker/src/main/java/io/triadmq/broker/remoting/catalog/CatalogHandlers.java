@@ -40,7 +40,6 @@ import io.triadmq.protocol.audit.Audit;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogStatus;
-import io.triadmq.protocol.catalog.CatalogStatusExtensions;
 import io.triadmq.protocol.catalog.CatalogTopics;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
@@ -225,7 +224,7 @@ public final class CatalogHandlers {
 
     /** A change of a topic needs to know these, if a broker group is down or behind. */
     private static CatalogStatus membersAndOwner(CatalogStatus all) {
-        return new CatalogStatus(0, 0, all.members(), List.of(), all.extensions());
+        return new CatalogStatus(0, 0, all.members(), List.of(), all.ownership(), all.takingOver());
     }
 
     private static void needsOwner(Connection connection, Command request, Responder responder) {
@@ -284,10 +283,8 @@ public final class CatalogHandlers {
                         .count(),
                 List.copyOf(cluster.active()),
                 List.of(),
-                CatalogStatusExtensions.NONE
-                        .withOwnership(new CatalogStatus.Ownership(
-                                cluster.id(), cluster.owner(), cluster.epoch(), cluster.sequence()))
-                        .withTakingOver(cluster.owner().equals(membershipState.group()) && !membershipState.isOwner()));
+                new CatalogStatus.Ownership(cluster.id(), cluster.owner(), cluster.epoch(), cluster.sequence()),
+                cluster.owner().equals(membershipState.group()) && !membershipState.isOwner());
     }
 
     private void topics(Connection connection, Command request, Responder responder) {

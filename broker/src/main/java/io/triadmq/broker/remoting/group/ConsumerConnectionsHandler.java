@@ -4,7 +4,6 @@ import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.SubscriptionWatch;
 import io.triadmq.protocol.body.ClientConnection;
-import io.triadmq.protocol.body.ClientConnectionExtensions;
 import io.triadmq.protocol.body.ConsumerConnection;
 import io.triadmq.protocol.body.SubscriptionData;
 import io.triadmq.protocol.command.Command;
@@ -45,7 +44,7 @@ final class ConsumerConnectionsHandler implements RequestHandler {
                     member.version(),
                     member.messageModel(),
                     SubscriptionWatch.filtersByTopic(member),
-                    ClientConnectionExtensions.NONE.withPops(member.pops())));
+                    member.pops()));
             subscriptions.putAll(member.subscriptions());
         }
         ConsumerMember any = members.get(0);

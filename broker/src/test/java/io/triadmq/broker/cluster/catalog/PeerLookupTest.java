@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class PeerLookupTest {
     private final FakeRpcClient network = new FakeRpcClient();
     private final NodeIdentity identity =
-            new NodeIdentity("C", "broker-b", "n0", List.of(new Peer("n0", "h", 1)), "", true);
+            new NodeIdentity("C", "broker-b", "n0", List.of(new Peer("n0", "h", 1)), "", true, /* joins= */ false);
     private final PeerLookup lookup = new PeerLookup(identity, "h:2", network, () -> List.of("ns:1"));
 
     @Test

@@ -3,6 +3,7 @@ package io.triadmq.broker.cluster.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.broker.config.AccessConfig;
+import io.triadmq.broker.config.AccessFixture;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.service.messaging.group.ClientRegistry;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
@@ -33,7 +34,8 @@ final class SettingForwarderTest {
                 new ClientRegistry(Clock.systemUTC(), System::nanoTime),
                 new GroupDirectory(),
                 List.of());
-        NodeIdentity identity = new NodeIdentity("c", "b", "n0", List.of(new Peer("n0", "h", 1)), "", true);
+        NodeIdentity identity =
+                new NodeIdentity("c", "b", "n0", List.of(new Peer("n0", "h", 1)), "", true, /* joins= */ false);
         RequestHandler settings =
                 (connection, request, responder) -> responder.respond(Command.response(request, ResponseCode.SUCCESS));
         new SettingForwarder(new LiveRoster(identity), membership, access, NODE::secret)
@@ -43,7 +45,7 @@ final class SettingForwarderTest {
 
     @Test
     void settingsFromANameServer_areNotTaken_whereRequestsAreSigned() {
-        AccessConfig signed = new AccessConfig(true, true, null, NODE);
+        AccessConfig signed = AccessFixture.of(true, true, NODE);
         Command change = Command.request(RequestCode.UPDATE_BROKER_CONFIG).withBody(new byte[1]);
         receive(signed, change);
         receive(signed, RequestSignature.sign(change, "node", "guessed"));

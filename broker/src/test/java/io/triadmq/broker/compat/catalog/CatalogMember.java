@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.triadmq.broker.cluster.catalog.PeerLookup;
 import io.triadmq.broker.compat.store.LegacyCatalog;
 import io.triadmq.broker.config.AccessConfig;
+import io.triadmq.broker.config.AccessFixture;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.service.access.Accounts;
@@ -51,7 +52,7 @@ import java.util.function.LongSupplier;
 /** The leader of one broker group on a real state store. It exchanges its catalog only when the test says so. */
 final class CatalogMember implements AutoCloseable {
     private static final AccessConfig ACCESS =
-            new AccessConfig(true, true, null, new AccessConfig.Login("node", "node-secret"));
+            AccessFixture.of(true, true, new AccessConfig.Login("node", "node-secret"));
 
     final String name;
     final AtomicLong skewMillis = new AtomicLong();

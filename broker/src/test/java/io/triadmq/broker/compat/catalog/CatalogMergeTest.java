@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.triadmq.broker.compat.format.CatalogEntry;
 import io.triadmq.broker.compat.format.CatalogEntry.Origin;
 import io.triadmq.broker.config.AccessConfig;
+import io.triadmq.broker.config.AccessFixture;
 import io.triadmq.broker.service.access.sealing.KeyRing;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.entry.GroupCommand;
@@ -300,10 +301,10 @@ final class CatalogMergeTest {
         LegacyChannel.Request request = new LegacyChannel.Request("n", 0, false, List.of(1), forged);
         for (byte[] body : List.of(
                 request.toJson(),
-                new LegacyChannel("C", new AccessConfig(true, true, null, new AccessConfig.Login("node", "guess")))
+                new LegacyChannel("C", AccessFixture.of(true, true, new AccessConfig.Login("node", "guess")))
                         .seal("a", request),
-                new LegacyChannel("C", new AccessConfig(false, false, null, node)).seal("a", request),
-                new LegacyChannel("Other", new AccessConfig(true, true, null, node)).seal("a", request))) {
+                new LegacyChannel("C", AccessFixture.of(false, false, node)).seal("a", request),
+                new LegacyChannel("Other", AccessFixture.of(true, true, node)).seal("a", request))) {
             CompletableFuture<Command> answer = new CompletableFuture<>();
             a.exchange.answer(
                     new FakeConnection(1),

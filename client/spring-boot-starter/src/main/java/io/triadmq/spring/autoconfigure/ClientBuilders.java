@@ -87,8 +87,8 @@ final class ClientBuilders {
                 .closeTimeout(options.closeTimeout())
                 .maxMessageBytes((int) options.maxMessageSize().toBytes())
                 .sharedConnections(tenantConnections)
-                .outbox(properties.transaction().extensions().outbox())
-                .compareContent(properties.transaction().extensions().compareContent())
+                .outbox(properties.transaction().outbox())
+                .compareContent(properties.transaction().compareContent())
                 .createTables(properties.transaction().createTables())
                 .retention(properties.transaction().retention());
         try {
@@ -110,11 +110,11 @@ final class ClientBuilders {
                 .tls(tls)
                 .threads(options.threads())
                 .closeTimeout(options.closeTimeout())
-                .reportErrors(options.extensions().reportErrors())
+                .reportErrors(options.reportErrors())
                 .consumeTimeout(options.consumeTimeout())
                 .memberTimeout(options.memberTimeout())
                 .suspendTime(options.suspendTime());
-        Optional.ofNullable(options.extensions().maxPullPause()).ifPresent(builder::maxPullPause);
+        Optional.ofNullable(options.maxPullPause()).ifPresent(builder::maxPullPause);
         totalBufferedBytes().ifPresent(bytes -> builder.maxTotalBufferedBytes(bytes));
         namespace.ifPresent(name -> builder.namespace(name));
         credentials.ifPresent(user -> builder.credentials(user));
@@ -129,7 +129,7 @@ final class ClientBuilders {
                 .tls(tls)
                 .threads(options.threads())
                 .closeTimeout(options.closeTimeout())
-                .reportErrors(options.extensions().reportErrors())
+                .reportErrors(options.reportErrors())
                 .consumeTimeout(options.consumeTimeout())
                 .invisibleTime(options.invisibleTime());
         totalBufferedBytes().ifPresent(bytes -> builder.maxTotalBufferedBytes(bytes));
@@ -140,8 +140,7 @@ final class ClientBuilders {
     }
 
     private Optional<Long> totalBufferedBytes() {
-        return Optional.ofNullable(properties.listener().extensions().maxTotalBufferedSize())
-                .map(DataSize::toBytes);
+        return Optional.ofNullable(properties.listener().maxTotalBufferedSize()).map(DataSize::toBytes);
     }
 
     Namespace namespace() {

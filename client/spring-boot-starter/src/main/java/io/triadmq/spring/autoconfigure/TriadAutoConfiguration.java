@@ -124,10 +124,9 @@ public final class TriadAutoConfiguration {
     Databases triadDatabases(
             ConfigurableListableBeanFactory beans, TriadProperties properties, ClientBuilders builders) {
         TriadProperties.TransactionOptions options = properties.transaction();
-        Map<String, String> checkDataSources =
-                new HashMap<>(options.extensions().checkDataSources());
-        if (StringUtils.hasText(options.extensions().checkDataSource())) {
-            checkDataSources.put("", options.extensions().checkDataSource());
+        Map<String, String> checkDataSources = new HashMap<>(options.checkDataSources());
+        if (StringUtils.hasText(options.checkDataSource())) {
+            checkDataSources.put("", options.checkDataSource());
         }
         return new Databases(
                 beans,
@@ -138,7 +137,7 @@ public final class TriadAutoConfiguration {
                 new ProducerTables(
                         options.tablePrefix(),
                         builders.namespace().onWire(builders.producerGroup()),
-                        options.extensions().outbox()));
+                        options.outbox()));
     }
 
     @Bean
@@ -149,7 +148,7 @@ public final class TriadAutoConfiguration {
 
     @Bean
     BroadcastOffsets triadBroadcastOffsets(TriadProperties properties) {
-        File directory = properties.listener().extensions().offsetDirectory();
+        File directory = properties.listener().offsetDirectory();
         return new BroadcastOffsets(directory == null ? null : directory.toPath());
     }
 

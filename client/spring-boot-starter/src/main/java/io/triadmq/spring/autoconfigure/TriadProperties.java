@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.Assert;
@@ -126,104 +125,28 @@ public record TriadProperties(
      * @param suspendTime Delay before an orderly listener gets a failed message again.
      * @param memberTimeout Time after which other members get the queues of a frozen or unreachable process; 6 s to 120 s.
      * @param invisibleTime Time after which other members get the messages of a shared listener that has died.
-     * @param extensions the properties added since 0.3.0
+     * @param offsetDirectory Directory of this process for the offsets of broadcasting listeners. Without it, they start
+     *     anew in each process.
+     * @param maxPullPause Longest pause between the pulls of a queue, above 5,000 small pulls per second; 0 to 1 s. Zero gives the
+     *     lowest latency.
+     * @param reportErrors Whether consumers tell the brokers the last exception of a listener, for triad explain and the console.
+     * @param maxTotalBufferedSize Size of the messages that all consumers of the JVM prefetch together. Defaults to an eighth of the
+     *     maximum heap.
+     * @param groups Settings by consumer group. They replace the attributes of TriadListener and the other listener properties.
      */
     public record ListenerOptions(
-            boolean autoStartup,
-            int threads,
-            Duration closeTimeout,
-            Duration consumeTimeout,
-            Duration suspendTime,
-            Duration memberTimeout,
-            Duration invisibleTime,
-            ListenerExtensions extensions) {
-
-        /** Not public, so it may gain parameters. */
-        @ConstructorBinding
-        ListenerOptions(
-                @DefaultValue("true") boolean autoStartup,
-                @DefaultValue("20") int threads,
-                @DefaultValue("20s") Duration closeTimeout,
-                @DefaultValue("15m") Duration consumeTimeout,
-                @DefaultValue("1s") Duration suspendTime,
-                @DefaultValue("15s") Duration memberTimeout,
-                @DefaultValue("60s") Duration invisibleTime,
-                @Nullable File offsetDirectory,
-                @Nullable Duration maxPullPause,
-                @DefaultValue("true") boolean reportErrors,
-                @Nullable DataSize maxTotalBufferedSize,
-                // Declares the properties for Spring and IDEs. The listener scan reads them, also from variables.
-                @SuppressWarnings("unused") @Nullable Map<String, GroupProperties> groups) {
-            this(
-                    autoStartup,
-                    threads,
-                    closeTimeout,
-                    consumeTimeout,
-                    suspendTime,
-                    memberTimeout,
-                    invisibleTime,
-                    new ListenerExtensions(offsetDirectory, maxPullPause, reportErrors, maxTotalBufferedSize));
-        }
-
-        public ListenerOptions(
-                boolean autoStartup,
-                int threads,
-                Duration closeTimeout,
-                Duration consumeTimeout,
-                Duration suspendTime,
-                Duration memberTimeout,
-                Duration invisibleTime,
-                @Nullable File offsetDirectory,
-                @Nullable Duration maxPullPause) {
-            this(
-                    autoStartup,
-                    threads,
-                    closeTimeout,
-                    consumeTimeout,
-                    suspendTime,
-                    memberTimeout,
-                    invisibleTime,
-                    new ListenerExtensions(offsetDirectory, maxPullPause, /* reportErrors= */ true, null));
-        }
-
-        public ListenerOptions(
-                boolean autoStartup,
-                int threads,
-                Duration closeTimeout,
-                Duration consumeTimeout,
-                Duration suspendTime,
-                Duration memberTimeout,
-                Duration invisibleTime,
-                @Nullable File offsetDirectory) {
-            this(
-                    autoStartup,
-                    threads,
-                    closeTimeout,
-                    consumeTimeout,
-                    suspendTime,
-                    memberTimeout,
-                    invisibleTime,
-                    new ListenerExtensions(offsetDirectory, null, /* reportErrors= */ true, null));
-        }
-
-        public ListenerOptions(
-                boolean autoStartup,
-                int threads,
-                Duration closeTimeout,
-                Duration consumeTimeout,
-                Duration suspendTime,
-                Duration memberTimeout,
-                Duration invisibleTime) {
-            this(
-                    autoStartup,
-                    threads,
-                    closeTimeout,
-                    consumeTimeout,
-                    suspendTime,
-                    memberTimeout,
-                    invisibleTime,
-                    new ListenerExtensions(null, null, /* reportErrors= */ true, null));
-        }
+            @DefaultValue("true") boolean autoStartup,
+            @DefaultValue("20") int threads,
+            @DefaultValue("20s") Duration closeTimeout,
+            @DefaultValue("15m") Duration consumeTimeout,
+            @DefaultValue("1s") Duration suspendTime,
+            @DefaultValue("15s") Duration memberTimeout,
+            @DefaultValue("60s") Duration invisibleTime,
+            @Nullable File offsetDirectory,
+            @Nullable Duration maxPullPause,
+            @DefaultValue("true") boolean reportErrors,
+            @Nullable DataSize maxTotalBufferedSize,
+            @Nullable Map<String, GroupProperties> groups) {
 
         public ListenerOptions {
             Settings.positive("triadmq.listener.threads", threads);
@@ -231,6 +154,9 @@ public record TriadProperties(
             Settings.positive("triadmq.listener.consume-timeout", consumeTimeout);
             Settings.positive("triadmq.listener.suspend-time", suspendTime);
             Settings.positive("triadmq.listener.invisible-time", invisibleTime);
+            if (maxTotalBufferedSize != null) {
+                Settings.positive("triadmq.listener.max-total-buffered-size", maxTotalBufferedSize.toBytes());
+            }
         }
     }
 
@@ -242,100 +168,30 @@ public record TriadProperties(
      * @param createTables Whether to create missing tables at the start.
      * @param tablePrefix Start of the tables' names.
      * @param retention Shortest time for which outcomes and the ids of consumed messages are kept.
-     * @param extensions the properties added since 0.3.0
+     * @param checkDataSource Name of a DataSource bean for the brokers' checks. By default they use one connection of the
+     *     application's pool.
+     * @param checkDataSources Names of DataSource beans for the brokers' checks, by the name of the tenant or transaction manager.
+     * @param outbox Whether transactions write their messages to an outbox table, so that they commit while the brokers are down.
+     * @param compareContent Whether once tells messages of RocketMQ's clients apart by their body, tag and keys as well as by their id.
      */
     public record TransactionOptions(
-            boolean enabled,
+            @DefaultValue("true") boolean enabled,
             @Nullable List<String> managers,
-            boolean createTables,
-            String tablePrefix,
+            @DefaultValue("true") boolean createTables,
+            @DefaultValue("triad_") String tablePrefix,
+
+            @DefaultValue("7d") @DurationUnit(ChronoUnit.DAYS)
             Duration retention,
-            TransactionExtensions extensions) {
 
-        @ConstructorBinding
-        public TransactionOptions(
-                @DefaultValue("true") boolean enabled,
-                @Nullable List<String> managers,
-                @DefaultValue("true") boolean createTables,
-                @DefaultValue("triad_") String tablePrefix,
-                @DefaultValue("7d") @DurationUnit(ChronoUnit.DAYS) Duration retention,
-                @Nullable String checkDataSource,
-                @DefaultValue Map<String, String> checkDataSources,
-                @DefaultValue("false") boolean outbox,
-                @DefaultValue("true") boolean compareContent) {
-            this(
-                    enabled,
-                    managers,
-                    createTables,
-                    tablePrefix,
-                    retention,
-                    new TransactionExtensions(checkDataSource, checkDataSources, outbox, compareContent));
-        }
-
-        public TransactionOptions(
-                boolean enabled,
-                @Nullable List<String> managers,
-                boolean createTables,
-                String tablePrefix,
-                Duration retention,
-                @Nullable String checkDataSource,
-                Map<String, String> checkDataSources,
-                boolean outbox) {
-            this(
-                    enabled,
-                    managers,
-                    createTables,
-                    tablePrefix,
-                    retention,
-                    checkDataSource,
-                    checkDataSources,
-                    outbox,
-                    /* compareContent= */ true);
-        }
-
-        public TransactionOptions(
-                boolean enabled,
-                @Nullable List<String> managers,
-                boolean createTables,
-                String tablePrefix,
-                Duration retention,
-                @Nullable String checkDataSource,
-                Map<String, String> checkDataSources) {
-            this(enabled, managers, createTables, tablePrefix, retention, checkDataSource, checkDataSources, false);
-        }
-
-        public TransactionOptions(
-                boolean enabled,
-                @Nullable List<String> managers,
-                boolean createTables,
-                String tablePrefix,
-                Duration retention) {
-            this(enabled, managers, createTables, tablePrefix, retention, null, Map.of());
-        }
+            @Nullable String checkDataSource,
+            @DefaultValue Map<String, String> checkDataSources,
+            @DefaultValue("false") boolean outbox,
+            @DefaultValue("true") boolean compareContent) {
 
         public TransactionOptions {
             Settings.positive("triadmq.transaction.retention", retention);
         }
     }
-
-    // A released record must not gain components. These two are not public, so they may.
-    record ListenerExtensions(
-            @Nullable File offsetDirectory,
-            @Nullable Duration maxPullPause,
-            boolean reportErrors,
-            @Nullable DataSize maxTotalBufferedSize) {
-        ListenerExtensions {
-            if (maxTotalBufferedSize != null) {
-                Settings.positive("triadmq.listener.max-total-buffered-size", maxTotalBufferedSize.toBytes());
-            }
-        }
-    }
-
-    record TransactionExtensions(
-            @Nullable String checkDataSource,
-            Map<String, String> checkDataSources,
-            boolean outbox,
-            boolean compareContent) {}
 
     /** Omits the password. */
     @Override

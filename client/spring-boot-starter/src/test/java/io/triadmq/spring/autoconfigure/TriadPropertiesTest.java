@@ -40,7 +40,7 @@ final class TriadPropertiesTest {
     void maxPullPause_mayBeZero() {
         TriadProperties properties = bind(Map.of("triadmq.listener.max-pull-pause", "0"));
 
-        assertEquals(Duration.ZERO, properties.listener().extensions().maxPullPause());
+        assertEquals(Duration.ZERO, properties.listener().maxPullPause());
     }
 
     @Test

@@ -351,7 +351,7 @@ final class ConfigImportCommand implements Callable<Integer> {
 
     private static long logHoursAt(Admin admin, String node) {
         try {
-            return admin.nodeStatus(node).extensions().isRestricted()
+            return admin.nodeStatus(node).restricted()
                     ? Integer.MAX_VALUE
                     : Long.parseLong(admin.nodes().settings(node).getOrDefault("fileReservedTime", ""));
         } catch (RequestFailedException | NumberFormatException e) {

@@ -4,7 +4,6 @@ import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMember;
 import io.triadmq.client.admin.GroupSpec;
-import io.triadmq.client.admin.GroupSpecExtensions;
 import io.triadmq.client.admin.QueueProgress;
 import io.triadmq.ops.cli.input.AttributeFlags;
 import io.triadmq.ops.cli.input.DryRunOption;
@@ -221,7 +220,7 @@ public final class GroupCommand {
                         known.broadcasts(),
                         known.retries(),
                         null,
-                        GroupSpecExtensions.NONE.withAttributes(attributes));
+                        attributes);
                 spec = retries == null ? spec : spec.withRetries(retries);
                 spec = defaultRetries ? spec.withDefaultRetries() : spec;
                 spec = orderly == null ? spec : spec.withOrderly(orderly);

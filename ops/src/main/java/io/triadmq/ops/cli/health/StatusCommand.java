@@ -265,15 +265,10 @@ public final class StatusCommand implements Callable<Integer> {
                                 status.knownLevel(),
                                 status.grpcAddress(),
                                 identity == null ? null : identity.generation(),
-                                status.serving() ? status.extensions().getArchiveLagMillis() : null,
-                                status.extensions().getArchivedOnlyBytes() == 0
-                                        ? null
-                                        : status.extensions().getArchivedOnlyBytes(),
+                                status.serving() ? status.archiveLagMillis() : null,
+                                status.archivedOnlyBytes() == 0 ? null : status.archivedOnlyBytes(),
                                 restorable == null ? null : restorable.text(),
-                                restorable == null
-                                        ? null
-                                        : restorable.ageMillis(
-                                                status.extensions().getTimeMillis()),
+                                restorable == null ? null : restorable.ageMillis(status.timeMillis()),
                                 diskPercents.get(member.name()),
                                 entriesBehind(status, members),
                                 status.zone().isEmpty() ? null : status.zone(),

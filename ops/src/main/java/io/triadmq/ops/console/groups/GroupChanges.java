@@ -2,7 +2,6 @@ package io.triadmq.ops.console.groups;
 
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupSpec;
-import io.triadmq.client.admin.GroupSpecExtensions;
 import io.triadmq.client.admin.QueueProgress;
 import io.triadmq.ops.console.forms.Form;
 import io.triadmq.ops.console.forms.Inputs;
@@ -56,7 +55,7 @@ public final class GroupChanges {
 
     /** A boolean for a switch, and else the attribute's text, which is empty while it is not set. */
     private static Object shown(Attribute<?> attribute, GroupSpec group) {
-        Map<String, String> attributes = group.extensions().getAttributes();
+        Map<String, String> attributes = group.attributes();
         return attribute.isBoolean() ? attribute.read(attributes) : attributes.getOrDefault(attribute.name(), "");
     }
 
@@ -96,7 +95,7 @@ public final class GroupChanges {
     public static Change resume(ConsoleRequest request) {
         GroupSpec now = editable(request);
         GroupSpec resumed = new GroupSpec(
-                now.name(), /* consumes= */ true, now.broadcasts(), now.retries(), now.orderly(), now.extensions());
+                now.name(), /* consumes= */ true, now.broadcasts(), now.retries(), now.orderly(), now.attributes());
         Change.Builder change = new Change.Builder(request, "resumeGroup", now.name(), Links.to("groups", now.name()));
         return put(request, change, now, resumed, "savedChange");
     }
@@ -112,12 +111,7 @@ public final class GroupChanges {
                             : Inputs.attribute(request, attribute));
         }
         GroupSpec spec = new GroupSpec(
-                name,
-                request.has("consumes"),
-                request.has("broadcasts"),
-                GroupSpec.DEFAULT_RETRIES,
-                null,
-                GroupSpecExtensions.NONE.withAttributes(attributes));
+                name, request.has("consumes"), request.has("broadcasts"), GroupSpec.DEFAULT_RETRIES, null, attributes);
         spec = request.field("retries").isEmpty()
                 ? spec.withDefaultRetries()
                 : spec.withRetries(Inputs.number(request, "retries", 0, MAX_RETRIES));

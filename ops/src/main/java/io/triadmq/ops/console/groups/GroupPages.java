@@ -117,8 +117,8 @@ public final class GroupPages implements Page {
             if (settings == null) {
                 return "";
             }
-            Map<String, String> others =
-                    new HashMap<>(settings.extensions().withOrderPerKey(null).getAttributes());
+            Map<String, String> others = new HashMap<>(settings.attributes());
+            others.remove(GroupAttributes.ORDER_PER_KEY.name());
             others.remove(GroupAttributes.TEAM.name());
             others.remove(GroupChoices.RETRIES);
             return Inputs.lines(others);

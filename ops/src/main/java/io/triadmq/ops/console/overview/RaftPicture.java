@@ -56,15 +56,13 @@ record RaftPicture(String health, String healthText, long term, List<Node> nodes
 
         /** Empty unless the node has a small disk. */
         String archivedOnly() {
-            long bytes = status == null ? 0 : status.extensions().getArchivedOnlyBytes();
+            long bytes = status == null ? 0 : status.archivedOnlyBytes();
             return bytes == 0 ? "" : Formats.size(bytes);
         }
 
         /** Empty except on a leader with an archive. */
         String archiveLag() {
-            Long millis = status == null || !status.serving()
-                    ? null
-                    : status.extensions().getArchiveLagMillis();
+            Long millis = status == null || !status.serving() ? null : status.archiveLagMillis();
             return millis == null ? "" : millis / 1_000 + " s";
         }
 
@@ -155,7 +153,7 @@ record RaftPicture(String health, String healthText, long term, List<Node> nodes
         if (moment == null) {
             return "";
         }
-        Long age = moment.ageMillis(status.extensions().getTimeMillis());
+        Long age = moment.ageMillis(status.timeMillis());
         if (age != null) {
             return age / 1_000 + " s";
         }

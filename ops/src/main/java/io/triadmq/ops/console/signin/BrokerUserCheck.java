@@ -108,7 +108,7 @@ final class BrokerUserCheck {
         byte[] status = signed.invoke(node, Command.request(TriadCode.NODE_STATUS), RemoteCluster.PATIENCE)
                 .get()
                 .body();
-        if (status != null && NodeStatus.fromJson(status).extensions().isRestricted()) {
+        if (status != null && NodeStatus.fromJson(status).restricted()) {
             return true;
         }
         Command answer = signed.invoke(node, Command.request(RequestCode.GET_BROKER_CONFIG), RemoteCluster.PATIENCE)

@@ -32,33 +32,6 @@ public record SsoConfig(
         Duration sessionLifetime,
         List<Mapping> mappings,
         @Nullable String hostedDomain) {
-    /** Without a hosted domain. */
-    public SsoConfig(
-            URI issuer,
-            String clientId,
-            @Nullable SsoSecret clientSecret,
-            URI publicUrl,
-            Supplier<SSLContext> tls,
-            List<String> scopes,
-            String nameClaim,
-            String groupsClaim,
-            Duration idleTimeout,
-            Duration sessionLifetime,
-            List<Mapping> mappings) {
-        this(
-                issuer,
-                clientId,
-                clientSecret,
-                publicUrl,
-                tls,
-                scopes,
-                nameClaim,
-                groupsClaim,
-                idleTimeout,
-                sessionLifetime,
-                mappings,
-                null);
-    }
 
     private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[::1]");
 

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.triadmq.broker.fixture.TestCluster;
 import io.triadmq.broker.fixture.Waits;
 import io.triadmq.client.Message;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.jdbc.JdbcUrl;
 import io.triadmq.testing.TestPorts;
@@ -136,7 +136,7 @@ final class OutboxBindIT {
         Matcher id = Pattern.compile("cluster (\\S+) \\(Prod\\)").matcher(atProduction.said());
         assertTrue(id.find(), atProduction::said);
 
-        Sql.update(database, "DELETE FROM triad_metadata WHERE name = 'cluster:shop'");
+        Statements.update(database, "DELETE FROM triad_metadata WHERE name = 'cluster:shop'");
         try (JdbcProducer shop = instanceOf(production)) {
             atProduction.await(bind + " --cluster any --dry-run", 0, "is already bound to any");
             atProduction.ok(bind + " --cluster " + id.group(1));
@@ -185,7 +185,7 @@ final class OutboxBindIT {
     }
 
     private void awaitMessages(TestCluster cluster, int count) throws Exception {
-        Waits.until("an empty outbox", () -> Sql.number(database, "SELECT count(*) FROM triad_outbox") == 0);
+        Waits.until("an empty outbox", () -> Statements.number(database, "SELECT count(*) FROM triad_outbox") == 0);
         Waits.until(count + " messages", () -> ProdSteps.storedMessages(cluster) == count);
     }
 }

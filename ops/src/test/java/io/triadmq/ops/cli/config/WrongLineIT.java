@@ -165,8 +165,7 @@ final class WrongLineIT {
                 "a leader that has archived everything",
                 () -> List.of(N0, N1).stream()
                         .map(node -> cluster.node(node).broker().status())
-                        .anyMatch(status -> status.serving()
-                                && Objects.equals(status.extensions().getArchiveLagMillis(), 0L)));
+                        .anyMatch(status -> status.serving() && Objects.equals(status.archiveLagMillis(), 0L)));
     }
 
     private long restoredMessages(Path archive) throws Exception {

@@ -34,6 +34,7 @@ import io.triadmq.protocol.tls.PemFiles;
 import io.triadmq.protocol.tls.ReloadingSslContext;
 import io.triadmq.protocol.tls.ServerTls;
 import io.triadmq.protocol.tls.TlsFiles;
+import io.triadmq.protocol.tls.TlsPolicy;
 import io.triadmq.protocol.tls.TlsSettings;
 import io.triadmq.protocol.transport.RpcClient;
 import io.triadmq.testing.TestPorts;
@@ -51,6 +52,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -114,7 +116,12 @@ final class ClientTlsIT {
     private static NameServer nameServer(String certificate) throws IOException {
         Path file = Files.writeString(Files.createTempFile(directory, "namesrv", ".pem"), certificate);
         ServerTls tls = new ServerTls(
-                ServerTls.Mode.ENFORCING, new TlsFiles(file, null, null, ca), ServerTls.ClientAuth.REQUIRE, true);
+                ServerTls.Mode.ENFORCING,
+                new TlsFiles(file, null, null, ca),
+                ServerTls.ClientAuth.REQUIRE,
+                true,
+                TlsPolicy.DEFAULT,
+                Set.of());
         return NameServer.start(
                 new NameServerConfig("127.0.0.1", 0, TestNameServer.NODE_SILENCE_MILLIS), new TlsSettings(tls, null));
     }

@@ -1,5 +1,6 @@
 package io.triadmq.ops.cli.health;
 
+import io.triadmq.broker.NodeStatusFixture;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.ResponseCode;
@@ -73,31 +74,15 @@ final class FakeNode implements AutoCloseable {
         for (int node = 0; node < 3; node++) {
             peers.put("n" + node, "10.0.0." + node + ":10912");
         }
-        return new NodeStatus(
-                "c",
-                "broker-a",
-                nodeId,
-                1,
-                "127.0.0.1:1",
-                role,
-                serving,
-                1,
-                serving ? nodeId : null,
-                null,
-                peers,
-                awaited,
-                refuses,
-                null,
-                "ASYNC",
-                1,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                "v");
+        return NodeStatusFixture.of(nodeId, role)
+                .with("group", "broker-a")
+                .with("address", "127.0.0.1:1")
+                .with("serving", serving)
+                .with("leaderId", serving ? nodeId : null)
+                .with("peers", peers)
+                .with("awaited", awaited)
+                .with("refuses", refuses)
+                .with("flush", "ASYNC")
+                .build();
     }
 }

@@ -25,7 +25,11 @@ final class ClusterPageTest {
     @Test
     void brokerGroupsWithDifferentTimes_areAProblem() {
         Overview overview = new Overview(
-                new TreeMap<>(Map.of("a", loneLeader("a", 1_000), "b", loneLeader("b", 3_601_000))), Set.of());
+                new TreeMap<>(Map.of("a", loneLeader("a", 1_000), "b", loneLeader("b", 3_601_000))),
+                Set.of(),
+                List.of(),
+                List.of(),
+                List.of());
 
         assertEquals(1, overview.problems().size(), overview.problems()::toString);
         assertEquals("Cluster: not healthy; 1 error", verdict(ProblemScope.CLUSTER, null, overview.all()));

@@ -35,7 +35,8 @@ final class StoryLinesTest {
 
     private static List<StoryLine> lines(MessageState state, GroupStory group) {
         MessageRef message = new MessageRef("Orders", "broker-a", 0, 1, 100, "id", null, null, null, null);
-        MessageStory story = new MessageStory(message, state, 1, 1, 0, null, 0, false, List.of(group), false);
+        MessageStory story = new MessageStory(
+                message, state, 1, 1, 0, null, 0, false, List.of(group), false, /* fromOutbox= */ false);
         return new StoryLines(story, UiTexts.in("en")).all();
     }
 }

@@ -145,7 +145,7 @@ public final class StartRule {
     }
 
     private static boolean isDefault(TlsSettings tls, TlsKey key) {
-        return tls.server().extensions().getUnsetKeys().contains(key);
+        return tls.server().unsetKeys().contains(key);
     }
 
     private static boolean asksForTls(ServerTls port) {

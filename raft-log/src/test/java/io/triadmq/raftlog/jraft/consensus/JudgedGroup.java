@@ -3,6 +3,7 @@ package io.triadmq.raftlog.jraft.consensus;
 import io.triadmq.raftlog.CommitLogConfig;
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
 import io.triadmq.raftlog.LogStatus.Role;
+import io.triadmq.raftlog.PeerSecurity;
 import io.triadmq.raftlog.Roster;
 import io.triadmq.raftlog.jraft.base.JRaftDefaults;
 import io.triadmq.raftlog.jraft.transport.Lane;
@@ -99,7 +100,10 @@ final class JudgedGroup implements AutoCloseable {
                 electionTimeout,
                 IN_FLIGHT_BYTES,
                 true,
-                LinkTaps.listenHost(host.peer));
+                LinkTaps.listenHost(host.peer),
+                /* mayFound= */ true,
+                PeerSecurity.NONE,
+                null);
         try {
             host.start(config, links, history, verdict);
         } catch (IOException | RuntimeException e) {
@@ -160,8 +164,9 @@ final class JudgedGroup implements AutoCloseable {
     /** Starts an election before the leader's lease has ended, as a refused connection does. */
     void suspect(Host leader) {
         verdict.step("suspect " + leader);
-        running().forEach(host -> host.log()
-                .suspectLeader(leader.peer.id(), host.log().status().term()));
+        running()
+                .forEach(host -> host.log()
+                        .suspectLeader(leader.peer.id(), host.log().status().term()));
     }
 
     CompletableFuture<Void> transfer(Host leader, String successor) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.triadmq.raftlog.PeerCredentials;
 import io.triadmq.raftlog.PeerSecurity;
 import io.triadmq.raftlog.PeerSecurity.Mode;
 import io.triadmq.testing.TestPorts;
@@ -74,7 +75,7 @@ final class MutualTlsTest {
     }
 
     private static PeerSecurity security(Mode mode, SSLContext context) {
-        return new PeerSecurity(mode, () -> context);
+        return new PeerSecurity(mode, () -> context, PeerCredentials.NONE);
     }
 
     /** Whether a new client's entries are answered. If not, the server must not have processed them either. */
@@ -143,7 +144,7 @@ final class MutualTlsTest {
     @Test
     void newContext_appliesToTheNextConnection() throws Exception {
         AtomicReference<SSLContext> current = new AtomicReference<>(node);
-        PeerServer server = wire.server(new PeerSecurity(ENFORCING, current::get));
+        PeerServer server = wire.server(new PeerSecurity(ENFORCING, current::get, PeerCredentials.NONE));
         SSLContext renewed = context(clientKey, clientKey);
         assertFalse(reaches(security(ENFORCING, renewed), server));
 

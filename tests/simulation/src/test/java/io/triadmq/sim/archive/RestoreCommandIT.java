@@ -228,9 +228,7 @@ final class RestoreCommandIT extends ClusterFixture {
     }
 
     private void awaitArchived(Node node) throws Exception {
-        until(
-                "the archive",
-                () -> Objects.equals(node.call(Broker::status).extensions().getArchiveLagMillis(), 0L));
+        until("the archive", () -> Objects.equals(node.call(Broker::status).archiveLagMillis(), 0L));
     }
 
     /** Reads every message that {@link #send} has stored, and counts them. */

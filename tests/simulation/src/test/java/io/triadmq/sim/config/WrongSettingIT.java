@@ -98,15 +98,18 @@ final class WrongSettingIT extends ClusterFixture {
             n2.start();
             until("the leader to refuse both URLs", () -> {
                 assertFalse(Files.exists(archive) || Files.exists(misspelt), "the leader has guessed the URL");
-                return Stream.of(n0, n2).anyMatch(node -> node.call(Broker::status)
-                        .conditions()
-                        .toString()
-                        .contains("has not confirmed the leader's archiveUrl"));
+                return Stream.of(n0, n2)
+                        .anyMatch(node -> node.call(Broker::status)
+                                .conditions()
+                                .toString()
+                                .contains("has not confirmed the leader's archiveUrl"));
             });
 
             n1.start();
-            until("a leader that has archived everything", () -> Stream.of(n0, n1)
-                    .anyMatch(node -> node.call(Broker::status).serving() && hasNoArchiveLag(node)));
+            until(
+                    "a leader that has archived everything",
+                    () -> Stream.of(n0, n1)
+                            .anyMatch(node -> node.call(Broker::status).serving() && hasNoArchiveLag(node)));
             awaitOutput("triad status", 1, "n2 has /arhcive");
             assertFalse(Files.exists(misspelt));
         });
@@ -150,7 +153,7 @@ final class WrongSettingIT extends ClusterFixture {
     }
 
     private static boolean hasNoArchiveLag(Node node) {
-        return Objects.equals(node.call(Broker::status).extensions().getArchiveLagMillis(), 0L);
+        return Objects.equals(node.call(Broker::status).archiveLagMillis(), 0L);
     }
 
     /** Restores the archive in a lab with a NameServer of its own. */

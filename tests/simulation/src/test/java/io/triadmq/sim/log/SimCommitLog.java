@@ -218,7 +218,8 @@ final class SimCommitLog<R> implements CommitLog<R> {
                 node.applied,
                 disk.minPosition,
                 disk.endPosition(),
-                List.of());
+                List.of(),
+                null);
     }
 
     @Override

@@ -284,8 +284,7 @@ final class EqualDisksIT {
     }
 
     private static boolean isArchived(RestoredGroup group) {
-        return statuses(group)
-                .anyMatch(node -> node.serving() && node.extensions().getArchiveLagMillis() == 0);
+        return statuses(group).anyMatch(node -> node.serving() && node.archiveLagMillis() == 0);
     }
 
     private static long localBytes(NodeStatus node) {

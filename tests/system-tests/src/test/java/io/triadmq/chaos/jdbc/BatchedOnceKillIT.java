@@ -11,7 +11,7 @@ import io.triadmq.client.Message;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
-import io.triadmq.client.jdbc.sql.Sql;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.database.DatabaseServer.Kind;
@@ -102,10 +102,10 @@ final class BatchedOnceKillIT {
                 .build());
         database = DatabaseServer.start(Kind.POSTGRESQL);
         sql = DriverManager.getConnection(database.url());
-        Sql.execute(sql, "ALTER ROLE CURRENT_USER SET deadlock_timeout = '50ms'");
-        Sql.update(
+        Statements.execute(sql, "ALTER ROLE CURRENT_USER SET deadlock_timeout = '50ms'");
+        Statements.update(
                 sql, "CREATE TABLE applied (position BIGSERIAL, body TEXT, transaction BIGINT DEFAULT txid_current())");
-        Sql.update(sql, "CREATE TABLE hot AS SELECT generate_series(1, 2) AS id, 0 AS n");
+        Statements.update(sql, "CREATE TABLE hot AS SELECT generate_series(1, 2) AS id, 0 AS n");
         cluster.awaitReady(TIMEOUT);
         admin = new Admin(cluster.nameServerAddresses(), TIMEOUT);
         for (String topic : List.of(BatchingProcess.INPUT, BatchingProcess.OUTPUT)) {
@@ -157,7 +157,7 @@ final class BatchedOnceKillIT {
                 SEED,
                 keysInParallel,
                 appliedCount(),
-                Sql.number(sql, "SELECT COUNT(DISTINCT transaction) FROM applied"),
+                Statements.number(sql, "SELECT COUNT(DISTINCT transaction) FROM applied"),
                 duplicates,
                 bad.size(),
                 deadlockVictims.size(),
@@ -172,7 +172,7 @@ final class BatchedOnceKillIT {
         long locking = good.stream()
                 .filter(body -> BatchingProcess.actionOf(body) != Action.NOTHING)
                 .count();
-        assertEquals(2 * locking, Sql.number(sql, "SELECT SUM(n) FROM hot"));
+        assertEquals(2 * locking, Statements.number(sql, "SELECT SUM(n) FROM hot"));
     }
 
     /** Sends the messages in shares, and kills a process within each share. Returns how many kills came before their share's end. */
@@ -256,7 +256,7 @@ final class BatchedOnceKillIT {
     }
 
     private long appliedCount() throws SQLException {
-        return Sql.number(sql, "SELECT COUNT(*) FROM applied");
+        return Statements.number(sql, "SELECT COUNT(*) FROM applied");
     }
 
     private List<String> applied() throws SQLException {

@@ -8,9 +8,9 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.consume.dedup.OnceListener;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -77,7 +77,7 @@ final class BatchingProcess {
         if (message.reconsumeTimes() > 0) {
             System.out.println(RETRIED + body);
         }
-        Sql.update(tx.connection(), "INSERT INTO applied (body) VALUES (?)", body);
+        Statements.update(tx.connection(), "INSERT INTO applied (body) VALUES (?)", body);
         tx.send(new Message(OUTPUT, message.body()).withShardingKey(message.shardingKey()));
         switch (actionOf(body)) {
             case NOTHING -> {}
@@ -86,7 +86,7 @@ final class BatchingProcess {
             case THROW -> throw new IOException("a bad message");
             case SWALLOW_SQL_ERROR -> {
                 try {
-                    Sql.number(tx.connection(), "SELECT 1 / 0");
+                    Statements.number(tx.connection(), "SELECT 1 / 0");
                 } catch (SQLException swallowed) {
                     // PostgreSQL has aborted the transaction.
                 }
@@ -97,8 +97,8 @@ final class BatchingProcess {
     private static void increment(JdbcTransaction tx, String body, int... rows) throws SQLException {
         try {
             for (int row : rows) {
-                Sql.update(tx.connection(), "UPDATE hot SET n = n + 1 WHERE id = ?", row);
-                Sql.execute(tx.connection(), "SELECT pg_sleep(0.002)");
+                Statements.update(tx.connection(), "UPDATE hot SET n = n + 1 WHERE id = ?", row);
+                Statements.execute(tx.connection(), "SELECT pg_sleep(0.002)");
             }
         } catch (SQLException e) {
             if ("40P01".equals(e.getSQLState())) {

@@ -13,9 +13,9 @@ import io.triadmq.chaos.program.OwnProgram;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.QueueContent;
 import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.database.DatabaseServer.Kind;
 import io.triadmq.database.ReplicatedDatabase;
@@ -311,13 +311,13 @@ final class JdbcTransfersIT {
                 .brokerProperty("transactionCheckInterval", Integer.toString(CHECK_MILLIS))
                 .build());
         try (Connection connection = DriverManager.getConnection(url)) {
-            Sql.update(connection, "CREATE TABLE transfer (id VARCHAR(64) PRIMARY KEY)");
+            Statements.update(connection, "CREATE TABLE transfer (id VARCHAR(64) PRIMARY KEY)");
             for (String table : List.of("account", "mirror")) {
-                Sql.update(
+                Statements.update(
                         connection,
                         "CREATE TABLE " + table
                                 + " (id INT PRIMARY KEY, version BIGINT, balance BIGINT, misplaced INT)");
-                Sql.update(
+                Statements.update(
                         connection,
                         "INSERT INTO " + table + " VALUES "
                                 + IntStream.range(0, ACCOUNTS)
@@ -394,7 +394,7 @@ final class JdbcTransfersIT {
 
     private long number(String sql) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url)) {
-            return Sql.number(connection, sql);
+            return Statements.number(connection, sql);
         }
     }
 }

@@ -8,9 +8,9 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.SendException;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PushConsumer;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -119,18 +119,18 @@ final class LedgerProcess {
         int from = ThreadLocalRandom.current().nextInt(ACCOUNTS - 1);
         int to = ThreadLocalRandom.current().nextInt(from + 1, ACCOUNTS);
         long amount = ThreadLocalRandom.current().nextLong(1, 1_000_000_000);
-        Sql.update(tx.connection(), "INSERT INTO transfer VALUES (?)", tx.id());
+        Statements.update(tx.connection(), "INSERT INTO transfer VALUES (?)", tx.id());
         book(tx, from, -amount);
         book(tx, to, amount);
     }
 
     private static void book(JdbcTransaction tx, int account, long amount) throws SQLException {
-        Sql.update(
+        Statements.update(
                 tx.connection(),
                 "UPDATE account SET version = version + 1, balance = balance + ? WHERE id = ?",
                 amount,
                 account);
-        Long version = Sql.number(tx.connection(), "SELECT version FROM account WHERE id = ?", account);
+        Long version = Statements.number(tx.connection(), "SELECT version FROM account WHERE id = ?", account);
         tx.send(new Message(TOPIC, (account + " " + version + " " + amount + " " + tx.id()).getBytes(UTF_8))
                 .withShardingKey("account-" + account));
     }
@@ -141,7 +141,7 @@ final class LedgerProcess {
                 .limit(3)
                 .mapToLong(Long::parseLong)
                 .toArray();
-        Sql.update(
+        Statements.update(
                 tx.connection(),
                 "UPDATE mirror SET misplaced = misplaced + CASE WHEN version + 1 = ? THEN 0 ELSE 1 END,"
                         + " version = version + 1, balance = balance + ? WHERE id = ?",

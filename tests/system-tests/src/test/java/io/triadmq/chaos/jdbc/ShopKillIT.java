@@ -15,7 +15,7 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.consume.PushConsumer;
-import io.triadmq.client.jdbc.sql.Sql;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.database.DatabaseServer.Kind;
 import io.triadmq.ops.cluster.ClusterSpec;
@@ -91,9 +91,9 @@ final class ShopKillIT {
                 .build());
         database = DatabaseServer.start(Kind.POSTGRESQL);
         sql = DriverManager.getConnection(database.url());
-        Sql.update(sql, "CREATE TABLE orders (id BIGINT PRIMARY KEY, version BIGINT)");
-        Sql.update(sql, "CREATE SEQUENCE step MINVALUE 0");
-        Sql.update(sql, "CREATE TABLE goal AS SELECT 0 AS n");
+        Statements.update(sql, "CREATE TABLE orders (id BIGINT PRIMARY KEY, version BIGINT)");
+        Statements.update(sql, "CREATE SEQUENCE step MINVALUE 0");
+        Statements.update(sql, "CREATE TABLE goal AS SELECT 0 AS n");
         cluster.awaitReady(TIMEOUT);
         admin = new Admin(cluster.nameServerAddresses(), TIMEOUT);
         admin.putTopic(TopicSpec.of(TOPIC, 4));
@@ -114,11 +114,11 @@ final class ShopKillIT {
 
     @Test
     void transactionalAndPlainSendsOfAKey_keepOneOrder() throws Exception {
-        Sql.update(sql, "INSERT INTO orders SELECT generate_series(0, ?), 0", KEYS - 1);
+        Statements.update(sql, "INSERT INTO orders SELECT generate_series(0, ?), 0", KEYS - 1);
         runUnderKills(Role.MIXED, (long) KEYS * ShopProcess.STEPS_PER_KEY);
         WAIT.until("a transaction of every key", () -> {
-            Sql.update(sql, "UPDATE goal SET n = (SELECT last_value + 1 FROM step)");
-            return Sql.number(sql, "SELECT COUNT(*) FROM orders WHERE version = 0") == 0;
+            Statements.update(sql, "UPDATE goal SET n = (SELECT last_value + 1 FROM step)");
+            return Statements.number(sql, "SELECT COUNT(*) FROM orders WHERE version = 0") == 0;
         });
         List<ReceivedMessage> messages = settle(Role.MIXED);
 
@@ -186,14 +186,14 @@ final class ShopKillIT {
 
     @Test
     void namedMessages_neverFireAfterATimelyChange_andElseOnce() throws Exception {
-        Sql.update(
+        Statements.update(
                 sql,
                 "CREATE TABLE changes (step BIGINT, id BIGINT, version BIGINT, cancels BOOLEAN, due BIGINT, stored BIGINT)");
         runUnderKills(Role.NAMED, (long) NAMES * ShopProcess.STEPS_PER_NAME);
         // Further names make up for those whose transactions have all failed.
         WAIT.until("enough names", () -> {
-            Sql.update(sql, "UPDATE goal SET n = (SELECT last_value + 1 FROM step)");
-            return Sql.number(sql, "SELECT COUNT(*) FROM orders") >= NAMES;
+            Statements.update(sql, "UPDATE goal SET n = (SELECT last_value + 1 FROM step)");
+            return Statements.number(sql, "SELECT COUNT(*) FROM orders") >= NAMES;
         });
         // The collector refuses a duplicate.
         Map<Long, Long> firedAt = new HashMap<>(settle(Role.NAMED).stream()
@@ -224,7 +224,11 @@ final class ShopKillIT {
         }
         System.out.printf(
                 "%d names, %d transactions, %d committed, %d kills: %s%n",
-                committedVersions().size(), steps(), Sql.number(sql, "SELECT COUNT(*) FROM changes"), KILLS, counts);
+                committedVersions().size(),
+                steps(),
+                Statements.number(sql, "SELECT COUNT(*) FROM changes"),
+                KILLS,
+                counts);
         assertEquals(List.of(), wrong);
         assertEquals(Map.of(), firedAt, "cancels, or messages of transactions that did not commit");
         assertTrue(counts.containsKey("cancelled in time, not fired") && counts.containsKey("last of its name, fired"));
@@ -239,7 +243,7 @@ final class ShopKillIT {
             String leader =
                     cluster.awaitLeader(cluster.groups().get(0), TIMEOUT).name();
             long halfway = Math.max(steps() + 1, kill * share + share / 2);
-            Sql.update(sql, "UPDATE goal SET n = ?", Math.max(halfway, (kill + 1) * share));
+            Statements.update(sql, "UPDATE goal SET n = ?", Math.max(halfway, (kill + 1) * share));
             WAIT.until("step " + halfway, () -> steps() >= halfway);
             int which = kill % 3;
             if (which < shops.length) {
@@ -250,19 +254,19 @@ final class ShopKillIT {
                 cluster.startNode(leader);
             }
         }
-        Sql.update(sql, "UPDATE goal SET n = ?", steps);
+        Statements.update(sql, "UPDATE goal SET n = ?", steps);
         WAIT.until("the last step", () -> steps() >= steps);
     }
 
     /** Stops the work, lets a new process answer the checks, and returns each queue's messages in order. */
     private List<ReceivedMessage> settle(Role role) throws Exception {
-        Sql.update(sql, "UPDATE goal SET n = 0");
+        Statements.update(sql, "UPDATE goal SET n = 0");
         for (LineProcess process : started) {
             process.kill();
         }
         launch(role);
         cluster.awaitReady(TIMEOUT);
-        WAIT.until("the relay", () -> !outbox || Sql.number(sql, "SELECT COUNT(*) FROM triad_outbox") == 0);
+        WAIT.until("the relay", () -> !outbox || Statements.number(sql, "SELECT COUNT(*) FROM triad_outbox") == 0);
         Set<String> pending = Set.of(DrainStatus.Item.UNRESOLVED, DrainStatus.Item.DELAYED);
         WAIT.until(
                 "the pending messages",
@@ -312,7 +316,7 @@ final class ShopKillIT {
     }
 
     private long steps() throws SQLException {
-        return Sql.number(sql, "SELECT last_value FROM step");
+        return Statements.number(sql, "SELECT last_value FROM step");
     }
 
     private static String body(ReceivedMessage message) {

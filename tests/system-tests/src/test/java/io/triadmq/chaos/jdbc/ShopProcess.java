@@ -6,9 +6,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.Message;
 import io.triadmq.client.SendException;
 import io.triadmq.client.SendResult;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.client.produce.Producer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -101,7 +101,7 @@ final class ShopProcess {
                 "SELECT COALESCE((SELECT id FROM orders WHERE id = ?), (SELECT MIN(id) FROM orders WHERE version = 0), 0)",
                 step / STEPS_PER_KEY);
         transact(step % 11 != 0, tx -> {
-            long version = Sql.number(
+            long version = Statements.number(
                     tx.connection(), "UPDATE orders SET version = version + 1 WHERE id = ? RETURNING version", key);
             tx.send(message(key, "changed " + version));
         });
@@ -115,7 +115,7 @@ final class ShopProcess {
         long due = System.currentTimeMillis() + delay;
         Message timeout = message(step, "due " + due);
         transact(step % 3 != 0, tx -> {
-            Sql.update(tx.connection(), "INSERT INTO orders VALUES (?, 1)", step);
+            Statements.update(tx.connection(), "INSERT INTO orders VALUES (?, 1)", step);
             tx.send(
                     switch ((int) (step % 4)) {
                         case 0 -> timeout.withDelayLevel(1);
@@ -132,7 +132,7 @@ final class ShopProcess {
         try (Connection connection = pool.getConnection()) {
             connection.setAutoCommit(false);
             try (JdbcTransaction tx = transactions.join(connection)) {
-                long version = Sql.number(
+                long version = Statements.number(
                         tx.connection(),
                         "INSERT INTO orders VALUES (?, 1) ON CONFLICT (id) DO UPDATE SET version = orders.version + 1 RETURNING version",
                         order);
@@ -144,7 +144,7 @@ final class ShopProcess {
                     tx.send(message(order, "step " + step).withName(name).withDeliverAt(Instant.ofEpochMilli(due)));
                 }
                 tx.prepare();
-                Sql.update(
+                Statements.update(
                         connection,
                         "INSERT INTO changes VALUES (?, ?, ?, ?, ?, ?)",
                         step,
@@ -187,7 +187,7 @@ final class ShopProcess {
 
     private long number(String sql, Object... values) throws SQLException {
         try (Connection connection = pool.getConnection()) {
-            return Sql.number(connection, sql, values);
+            return Statements.number(connection, sql, values);
         }
     }
 }

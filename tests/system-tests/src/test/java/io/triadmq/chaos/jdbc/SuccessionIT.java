@@ -13,9 +13,9 @@ import io.triadmq.chaos.upgrade.Release;
 import io.triadmq.client.Message;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.database.DatabaseServer.Kind;
 import io.triadmq.database.ReplicatedDatabase;
@@ -238,7 +238,7 @@ class SuccessionIT {
         String[] bodies = IntStream.range(0, 50).mapToObj(Integer::toString).toArray(String[]::new);
         for (String body : bodies) {
             sender.run(tx -> {
-                Sql.update(tx.connection(), "INSERT INTO sale VALUES (1)");
+                Statements.update(tx.connection(), "INSERT INTO sale VALUES (1)");
                 tx.send(message(body));
             });
         }

@@ -11,7 +11,6 @@ import io.triadmq.client.SendResult;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupSpec;
-import io.triadmq.client.admin.GroupSpecExtensions;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
@@ -110,10 +109,7 @@ final class SmallDiskIT {
                             .check((message, id) -> Resolution.UNKNOWN)
                             .build()) {
                 admin.putTopic(TopicSpec.of("Orders", 2));
-                admin.consumerGroups()
-                        .change(
-                                "billing",
-                                known -> new GroupSpec("billing", true, true, 0, null, GroupSpecExtensions.NONE));
+                admin.consumerGroups().change("billing", known -> new GroupSpec("billing", true, true, 0, null));
                 try (PushConsumer consumer = PushConsumer.builder("billing")
                         .nameServers(nameServers)
                         .subscribe("Orders", "*")

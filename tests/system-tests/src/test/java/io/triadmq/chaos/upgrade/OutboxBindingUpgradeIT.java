@@ -9,8 +9,8 @@ import io.triadmq.client.Credentials;
 import io.triadmq.client.Message;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.client.produce.HalfProducer;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.protocol.body.UserInfo;
@@ -48,13 +48,13 @@ final class OutboxBindingUpgradeIT {
                 sendAndAwait(group, admin, shop);
                 assertHalfMessageIsNotConfirmed(group);
 
-                Sql.update(connection, "INSERT INTO triad_metadata VALUES ('cluster:shop', 12345)");
+                Statements.update(connection, "INSERT INTO triad_metadata VALUES ('cluster:shop', 12345)");
                 send(shop);
                 group.await(
                         "a refusal",
                         () -> String.valueOf(shop.outboxStatus().error()).contains("tells no id"));
                 assertEquals(1, shop.countOutboxRows());
-                Sql.update(connection, "DELETE FROM triad_metadata WHERE name = 'cluster:shop'");
+                Statements.update(connection, "DELETE FROM triad_metadata WHERE name = 'cluster:shop'");
 
                 for (int node = 0; node < MixedGroup.NODES; node++) {
                     group.stop(node);
@@ -62,10 +62,10 @@ final class OutboxBindingUpgradeIT {
                     group.awaitHealthy();
                     sendAndAwait(group, admin, shop);
                 }
-                assertNull(Sql.number(connection, BINDING), "a node can still go back");
+                assertNull(Statements.number(connection, BINDING), "a node can still go back");
 
                 triad(group, "upgrade", "finalize");
-                group.await("the binding", () -> Sql.number(connection, BINDING) != null);
+                group.await("the binding", () -> Statements.number(connection, BINDING) != null);
                 sendAndAwait(group, admin, shop);
                 group.stop(group.leader());
                 sendAndAwait(group, admin, shop);

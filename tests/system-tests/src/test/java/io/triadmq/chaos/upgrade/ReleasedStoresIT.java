@@ -15,8 +15,8 @@ import io.triadmq.client.Message;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
-import io.triadmq.client.jdbc.sql.Sql;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
@@ -244,7 +244,8 @@ final class ReleasedStoresIT {
             assertTrue(refusal.getMessage().contains(cause), refusal::toString);
             assertEquals(
                     0,
-                    Sql.number(connection, "SELECT COUNT(*) FROM triad_outcomes WHERE producer_group <> '!sentinel'"),
+                    Statements.number(
+                            connection, "SELECT COUNT(*) FROM triad_outcomes WHERE producer_group <> '!sentinel'"),
                     "the database rolled back");
         }
     }

@@ -12,7 +12,6 @@ import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.explain.MessageRef;
 import io.triadmq.protocol.explain.MessageState;
 import io.triadmq.protocol.explain.MessageStory;
-import io.triadmq.protocol.explain.MessageStoryExtensions;
 import io.triadmq.protocol.message.HostAddress;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.MessageRecord;
@@ -267,7 +266,7 @@ public final class Trails {
                 producerAbsent,
                 List.of(),
                 /* groupsOmitted= */ false,
-                MessageStoryExtensions.NONE.withFromOutbox(head.fromOutbox()));
+                head.fromOutbox());
         return new Trail(story, queued, records, rows, removedRows(records, copies), relatives.complete());
     }
 

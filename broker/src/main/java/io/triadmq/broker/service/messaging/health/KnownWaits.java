@@ -42,8 +42,8 @@ final class KnownWaits {
         waitingTopics.addAll(throttledTopics);
         boolean general = false;
         for (NodeCondition condition : conditions) {
-            String group = condition.extensions().getConsumerGroup();
-            String topic = condition.extensions().getTopic();
+            String group = condition.consumerGroup();
+            String topic = condition.topic();
             if (ConditionKind.blocks(condition)) {
                 blocked.add(group);
             }

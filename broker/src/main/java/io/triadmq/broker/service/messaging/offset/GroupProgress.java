@@ -18,7 +18,6 @@ import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.body.ConsumeStats;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.body.MessageQueue;
-import io.triadmq.protocol.body.OffsetWrapperExtensions;
 import io.triadmq.protocol.internal.ConsumerLags;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
@@ -226,8 +225,8 @@ public final class GroupProgress {
                             consumed,
                             consuming ? Math.max(consumed, taken(group, queue, range)) : consumed,
                             last == null ? 0 : last.storeTime(),
-                            OffsetWrapperExtensions.NONE.withAcknowledgedAhead(
-                                    shared.acknowledgedAhead(group, queue, consumed))));
+                            shared.acknowledgedAhead(group, queue, consumed),
+                            null));
         }
         return table;
     }
@@ -244,7 +243,8 @@ public final class GroupProgress {
                     row.consumerOffset(),
                     row.pullOffset(),
                     row.lastTimestamp(),
-                    row.extensions().withLagMillis(age(since, nowMillis)));
+                    row.acknowledgedAhead(),
+                    age(since, nowMillis));
         });
         return table;
     }

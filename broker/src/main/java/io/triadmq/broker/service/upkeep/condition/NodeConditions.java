@@ -173,9 +173,9 @@ public final class NodeConditions {
                         condition.severity(),
                         bounded(condition.problem()),
                         boundedAdvice(condition.advice()))
-                .withTopic(bounded(condition.extensions().getTopic()))
-                .withConsumerGroup(bounded(condition.extensions().getConsumerGroup()))
-                .withNonBlocking(condition.extensions().isNonBlocking());
+                .withTopic(bounded(condition.topic()))
+                .withConsumerGroup(bounded(condition.consumerGroup()))
+                .withNonBlocking(condition.nonBlocking());
     }
 
     /** Never cuts a command, which would do something else without its last option or digit. */

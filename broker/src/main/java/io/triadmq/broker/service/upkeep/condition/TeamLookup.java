@@ -21,9 +21,8 @@ public final class TeamLookup {
 
     /** Returns the empty text if the condition has no team. */
     public String teamOf(NodeCondition condition) {
-        String topic = condition.extensions().getTopic();
-        String group =
-                SystemTopic.consumerGroupOf(topic).orElse(condition.extensions().getConsumerGroup());
+        String topic = condition.topic();
+        String group = SystemTopic.consumerGroupOf(topic).orElse(condition.consumerGroup());
         if (!group.isEmpty()) {
             GroupSettings settings = groups.get(group);
             return settings == null ? "" : GroupAttributes.TEAM.read(settings.attributes());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.triadmq.broker.NodeStatusFixture;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.state.LiveRoster;
 import io.triadmq.broker.testing.FakeLeadership;
@@ -17,7 +18,6 @@ import io.triadmq.raftlog.CommitLogConfig.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,13 @@ final class LeaderRpcClientTest {
     private final FakeLeadership leadership = new FakeLeadership();
     private final LeaderRpcClient client = new LeaderRpcClient(
             new LiveRoster(new NodeIdentity(
-                    "c", "g", "n0", List.of(new Peer("n0", "inner0", 1), new Peer("n1", "inner1", 1)), "", true)),
+                    "c",
+                    "g",
+                    "n0",
+                    List.of(new Peer("n0", "inner0", 1), new Peer("n1", "inner1", 1)),
+                    "",
+                    true,
+                    /* joins= */ false)),
             leadership,
             new RecordingClient());
 
@@ -110,9 +116,15 @@ final class LeaderRpcClientTest {
     }
 
     private void answerProbe(int index, String group) {
-        NodeStatus status = new NodeStatus(
-                "c", group, "n1", 2, OUTER, "LEADER", true, 1, "n1", OUTER, Map.of(), null, null, null, "SYNC", 0, 0, 0,
-                0, 0, 0, 0, 0, 0, "v");
+        NodeStatus status = NodeStatusFixture.of("n1", "LEADER")
+                .with("group", group)
+                .with("number", 2)
+                .with("address", OUTER)
+                .with("serving", true)
+                .with("leaderId", "n1")
+                .with("leaderAddress", OUTER)
+                .with("firstIndex", 0)
+                .build();
         answers.get(index)
                 .complete(Command.response(Command.request(TriadCode.NODE_STATUS), ResponseCode.SUCCESS)
                         .withBody(status.toJson()));

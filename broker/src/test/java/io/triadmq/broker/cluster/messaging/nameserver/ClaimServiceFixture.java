@@ -69,7 +69,13 @@ abstract class ClaimServiceFixture {
 
     static NodeIdentity identity(String node, String host) {
         return new NodeIdentity(
-                "C", "broker-a", node, List.of(new Peer("n0", host, 1), new Peer("n1", host, 2)), "", true);
+                "C",
+                "broker-a",
+                node,
+                List.of(new Peer("n0", host, 1), new Peer("n1", host, 2)),
+                "",
+                true,
+                /* joins= */ false);
     }
 
     ReplicaIdentity stored() {

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class InventoryTest {
 
-    private static final NodeIdentity NODE =
-            new NodeIdentity("cluster", "a", "n0", List.of(new Peer("n0", "127.0.0.1", 1)), "", true);
+    private static final NodeIdentity NODE = new NodeIdentity(
+            "cluster", "a", "n0", List.of(new Peer("n0", "127.0.0.1", 1)), "", true, /* joins= */ false);
     private static final Member MEMBER = new Member(Member.State.SERVING, Member.Ban.NONE, StoreId.NONE, List.of(), 0);
 
     @Test

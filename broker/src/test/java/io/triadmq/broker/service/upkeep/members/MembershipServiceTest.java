@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.AccessConfig;
+import io.triadmq.broker.config.AccessFixture;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -71,7 +72,8 @@ final class MembershipServiceTest {
 
     private MembershipService service() {
         return new MembershipService(
-                new LiveRoster(new NodeIdentity("c", "g", "n0", List.of(new Peer("n0", "h", 1)), "", true)),
+                new LiveRoster(new NodeIdentity(
+                        "c", "g", "n0", List.of(new Peer("n0", "h", 1)), "", true, /* joins= */ false)),
                 new Log(),
                 leadership,
                 () -> level,
@@ -118,7 +120,7 @@ final class MembershipServiceTest {
 
     @Test
     void singleNodeWithAuthentication_needsNodeCredentialsToGrow() {
-        access = new AccessConfig(true, false, null, null);
+        access = AccessFixture.of(true, false, null);
         assertRefused(
                 Cause.ILLEGAL_OPERATION,
                 "innerClientAuthenticationCredentials",

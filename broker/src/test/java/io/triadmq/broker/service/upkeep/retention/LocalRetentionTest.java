@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A replica with a small disk, whose days and disk use the test sets. Each day has one segment with one message. */
 final class LocalRetentionTest {
     private static final RetentionConfig CONFIG =
-            new RetentionConfig(TestRetention.KEEP, Set.of(4), 0.75, 0.85, true, 0.90);
+            new RetentionConfig(TestRetention.KEEP, Set.of(4), 0.75, 0.85, true, 0.90, /* deleteEarly= */ true);
 
     private volatile Instant now = Instant.parse("2026-05-01T04:00:00Z");
     private final Clock clock = new TestClock(() -> now);

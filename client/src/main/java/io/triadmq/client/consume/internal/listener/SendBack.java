@@ -68,7 +68,7 @@ public final class SendBack {
 
     /** As {@link #send}, but moves the message to the dead-letter topic. */
     public CompletableFuture<Void> deadLetter(ReceivedMessage message, Fate fate) {
-        return send(message, new Fate(Fate.Kind.DEAD_LETTER, null, fate.extensions()));
+        return send(message, new Fate(Fate.Kind.DEAD_LETTER, null, fate.reason(), fate.held()));
     }
 
     /**
