@@ -71,7 +71,7 @@ public final class DocLinks {
         return broken;
     }
 
-    static boolean resolves(Path page, URI link) throws IOException {
+    private static boolean resolves(Path page, URI link) throws IOException {
         Path target = link.getPath().isEmpty() ? page : page.resolveSibling(link.getPath());
         if (!Files.exists(target)) {
             return false;
