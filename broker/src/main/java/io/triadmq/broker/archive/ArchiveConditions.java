@@ -80,7 +80,7 @@ final class ArchiveConditions {
                                     ? "wait for the checkpoint"
                                     : "sends go on" + (archive.local() == null ? "" : " until the disk is full")
                                             + ", and the archive catches up after the repair")));
-        } else if (failure != null && failure.atLevel()) { // earlier failures are normal in a new broker group
+        } else if (failure != null && failure.hadTimeline()) { // earlier failures are normal in a new broker group
             found.add(ConditionKind.ARCHIVE_FAILING.of(
                     node,
                     failure.needsOperator() ? Severity.ERROR : Severity.WARNING,

@@ -7,8 +7,6 @@ import io.triadmq.broker.service.catalog.setting.AgreedSettings;
 import io.triadmq.broker.service.catalog.setting.SharedSettings;
 import io.triadmq.broker.store.catalog.CatalogCodec;
 import io.triadmq.broker.store.entry.MetadataCommand.PutSetting;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.sequencer.Proposals;
 import io.triadmq.broker.store.state.Settings;
 import io.triadmq.broker.store.state.TermHistory;
@@ -43,7 +41,6 @@ public final class ArchivePlace {
     private final Proposals proposals;
     private final TermHistory terms;
     private final Settings settings;
-    private final FeatureLevel featureLevel;
     private final AgreedSettings agreed;
 
     /** The mark and the number of the restore point that last passed the check, which saves reading that manifest again. */
@@ -58,20 +55,18 @@ public final class ArchivePlace {
             Proposals proposals,
             TermHistory terms,
             Settings settings,
-            FeatureLevel featureLevel,
             AgreedSettings agreed) {
         this.url = url;
         this.identity = identity;
         this.proposals = proposals;
         this.terms = terms;
         this.settings = settings;
-        this.featureLevel = featureLevel;
         this.agreed = agreed;
     }
 
     /**
      * The URL of the broker group's archive, or empty while this leader cannot tell. The log has no agreed URL in a broker group's first
-     * seconds, while the archive is being turned on, and until an upgrade is finalized. A new leader must then compare its settings first.
+     * seconds, and while the archive is being turned on. A new leader must then compare its settings first.
      */
     Optional<String> groupUrl() {
         return agreed.archive(SharedSettings.archive(url));
@@ -142,7 +137,7 @@ public final class ArchivePlace {
     /** On the leader: records the first restore point of each timeline in a directory. */
     void record(BackupDirectory timeline) throws IOException {
         Path directory = timeline.store().localDirectory();
-        if (directory == null || !featureLevel.allows(Feature.AGREED_SETTINGS)) {
+        if (directory == null) {
             return;
         }
         String name = String.valueOf(directory.getFileName());

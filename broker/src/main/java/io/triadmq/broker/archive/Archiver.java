@@ -5,7 +5,6 @@ import io.triadmq.broker.config.ArchiveConfig;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.service.upkeep.backup.BackupService;
 import io.triadmq.broker.state.Leadership;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.broker.store.state.Losses;
 import io.triadmq.broker.store.state.TermHistory;
@@ -75,7 +74,6 @@ public final class Archiver {
             Replica replica,
             Leadership leadership,
             History history,
-            FeatureLevel featureLevel,
             BackupService snapshots,
             Supplier<List<String>> addresses,
             Expiry expiry,
@@ -95,8 +93,8 @@ public final class Archiver {
                         config.store().stateDirectory(), config.retention().cleanForcibly()));
         Path staging = config.store().stateDirectory().resolve("archive-staging");
         this.checks = new ArchiveChecks(archive, replica, config.store().segmentBytes(), staging);
-        OwnTimeline timeline = new OwnTimeline(
-                locations, config.identity().group(), history.terms(), history.losses(), replica.log(), featureLevel);
+        OwnTimeline timeline =
+                new OwnTimeline(locations, config.identity().group(), history.terms(), history.losses(), replica.log());
         RoundRunner runner = new RoundRunner(archive, timeline);
         RestorableTracker restorable = new RestorableTracker();
         WriterOpener writers = new WriterOpener(
@@ -107,19 +105,8 @@ public final class Archiver {
                     segmentLoop.wake();
                 });
         this.rounds = new CheckpointRounds(
-                tails,
-                timeline,
-                runner,
-                archive,
-                replica,
-                featureLevel,
-                checks,
-                restorable,
-                snapshots,
-                addresses,
-                expiry);
-        this.segments =
-                new SegmentUploads(archive, replica, featureLevel, locations, tails, rounds, runner, segmentLoop);
+                tails, timeline, runner, archive, replica, checks, restorable, snapshots, addresses, expiry);
+        this.segments = new SegmentUploads(archive, replica, locations, tails, rounds, runner, segmentLoop);
         this.conditions = new ArchiveConditions(
                 archive,
                 config.identity().nodeId(),

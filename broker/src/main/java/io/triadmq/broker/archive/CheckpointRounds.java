@@ -5,8 +5,6 @@ import io.triadmq.broker.archive.Archiver.Expiry;
 import io.triadmq.broker.archive.RoundRunner.Failure;
 import io.triadmq.broker.config.ArchiveConfig;
 import io.triadmq.broker.service.upkeep.backup.BackupService;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.jraft.identity.ForkChain;
@@ -42,7 +40,6 @@ final class CheckpointRounds {
     private final RoundRunner runner;
     private final ArchiveConfig archive;
     private final Replica replica;
-    private final FeatureLevel featureLevel;
     private final ArchiveChecks checks;
     private final RestorableTracker restorable;
     private final BackupService snapshots;
@@ -73,7 +70,6 @@ final class CheckpointRounds {
             RoundRunner runner,
             ArchiveConfig archive,
             Replica replica,
-            FeatureLevel featureLevel,
             ArchiveChecks checks,
             RestorableTracker restorable,
             BackupService snapshots,
@@ -84,7 +80,6 @@ final class CheckpointRounds {
         this.runner = runner;
         this.archive = archive;
         this.replica = replica;
-        this.featureLevel = featureLevel;
         this.checks = checks;
         this.restorable = restorable;
         this.snapshots = snapshots;
@@ -132,9 +127,8 @@ final class CheckpointRounds {
         nextNanos = environment.nanoTime() + pause;
     }
 
-    /** A follower checks as a leader does while its leader may be of an older release, which makes no such checks. */
     private boolean checksFully(@Nullable ArchiveWriter current) {
-        return current != null || tails.leadsWithoutWriter() || !featureLevel.allows(Feature.AGREED_SETTINGS);
+        return current != null || tails.leadsWithoutWriter();
     }
 
     /** @param current null on a follower */

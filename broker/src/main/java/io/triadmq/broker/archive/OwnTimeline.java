@@ -1,8 +1,6 @@
 package io.triadmq.broker.archive;
 
 import io.triadmq.broker.archive.ArchiveLayout.Timeline;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.state.Losses;
 import io.triadmq.broker.store.state.TermHistory;
 import io.triadmq.protocol.identity.GroupIdentity;
@@ -19,8 +17,7 @@ import java.util.List;
  * Finds the timeline to which this broker group writes. A timeline is the archive's directory for one unbroken history
  * of the log; a loss of acknowledged messages, as in a restore, starts a new one. So does a site takeover.
  *
- * <p>The directory's name consists of the broker group's creation time and its last loss. So it is known only from the
- * feature level (the version of the log's formats) at which the log records losses. Thread-safe.
+ * <p>The directory's name consists of the broker group's creation time and its last loss. Thread-safe.
  */
 final class OwnTimeline {
     private final ArchiveLocations locations;
@@ -28,31 +25,18 @@ final class OwnTimeline {
     private final TermHistory terms;
     private final Losses losses;
     private final CommitLog<?> log;
-    private final FeatureLevel featureLevel;
 
-    OwnTimeline(
-            ArchiveLocations locations,
-            String group,
-            TermHistory terms,
-            Losses losses,
-            CommitLog<?> log,
-            FeatureLevel featureLevel) {
+    OwnTimeline(ArchiveLocations locations, String group, TermHistory terms, Losses losses, CommitLog<?> log) {
         this.locations = locations;
         this.group = group;
         this.terms = terms;
         this.losses = losses;
         this.log = log;
-        this.featureLevel = featureLevel;
-    }
-
-    boolean recordsLosses() {
-        return featureLevel.allows(Feature.LOSS_RECORD);
     }
 
     Timeline current() throws IOException {
-        if (!recordsLosses()) {
-            throw new IOException("the broker group is below feature level " + Feature.LOSS_RECORD.level()
-                    + "; run triad upgrade finalize");
+        if (!isKnown()) {
+            throw new IOException("the broker group has had no leader yet");
         }
         Lineage lineage = log.identity().map(ReplicaIdentity::lineage).orElseGet(() -> new Lineage("", 0, 0));
         boolean takenOver = !lineage.ancestors().isEmpty();
@@ -62,7 +46,7 @@ final class OwnTimeline {
 
     /** Whether the replicated state names a timeline yet. */
     boolean isKnown() {
-        return recordsLosses() && terms.founded() != 0;
+        return terms.founded() != 0;
     }
 
     /** This broker group's timelines before the given one, oldest first. */

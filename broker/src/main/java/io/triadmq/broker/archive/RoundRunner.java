@@ -23,10 +23,9 @@ final class RoundRunner {
      * Describes a failed round.
      *
      * @param needsOperator whether the archive's content or location is wrong, as opposed to an I/O error that may pass
-     * @param atLevel whether the broker group's feature level (the version of its log formats) allowed an archive when
-     *     the round began
+     * @param hadTimeline whether the broker group had been founded when the round began
      */
-    record Failure(String text, boolean needsOperator, boolean atLevel) {}
+    record Failure(String text, boolean needsOperator, boolean hadTimeline) {}
 
     private final ArchiveConfig archive;
     private final OwnTimeline timeline;
@@ -44,17 +43,17 @@ final class RoundRunner {
     /** Returns null if the round succeeds. */
     @Nullable
     Failure attempt(Round round) {
-        boolean atLevel = timeline.recordsLosses();
+        boolean hadTimeline = timeline.isKnown();
         try {
             round.run();
             return null;
         } catch (BackupException e) {
-            return new Failure(String.valueOf(e.getMessage()), /* needsOperator= */ true, atLevel);
+            return new Failure(String.valueOf(e.getMessage()), /* needsOperator= */ true, hadTimeline);
         } catch (IOException | InterruptedException | RuntimeException | LinkageError | OutOfMemoryError e) {
             LOG.debug("a round of the archive failed", e); // the condition logs it once
             boolean plain = e instanceof IOException && !(e instanceof FileSystemException);
             return new Failure(
-                    plain ? String.valueOf(e.getMessage()) : e.toString(), /* needsOperator= */ false, atLevel);
+                    plain ? String.valueOf(e.getMessage()) : e.toString(), /* needsOperator= */ false, hadTimeline);
         }
     }
 }

@@ -5,8 +5,6 @@ import io.triadmq.broker.config.ArchiveConfig;
 import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.entry.ArchiveCommand;
 import io.triadmq.broker.store.entry.CommandResult;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.broker.threads.BackgroundLoop;
 import io.triadmq.protocol.env.Environment;
@@ -28,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class SegmentUploads {
     private final ArchiveConfig archive;
     private final Replica replica;
-    private final FeatureLevel featureLevel;
     private final ArchiveLocations locations;
     private final TailUploads tails;
     private final CheckpointRounds rounds;
@@ -46,7 +43,6 @@ final class SegmentUploads {
     SegmentUploads(
             ArchiveConfig archive,
             Replica replica,
-            FeatureLevel featureLevel,
             ArchiveLocations locations,
             TailUploads tails,
             CheckpointRounds rounds,
@@ -54,7 +50,6 @@ final class SegmentUploads {
             BackgroundLoop loop) {
         this.archive = archive;
         this.replica = replica;
-        this.featureLevel = featureLevel;
         this.locations = locations;
         this.tails = tails;
         this.rounds = rounds;
@@ -76,13 +71,6 @@ final class SegmentUploads {
         findStored();
         ArchiveWriter current = tails.writer();
         if (current == null || archive.local() == null) {
-            return;
-        }
-        if (!featureLevel.allows(Feature.ARCHIVED_SEGMENTS)) {
-            if (replica.log().segments().size() > 1) {
-                throw new IOException("small disks need feature level " + Feature.ARCHIVED_SEGMENTS.level()
-                        + "; run triad upgrade finalize");
-            }
             return;
         }
         for (ArchivedSegment segment;

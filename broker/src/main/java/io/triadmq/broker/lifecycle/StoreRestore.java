@@ -10,7 +10,7 @@ import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.entry.CommandCodec;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.kv.StateFiles;
-import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.raftlog.CommitLogConfig;
 import io.triadmq.raftlog.Roster;
 import io.triadmq.raftlog.jraft.RestoredLog;
@@ -158,7 +158,7 @@ public final class StoreRestore implements Closeable {
         CommandCodec codec = new CommandCodec();
         // This log entry marks the restored data as a new broker group, distinct from its original.
         GroupCommand refound = new GroupCommand.Refound(groupId);
-        GroupCommand raise = new GroupCommand.RaiseFeatureLevel(Feature.LOSS_RECORD.level());
+        GroupCommand raise = new GroupCommand.RaiseFeatureLevel(FeatureLevel.FLOOR);
         return CommandCodec.payload(List.of(codec.encode(raise), codec.encode(refound)), logTime);
     }
 

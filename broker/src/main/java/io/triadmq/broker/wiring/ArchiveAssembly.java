@@ -49,7 +49,6 @@ final class ArchiveAssembly {
                 node.replica(),
                 node.state().leadership(),
                 new Archiver.History(node.state().terms(), node.state().losses()),
-                node.state().featureLevel(),
                 new BackupService(
                         node.replica(),
                         node.state().terms(),
@@ -72,7 +71,6 @@ final class ArchiveAssembly {
                         node.replica().proposals(),
                         node.state().terms(),
                         node.state().settings(),
-                        node.state().featureLevel(),
                         node.agreed()));
         services.conditions.watch(archiver::conditions);
         return Optional.of(archiver);

@@ -232,7 +232,6 @@ public final class BrokerNode implements AutoCloseable {
                         replica.state().settings(),
                         replica.state().leadership(),
                         replica.state().terms(),
-                        replica.state().featureLevel(),
                         () -> !roster.replicated());
                 LiveConfig live = new LiveConfig(config, agreed::current);
                 BrokerNode broker = new BrokerNode(

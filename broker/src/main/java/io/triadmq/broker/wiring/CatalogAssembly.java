@@ -196,8 +196,7 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                         catchUp),
                 this,
                 threads.catalogRounds());
-        ticker = new CatalogTicker(
-                state.catalog(), state.leadership(), state.featureLevel(), catchUp, leaderLoop, memberClient, this);
+        ticker = new CatalogTicker(state.catalog(), state.leadership(), catchUp, leaderLoop, memberClient, this);
         owner = new OwnerClient(catalog, membershipState, memberClient, leaderLoop, threads.timer());
         CatalogConditions conditions = new CatalogConditions(
                 state.catalog(), state.leadership(), membershipState, memberClient, copier, takeover, leaderLoop);
@@ -205,11 +204,7 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                 membershipState,
                 new OwnerRequests.Decisions(
                         new TopicDecisions(
-                                catalog,
-                                writer,
-                                layoutChanger,
-                                memberClient,
-                                new AttributeChecks(memberClient, services.topics::checkAttributes)),
+                                catalog, writer, layoutChanger, memberClient, new AttributeChecks(memberClient)),
                         new DeletionDecisions(catalog, membershipState, writer, layoutChanger, memberClient),
                         members,
                         reconciler),
@@ -243,10 +238,12 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
 
     private void answerCalls(PeerLink link, OwnerRequests requests) {
         CatalogServices own = services.catalog;
-        link.onLeader(PeerCall.Probe.class, call -> current()
-                .thenApplyAsync(
-                        passed -> own.adoption.answer(call),
-                        node.threads().pools().queries()));
+        link.onLeader(
+                PeerCall.Probe.class,
+                call -> current()
+                        .thenApplyAsync(
+                                passed -> own.adoption.answer(call),
+                                node.threads().pools().queries()));
         link.onLeader(
                 PeerCall.OrderedTopics.class,
                 call -> CompletableFuture.completedFuture(

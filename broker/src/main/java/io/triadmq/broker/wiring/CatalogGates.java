@@ -12,6 +12,7 @@ import io.triadmq.broker.remoting.catalog.CatalogHandlers;
 import io.triadmq.broker.service.catalog.copy.CatalogFailure;
 import io.triadmq.broker.service.messaging.pull.CoalescedCall;
 import io.triadmq.broker.state.Leadership;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
@@ -26,9 +27,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assembles the gates that delay or refuse client requests while this node's copy of the catalog may be outdated. The
  * catalog is the cluster's shared metadata, including its users. One broker group, the owner, decides its changes, and
- * a broker group that was away must catch up with them.
+ * a broker group that was away must catch up with them. A node also refuses while its store has an old feature level.
  */
 final class CatalogGates {
+
+    private static final String OLD_STORE = "this node's store is below feature level " + FeatureLevel.FLOOR
+            + ", and serves once a leader of this release has raised it";
 
     private final NodeBase node;
     private final ClusterLayer cluster;
@@ -63,7 +67,7 @@ final class CatalogGates {
                     || SiteCode.includes(code);
         };
         AccessConfig.Login login = access.node();
-        return catchUp.gate()
+        RequestHandler gated = catchUp.gate()
                 .before(
                         exempt,
                         !access.authenticate()
@@ -77,6 +81,19 @@ final class CatalogGates {
                                         cluster.requestForwarder.leaderOnly(catalog.handlers::await),
                                         raftRead,
                                         next));
+        return (connection, request, responder) -> {
+            if (hasOldStore() && !exempt.test(request.code())) {
+                responder.respond(CatchUpGate.refusal(request, OLD_STORE));
+            } else {
+                gated.handle(connection, request, responder);
+            }
+        };
+    }
+
+    /** An empty store has nothing to serve, and its requests wait for the first leader. */
+    private boolean hasOldStore() {
+        return node.state().featureLevel().current() < FeatureLevel.FLOOR
+                && node.state().terms().founded() != 0;
     }
 
     /** The gRPC server cannot hold a call. A new broker group has nothing outdated, so it need not refuse any. */
@@ -84,6 +101,9 @@ final class CatalogGates {
     String grpcRefusal(@Nullable String otherReason) {
         if (otherReason != null) {
             return otherReason;
+        }
+        if (hasOldStore()) {
+            return OLD_STORE;
         }
         return catchUp.holdsClients() && isReturning()
                 ? CatchUpGate.REASON

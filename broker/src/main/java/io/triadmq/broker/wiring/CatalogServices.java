@@ -84,7 +84,6 @@ final class CatalogServices implements LocalEffects.Node {
                 state.index(),
                 state.halves(),
                 state.catalog(),
-                state.featureLevel(),
                 layouts.store(),
                 layouts.placements(),
                 new BarrierProgress(

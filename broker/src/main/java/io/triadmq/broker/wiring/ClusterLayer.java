@@ -152,11 +152,13 @@ final class ClusterLayer implements ServiceLayer.OtherNodes {
                 state.leadership(),
                 state.terms(),
                 state.losses(),
-                state.featureLevel(),
                 node.replica().proposals());
         clusterIdentity = new ClusterIdentity(
-                identity, state.catalog(), state.terms(), this::configuredNameServers, () -> own.group()
-                        .groupId());
+                identity,
+                state.catalog(),
+                state.terms(),
+                this::configuredNameServers,
+                () -> own.group().groupId());
         ClaimCommands commands = new ClaimCommands(
                 node.roster(),
                 node.clientAddress(),

@@ -75,8 +75,7 @@ final class DeadLetterAssembly {
                 batches,
                 stalls,
                 logTime);
-        tracker = new DeadLetterTracker(
-                state.topics(), state.index(), state.deadLetters(), state.featureLevel(), shared.proposer());
+        tracker = new DeadLetterTracker(state.topics(), state.index(), state.deadLetters(), shared.proposer());
         shared.conditions()
                 .watch(new DeadLetterConditions(
                         tracker,

@@ -34,7 +34,6 @@ import io.triadmq.broker.metrics.GrpcReadings;
 import io.triadmq.broker.service.access.Logins;
 import io.triadmq.broker.service.upkeep.condition.Budgets;
 import io.triadmq.broker.state.Leadership;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.metrics.Readings;
 import io.triadmq.protocol.audit.RefusalAuditor;
 import io.triadmq.protocol.command.Command;
@@ -324,11 +323,10 @@ final class GrpcLayer {
                 .thenApply(GrpcLayer::statusIn);
     }
 
-    /** Until the upgrade is finalized, another broker group may run a release that gives no proof. */
     private CompletableFuture<NodeStatus> provenStatusAt(ClusterLayer cluster, String address, StatusProof proof) {
         Command request = StatusProof.newRequest(cluster.secrets.signingSecret());
         return cluster.unsignedRpc.invoke(address, request, STATUS_TIMEOUT).thenApply(answer -> {
-            if (!proof.isProven(request, answer) && node.state().featureLevel().allows(Feature.CATALOG)) {
+            if (!proof.isProven(request, answer)) {
                 throw new IllegalStateException(address + " does not hold the node credentials");
             }
             return statusIn(answer);

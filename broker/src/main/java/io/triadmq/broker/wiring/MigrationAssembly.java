@@ -46,8 +46,8 @@ final class MigrationAssembly {
     }
 
     static MigrationHandlers handlers(NodeBase node, CommandProposer proposer) {
-        return new MigrationHandlers(new MigrationService(
-                stateOf(node), node.state().topics(), node.state().featureLevel(), proposer));
+        return new MigrationHandlers(
+                new MigrationService(stateOf(node), node.state().topics(), proposer));
     }
 
     static MigrationState stateOf(NodeBase node) {

@@ -55,7 +55,6 @@ record NodeBase(
                         replica.state().settings(),
                         replica.state().leadership(),
                         replica.state().terms(),
-                        replica.state().featureLevel(),
                         () -> true));
     }
 

@@ -5,7 +5,6 @@ import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.lifecycle.RosterWatch;
 import io.triadmq.broker.service.upkeep.condition.ProgressConditions;
-import io.triadmq.broker.service.upkeep.condition.UnrecordedLoss;
 import io.triadmq.broker.service.upkeep.retention.DiskRoom;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.state.LiveIdentity;
@@ -117,11 +116,7 @@ final class NodeStatuses {
 
     /** Not polled, so that it does not depend on a timer of the stalled node. */
     private static List<NodeCondition> withProgress(List<NodeCondition> conditions, Replica replica, LogStatus log) {
-        return Stream.of(
-                        ProgressConditions.of(log.nodeId(), replica.log().health()),
-                        UnrecordedLoss.conditions(
-                                replica.state().terms(), replica.state().featureLevel()),
-                        conditions)
+        return Stream.of(ProgressConditions.of(log.nodeId(), replica.log().health()), conditions)
                 .flatMap(List::stream)
                 .toList();
     }

@@ -57,7 +57,6 @@ final class OffsetServices {
                 state.index(),
                 state.offsets(),
                 replica.readHistories(),
-                state.featureLevel(),
                 state.leadership(),
                 directory,
                 young,
@@ -89,7 +88,6 @@ final class OffsetServices {
                 state.losses(),
                 commonForks,
                 state.epochs(),
-                state.featureLevel(),
                 state.leadership(),
                 directory,
                 membership::hasHeartbeat,
@@ -105,7 +103,6 @@ final class OffsetServices {
                 state.index(),
                 state.offsets(),
                 state.losses(),
-                state.featureLevel(),
                 offsetBuffer,
                 replica.stateBudget(),
                 proposer,
@@ -147,6 +144,6 @@ final class OffsetServices {
                 offsetBuffer,
                 pools.queries()::tryExecute);
         removal = new SubscriptionRemoval(
-                state.topics(), state.featureLevel(), directory, membership, offsetBuffer, rollouts.tracker, proposer);
+                state.topics(), directory, membership, offsetBuffer, rollouts.tracker, proposer);
     }
 }

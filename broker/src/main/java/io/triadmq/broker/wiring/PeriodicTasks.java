@@ -19,7 +19,6 @@ import io.triadmq.broker.service.upkeep.upgrade.FoundingLevel;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.state.SurvivorMode;
 import io.triadmq.broker.store.entry.ProducerCommand;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.protocol.command.NodeStatus;
@@ -150,6 +149,7 @@ final class PeriodicTasks {
 
     private void afterChange(Leadership.View view) {
         if (view.leading()) {
+            founding.check();
             services.reactions.leaderStarted(view.term());
             services.consuming.rollouts.tick();
             services.consuming.offsetServices.commonForks.tick();
@@ -203,9 +203,7 @@ final class PeriodicTasks {
         if (node.state().catalog().hasOwner()) {
             return ownsCatalog.getAsBoolean() && services.firstUser.createFirst(login);
         }
-        return node.state().featureLevel().allows(Feature.CATALOG)
-                ? node.state().legacyCatalog().isStarted() && services.catalogUpkeep.createFirstUser(login)
-                : services.firstUser.createFirst(login);
+        return node.state().legacyCatalog().isStarted() && services.catalogUpkeep.createFirstUser(login);
     }
 
     private void announceChangedTopics() {

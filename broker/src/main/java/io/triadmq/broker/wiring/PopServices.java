@@ -56,14 +56,13 @@ final class PopServices {
 
         PopStarts popStarts = new PopStarts(state.index(), state.offsets(), state.shared(), young, rollouts.recorded);
         LeaseProposer leases = new LeaseProposer(replica.proposals(), pools.pulls());
-        DueLeases dueLeases = new DueLeases(state.index(), state.shared(), state.featureLevel());
+        DueLeases dueLeases = new DueLeases(state.index(), state.shared());
         RetryQueues retries = new RetryQueues(
                 state.topics(), state.index(), state.offsets(), state.shared(), state.leadership(), replica.reader());
         leaseLimit = new LeaseLimit(state.topics(), state.groups(), state.index(), state.shared(), state.leadership());
         LeaseChooser chooser = new LeaseChooser(
                 state.index(),
                 state.shared(),
-                state.featureLevel(),
                 dueLeases,
                 new NewMessageReader(
                         state.index(), state.shared(), replica.reader(), popStarts, reading.barriers, reading.notes),
@@ -97,7 +96,6 @@ final class PopServices {
                 state.topics(),
                 state.groups(),
                 state.shared(),
-                state.featureLevel(),
                 policies,
                 membership,
                 reading.checks,

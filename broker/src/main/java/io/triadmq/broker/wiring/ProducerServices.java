@@ -78,8 +78,7 @@ final class ProducerServices {
         MessageIds ids = new MessageIds(node.storeHost(), replica.lookup(), pool);
         ReusedHalfPositions halfPositions =
                 new ReusedHalfPositions(state.halves(), state.losses(), replica.waitingLookup(), pool::tryExecute);
-        halves = new HalfSends(
-                config.transactions(), state.halves(), state.terms(), state.featureLevel(), clock::millis);
+        halves = new HalfSends(config.transactions(), state.halves());
 
         records = new SendRecords(config, node.storeHost(), delays, halves);
         sendProposer = new SendProposer(sends, proposer.outcomes(), deadlines, ids, shared.traffic());
@@ -104,11 +103,7 @@ final class ProducerServices {
         scheduled =
                 new TimerListing(state.topics(), state.timers(), state.halves().order(), replica.waitingLookup());
         advance = new TimerAdvance(
-                node.clock(),
-                state.featureLevel(),
-                state.timers(),
-                state.halves().order(),
-                proposer);
+                node.clock(), state.leadership(), state.timers(), state.halves().order(), proposer);
         timers = new TimerService(
                 node.clock(),
                 node.leadership(),
@@ -121,8 +116,7 @@ final class ProducerServices {
                 new TimerShift(node.clock()::steps, state.timers(), replica.waitingLookup()),
                 node.threads().delayedDelivery());
 
-        transactions =
-                new TransactionService(clients, proposer, halfPositions, config.transactions(), state.featureLevel());
+        transactions = new TransactionService(clients, proposer, halfPositions, config.transactions());
         producerChecks = new TransactionCheckSender(
                 clients,
                 shared.consumers().membership(),
@@ -153,14 +147,7 @@ final class ProducerServices {
                 node.threads().timer());
 
         operations = new TransactionOperations(
-                state.topics(),
-                state.index(),
-                state.halves(),
-                state.featureLevel(),
-                replica.waitingLookup(),
-                proposer,
-                checks,
-                brokerName);
+                state.topics(), state.index(), state.halves(), replica.waitingLookup(), proposer, checks, brokerName);
         overdue = new TransactionConditions(
                 state.halves(), replica.lookup(), state.topics(), node.leadership(), clock::millis);
     }

@@ -66,7 +66,6 @@ final class ReadServices {
                 state.topics(),
                 state.offsets(),
                 state.leadership(),
-                state.featureLevel(),
                 membership,
                 directory,
                 shared.proposer(),

@@ -144,7 +144,6 @@ final class RemotingLayer implements ConnectionListener {
         AuditHandlers audit = new AuditHandlers(
                 node.replica().auditTable(),
                 state.leadership(),
-                state.featureLevel(),
                 services.proposer,
                 cluster.toLeader(),
                 access,
@@ -171,7 +170,7 @@ final class RemotingLayer implements ConnectionListener {
         on.register(router, MigrationHandlers.TYPES, MigrationAssembly.handlers(node, services.proposer));
         on.register(router, BackupHandlers.TYPES, BackupAssembly.start(node, status));
         on.register(router, AccountHandlers.TYPES, new AccountHandlers(accounts, services.users, services.acls));
-        PasswordRotation passwords = new PasswordRotation(services.users, state.catalog(), state.featureLevel());
+        PasswordRotation passwords = new PasswordRotation(services.users, state.catalog());
         on.register(router, RotationHandlers.TYPES, new RotationHandlers(accounts, passwords, cluster.secrets));
         on.register(
                 router,
@@ -195,7 +194,7 @@ final class RemotingLayer implements ConnectionListener {
                         logins,
                         node.identity().cluster()));
         on.register(router, CatalogHandlers.TYPES, groups.catalog.handlers);
-        on.register(router, TrashHandlers.TYPES, new TrashHandlers(services.catalog.trash, state.featureLevel()));
+        on.register(router, TrashHandlers.TYPES, new TrashHandlers(services.catalog.trash));
         on.register(router, MemberHandlers.TYPES, new MemberHandlers(services.members));
         on.register(router, SiteHandlers.TYPES, site);
         on.register(router, QuotaHandlers.TYPES, new QuotaHandlers(services.quotas));
@@ -219,8 +218,7 @@ final class RemotingLayer implements ConnectionListener {
                 new OldestMessageHandlers(
                         oldest,
                         node.clock(),
-                        () -> cluster.clusterIdentity.describe(
-                                DevelopmentMode.isOn(node.config()), state.featureLevel())));
+                        () -> cluster.clusterIdentity.describe(DevelopmentMode.isOn(node.config()))));
         on.register(
                 router,
                 NameServerHandlers.TYPES,

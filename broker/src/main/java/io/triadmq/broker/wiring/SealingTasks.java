@@ -6,8 +6,6 @@ import io.triadmq.broker.service.access.sealing.KeyConditions;
 import io.triadmq.broker.service.access.sealing.MissingKeyStop;
 import io.triadmq.broker.service.access.sealing.StaleRecordPurge;
 import io.triadmq.broker.service.access.sealing.UserRecords;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.threads.BrokerThreads;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.env.Environment;
@@ -32,18 +30,12 @@ final class SealingTasks {
     static void start(NodeBase node, ServiceLayer services, Supplier<NodeStatus> status, Consumer<Throwable> onBroken) {
         UserRecords records = services.accounts.records();
         String nodeId = node.identity().nodeId();
-        FeatureLevel level = node.state().featureLevel();
         FollowerKeys followers = new FollowerKeys(
                 services.consumers.membership(), () -> status.get().peers().keySet(), nodeId);
         KeyAdoption adoption = new KeyAdoption(
-                records,
-                node.leadership(),
-                level,
-                followers::membersWithout,
-                services.proposer,
-                () -> reseal(node, services));
+                records, node.leadership(), followers::membersWithout, services.proposer, () -> reseal(node, services));
         services.conditions.watch(
-                new KeyConditions(records, adoption, level, nodeId, Environment.current()::nanoTime)::current);
+                new KeyConditions(records, adoption, nodeId, Environment.current()::nanoTime)::current);
 
         BrokerThreads threads = node.threads();
         repeat(threads.timer(), adoption::check, KeyAdoption.CHECK_MILLIS);
@@ -70,8 +62,6 @@ final class SealingTasks {
     private static void reseal(NodeBase node, ServiceLayer services) {
         if (node.state().catalog().hasOwner()) {
             var unused = services.catalog.writer.reseal();
-        } else if (!node.state().featureLevel().allows(Feature.CATALOG)) {
-            services.users.reseal();
         } else if (node.state().legacyCatalog().isStarted()) {
             services.catalogUpkeep.reseal();
         }

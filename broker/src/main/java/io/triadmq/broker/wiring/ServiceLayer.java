@@ -187,14 +187,14 @@ final class ServiceLayer {
                 proposer,
                 announcer,
                 node.config(),
-                new BrokerGroupLimits(live::keep, state.featureLevel()));
+                new BrokerGroupLimits(live::keep));
         OldRecords old = new OldRecords(replica.wholeLog(), live::keep, node.clock());
         AccessConfig access = node.config().access();
         accounts = new Accounts(state.settings(), new KeyRing(ClusterKeyFile.read(access.keyFile())));
         sessionUsers = new SessionUsers(access, accounts);
         limiter = new QuotaLimiter(state.settings(), access.authenticate(), Environment.current()::nanoTime);
         CommandProposer throughOwner = throughOwner(node, /* requested= */ true);
-        quotas = new QuotaService(state.settings(), state.featureLevel(), throughOwner);
+        quotas = new QuotaService(state.settings(), throughOwner);
         survivor = new SurvivorMode(
                 node.leadership(),
                 () -> others.nameServersKnowNoLeader() && !others.mayHoldReplacedTopic(),
@@ -213,7 +213,6 @@ final class ServiceLayer {
                 state.index(),
                 replica.reader(),
                 replica.failures(),
-                state.featureLevel(),
                 proposer,
                 node.threads().pools().sendBacks());
         Shared shared = new Shared(
@@ -233,8 +232,8 @@ final class ServiceLayer {
                 layouts);
         producing = new ProducerServices(node, shared);
         consuming = new ConsumerServices(node, shared, others);
-        groupSettings = new GroupSettingsService(
-                state.groups(), state.featureLevel(), throughOwner, consuming.offsetServices.offsetBuffer::settle);
+        groupSettings =
+                new GroupSettingsService(state.groups(), throughOwner, consuming.offsetServices.offsetBuffer::settle);
         catalog = new CatalogServices(node, shared, topics, consuming, accounts.records());
         Isolation isolation =
                 new Isolation(state.index(), state.halves(), state.timers(), state.settings(), state.terms(), proposer);

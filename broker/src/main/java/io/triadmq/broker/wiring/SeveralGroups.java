@@ -14,7 +14,6 @@ import io.triadmq.broker.service.upkeep.drain.DrainService;
 import io.triadmq.broker.service.upkeep.drain.DrainState;
 import io.triadmq.broker.service.upkeep.drain.Remains;
 import io.triadmq.broker.store.catalog.Catalog;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.cluster.DrainStatus;
 import io.triadmq.protocol.command.Command;
@@ -81,17 +80,16 @@ final class SeveralGroups {
                 node.identity().group(),
                 state.levels(),
                 state.terms(),
-                state.featureLevel(),
                 new NamespaceStore(),
                 placements,
                 this::listBacklog);
-        drains = new DrainService(drain, remains, state.featureLevel(), services.proposer, catalog::leave, clock);
+        drains = new DrainService(drain, remains, services.proposer, catalog::leave, clock);
         manual = new ManualTransfers(state.settings(), services.proposer, clock);
         spreading = new LeaderSpreading(
                 node.live().machineName(),
                 status,
                 () -> cluster.followers.ask(TriadCode.WILLING_TO_LEAD),
-                () -> isAvailable() && node.live().spreadLeaders() && !manual.isRecent(),
+                () -> node.live().spreadLeaders() && !manual.isRecent(),
                 services.leaderTransfer::start,
                 registration,
                 Environment.current()::nanoTime);
@@ -99,7 +97,6 @@ final class SeveralGroups {
                 cluster.rpc(),
                 state.catalog(),
                 state.leadership(),
-                state.featureLevel(),
                 cluster.clusterIdentity::claim,
                 catalog.legacy.settings,
                 spreading,
@@ -134,10 +131,6 @@ final class SeveralGroups {
         if (!node.threads().pools().queries().tryExecute(() -> drains.status(done))) {
             done.accept(Outcome.refused(Cause.OVERLOADED, "too many queries are waiting; try again"));
         }
-    }
-
-    private boolean isAvailable() {
-        return node.state().featureLevel().allows(Feature.SEVERAL_GROUPS);
     }
 
     void start() {
@@ -179,7 +172,7 @@ final class SeveralGroups {
     }
 
     private CompletableFuture<Void> handOver(String target, Duration hold) {
-        return isAvailable() && spreading.spansMachines(status.get())
+        return spreading.spansMachines(status.get())
                 ? manual.record(hold)
                         .thenComposeAsync(
                                 recorded -> services.leaderTransfer.start(target),

@@ -6,7 +6,7 @@ import io.triadmq.broker.state.LiveIdentity;
 import io.triadmq.broker.store.entry.CommandCodec;
 import io.triadmq.broker.store.entry.EntryFormat;
 import io.triadmq.broker.store.entry.GroupCommand;
-import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.salvage.StoreSalvage;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.identity.GroupIdentity;
@@ -109,7 +109,7 @@ public final class StoppedNode {
         long logTime = lastPayload.length < EntryFormat.PREFIX_BYTES
                 ? Environment.current().currentTimeMillis()
                 : EntryFormat.logTimeOf(lastPayload);
-        byte[] raise = new CommandCodec().encode(new GroupCommand.RaiseFeatureLevel(Feature.LOSS_RECORD.level()));
+        byte[] raise = new CommandCodec().encode(new GroupCommand.RaiseFeatureLevel(FeatureLevel.FLOOR));
         return CommandCodec.payload(List.of(raise), logTime);
     }
 

@@ -5,6 +5,7 @@ import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.entry.SendResult;
+import io.triadmq.broker.store.replica.LogOpener;
 import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.broker.store.replica.ReplicaConfig;
 import io.triadmq.broker.store.sequencer.GroupClock;
@@ -51,10 +52,23 @@ public final class TestReplica implements AutoCloseable {
     /** Like {@link #start(Path, MemoryCommitLog.Stored)}, with the test's clock. */
     public static TestReplica start(Path directory, MemoryCommitLog.Stored stored, LongSupplier clockMillis)
             throws Exception {
+        return start(directory, opener(stored), clockMillis);
+    }
+
+    /** Starts a replica that writes the log of an old feature level. */
+    public static TestReplica startAt(int level, Path directory, MemoryCommitLog.Stored stored) throws Exception {
+        return start(directory, OldLogs.at(level, opener(stored)), System::currentTimeMillis);
+    }
+
+    private static LogOpener opener(MemoryCommitLog.Stored stored) {
+        return (log, machine) -> new MemoryCommitLog<>(stored, machine, log.directory());
+    }
+
+    private static TestReplica start(Path directory, LogOpener opener, LongSupplier clockMillis) throws Exception {
         ReplicaConfig config = ReplicaConfig.of(logConfig(directory), directory.resolve("state"), "127.0.0.1:10911");
         Replica replica = Replica.start(
                 config,
-                (log, machine) -> new MemoryCommitLog<>(stored, machine, log.directory()),
+                opener,
                 new GroupClock(
                         "n0", directory, clockMillis, () -> TimeUnit.MILLISECONDS.toNanos(clockMillis.getAsLong()), 0),
                 cause -> {

@@ -20,7 +20,6 @@ import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.lifecycle.StoreRestore;
 import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.kv.StoreException;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.replica.StateReplay;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.CommittedEntry;
@@ -89,12 +88,10 @@ final class RestorePlan implements Closeable {
         } catch (BackupException e) {
             throw refusal(String.valueOf(e.getMessage()), /* continuous= */ false);
         }
-        // A small disk starts at the restore point's last segment, if the source is an archive and the log's format
-        // supports archived segments. Any other restore starts after the log's last gap.
+        // A small disk starts at the restore point's last segment, if the source is an archive. Any other restore
+        // starts after the log's last gap.
         this.manifest = whole.from(
-                smallDisk && whole.continuous() && whole.featureLevel() >= Feature.ARCHIVED_SEGMENTS.level()
-                        ? baseOf(whole.endPosition() - 1, whole)
-                        : whole.connectedFrom());
+                smallDisk && whole.continuous() ? baseOf(whole.endPosition() - 1, whole) : whole.connectedFrom());
         this.firstLocal = baseOf(manifest.startPosition(), whole);
         this.remote = segmentsBefore(firstLocal, whole);
         if (time != null && !manifest.continuous()) {

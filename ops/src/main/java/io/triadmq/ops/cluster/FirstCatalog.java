@@ -1,6 +1,6 @@
 package io.triadmq.ops.cluster;
 
-import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.catalog.CatalogStatus;
 import io.triadmq.protocol.command.ClusterCode;
@@ -11,6 +11,7 @@ import io.triadmq.protocol.transport.RpcClient;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -54,12 +55,17 @@ final class FirstCatalog {
     private boolean isPending(LocalCluster cluster) throws InterruptedException {
         List<NodeView> brokers =
                 cluster.view().stream().filter(view -> view.plan().isBroker()).toList();
-        if (brokers.stream().anyMatch(FirstCatalog::isStoppedOrOld)) {
+        if (brokers.stream().anyMatch(broker -> broker.pid() == 0)) {
             return false;
         }
+        int level = brokers.stream()
+                .map(NodeView::status)
+                .filter(Objects::nonNull)
+                .map(NodeStatus::knownLevel)
+                .reduce(FeatureLevel.KNOWN, Math::min);
         for (NodeView broker : brokers) {
             NodeStatus status = broker.status();
-            if (status == null || status.featureLevel() < Feature.OWNED_CATALOG.level()) {
+            if (status == null || status.featureLevel() < level) {
                 return true;
             }
             if (mayReadCatalog && broker.leads() && lacksAny(cluster.groups(), broker.plan())) {
@@ -67,11 +73,6 @@ final class FirstCatalog {
             }
         }
         return false;
-    }
-
-    private static boolean isStoppedOrOld(NodeView broker) {
-        NodeStatus status = broker.status();
-        return broker.pid() == 0 || (status != null && status.knownLevel() < Feature.OWNED_CATALOG.level());
     }
 
     private boolean lacksAny(List<String> groups, NodePlan leader) throws InterruptedException {

@@ -1,13 +1,8 @@
 package io.triadmq.ops.cluster;
 
-import io.triadmq.broker.service.access.sealing.KeyConditions;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.condition.ConditionKind;
-import io.triadmq.protocol.condition.Severity;
-import io.triadmq.protocol.identity.GroupIdentity;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,11 +14,6 @@ import java.util.stream.Stream;
  * comparison of the nodes reveals.
  */
 public final class GroupConditions {
-    /**
-     * A new broker group raises its feature level (the version of its log formats) from 1 within this time. After that,
-     * only an operator raises it.
-     */
-    private static final Duration FOUNDING_TIME = Duration.ofMinutes(1);
 
     private static final Comparator<NodeCondition> URGENCY =
             Comparator.comparing(NodeCondition::fails).thenComparing(ConditionKind::blocks);
@@ -53,51 +43,10 @@ public final class GroupConditions {
                             status.nodeId() + " has no archiveUrl, so nothing is archived while it leads"))
                     .forEach(condition -> merged.put(List.of(condition.kind(), condition.subject()), condition));
         }
-        Stream.concat(ArchiveHealth.foundByFollowers(statuses), firstLevel(statuses))
+        ArchiveHealth.foundByFollowers(statuses)
                 .forEach(condition -> merged.put(List.of(condition.kind(), condition.subject()), condition));
-        if (merged.values().stream().anyMatch(ConditionKind.FIRST_LEVEL::matches)) {
-            // The missing user has the same cause, and its remedy does not name the credentials.
-            merged.values().removeIf(GroupConditions::reportsNoUser);
-        }
         return Stream.concat(IdentityConflicts.among(statuses).stream(), merged.values().stream())
                 .toList();
-    }
-
-    private static Stream<NodeCondition> firstLevel(List<NodeStatus> statuses) {
-        boolean canBeRaised = statuses.stream().allMatch(status -> status.knownLevel() > FeatureLevel.FIRST);
-        return StopSafety.leaderAmong(statuses).stream()
-                .filter(leader ->
-                        canBeRaised && statuses.size() >= leader.roster().size())
-                .filter(leader -> leader.featureLevel() == FeatureLevel.FIRST && isPastFounding(leader))
-                .map(GroupConditions::describeFirstLevel);
-    }
-
-    private static NodeCondition describeFirstLevel(NodeStatus leader) {
-        if (leader.restricted() && leader.conditions().stream().anyMatch(GroupConditions::reportsNoUser)) {
-            return ConditionKind.FIRST_LEVEL.of(
-                    leader.group(),
-                    Severity.ERROR,
-                    "the feature level is still 1, so the first user does not exist and nobody can log in",
-                    "use the node credentials (innerClientAuthenticationCredentials). In the directory that triad init"
-                            + " wrote, run TRIAD_ACCESS_KEY=triad-node TRIAD_SECRET_KEY=$(cat secrets/node.password)"
-                            + " triad upgrade finalize");
-        }
-        return ConditionKind.FIRST_LEVEL.of(
-                leader.group(),
-                Severity.WARNING,
-                "the feature level is still 1, so every feature that needs a higher one is off");
-    }
-
-    private static boolean reportsNoUser(NodeCondition condition) {
-        return ConditionKind.CLUSTER_KEY_PENDING.matches(condition)
-                && condition.problem().startsWith(KeyConditions.NO_USER);
-    }
-
-    private static boolean isPastFounding(NodeStatus leader) {
-        GroupIdentity identity = leader.identity();
-        return identity != null
-                && identity.founded() != 0
-                && leader.timeMillis() - identity.founded() > FOUNDING_TIME.toMillis();
     }
 
     /** Describes the conditions that fail a health check, without trailing periods. */

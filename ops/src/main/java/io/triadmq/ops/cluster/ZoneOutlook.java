@@ -1,6 +1,5 @@
 package io.triadmq.ops.cluster;
 
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.ops.cluster.ZoneLoss.Outcome;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
@@ -121,14 +120,6 @@ public final class ZoneOutlook {
             }
         }
         splitSite().ifPresent(warnings::add);
-        int level = members.stream().mapToInt(NodeStatus::featureLevel).max().orElse(0);
-        if (level < Feature.SITE_TAKEOVER.level()
-                && losses().stream().anyMatch(loss -> loss.outcome() == Outcome.TAKEOVER)) {
-            warnings.add(ConditionKind.ZONE_AT_RISK.of(
-                    group,
-                    group + " has feature level " + level + ", so a site takeover would refuse",
-                    "upgrade all nodes, and run triad upgrade finalize"));
-        }
         if (votingZones > 0 && hasLearners && ZoneLoss.survivesNoFailure(voters.size())) {
             warnings.add(ConditionKind.NO_SPARE_VOTER.of(
                     group,

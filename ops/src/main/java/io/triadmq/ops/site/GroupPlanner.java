@@ -1,6 +1,5 @@
 package io.triadmq.ops.site;
 
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.ops.cluster.IdentityConflicts;
 import io.triadmq.protocol.identity.GroupIdentity;
 import io.triadmq.protocol.identity.IdentityRule;
@@ -79,16 +78,6 @@ final class GroupPlanner {
         List<Long> rivals = rivalGenerations(identity, nodes);
         if (rivals.isEmpty() && hasMoved(newest, members) && !needsLossRecord(current, nodes)) {
             return new GroupPlan.Moved(current);
-        }
-        int level = members.stream()
-                .mapToInt(node -> node.state().featureLevel())
-                .max()
-                .orElseThrow();
-        if (level < Feature.SITE_TAKEOVER.level()) {
-            return new GroupPlan.Impossible(
-                    group,
-                    "it has feature level " + level + ", and a takeover needs " + Feature.SITE_TAKEOVER.level()
-                            + "; run triad upgrade finalize, or without a majority triad node recover");
         }
         return move(newest, members, rivals, runId);
     }

@@ -66,16 +66,6 @@ final class ZoneOutlookTest {
         assertEquals(List.of(), outlook("a b c dL").without("n3").warnings());
     }
 
-    @Test
-    void unfinalizedUpgrade_warnsOnlyWhereALossNeedsATakeover() {
-        assertEquals(
-                List.of("g has feature level 7, so a site takeover would refuse"),
-                outlook("a7 a7 b7 b7").warnings().stream()
-                        .map(ClusterProblem::fact)
-                        .toList());
-        assertEquals(List.of(), outlook("a7 b7 c7").warnings());
-    }
-
     private static ZoneOutlook outlook(String layout) {
         List<String> nodes = List.of(layout.split(" "));
         List<String> roster = new ArrayList<>();

@@ -109,13 +109,6 @@ final class GroupPlannerTest {
         assertFalse(move(0).isProven());
     }
 
-    @Test
-    void levelWithoutSeals_namesTheRecovery() {
-        level = 7;
-        assertTrue(
-                assertInstanceOf(GroupPlan.Impossible.class, plan(0)).reason().contains("triad node recover"));
-    }
-
     private static GroupIdentity generation(long generation, Long... ancestors) {
         return new GroupIdentity("g", 1, generation, false).withAncestors(List.of(ancestors));
     }

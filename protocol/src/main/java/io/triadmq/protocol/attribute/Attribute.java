@@ -9,14 +9,12 @@ import org.jspecify.annotations.Nullable;
  * text. {@link TopicAttributes} and {@link GroupAttributes} hold the declarations, and say which node validates them. Immutable.
  */
 public final class Attribute<T> {
-    private static final int FIRST_LEVEL = 1;
 
     private final String name;
     private final AttributeType<T> type;
     private final T defaultValue;
     private final String defaultText;
     private final String help;
-    private final int featureLevel;
     private final @Nullable String flag;
     private final @Nullable String limitingSetting;
     private final String refusal;
@@ -28,7 +26,6 @@ public final class Attribute<T> {
         this.defaultValue = builder.defaultValue;
         this.defaultText = builder.defaultText;
         this.help = builder.help;
-        this.featureLevel = builder.featureLevel;
         this.flag = builder.flag;
         this.limitingSetting = builder.limitingSetting;
         this.refusal = builder.refusal;
@@ -69,19 +66,6 @@ public final class Attribute<T> {
                 : Optional.of(name + " is '" + attributes.get(name) + "', " + refusal);
     }
 
-    /** Why a broker group at this feature level cannot take the attribute's value; empty if it can. */
-    public Optional<String> levelProblem(Map<String, String> attributes, int currentLevel) {
-        return currentLevel >= featureLevel || isDefault(attributes)
-                ? Optional.empty()
-                : Optional.of(name.replace('.', ' ') + " needs feature level " + featureLevel
-                        + ", and the broker group is at level " + currentLevel + "; run triad upgrade finalize");
-    }
-
-    /** Whether a value may be valid in one broker group and invalid in another, because of its settings or its feature level. */
-    public boolean dependsOnBrokerGroup() {
-        return limitingSetting != null || featureLevel > FIRST_LEVEL;
-    }
-
     public String name() {
         return name;
     }
@@ -102,11 +86,6 @@ public final class Attribute<T> {
     /** What the attribute does, in Markdown. */
     public String help() {
         return help;
-    }
-
-    /** The first feature level that allows a value other than the default. */
-    public int featureLevel() {
-        return featureLevel;
     }
 
     /** The option of {@code triad topic create} or {@code triad group create}. */
@@ -136,7 +115,6 @@ public final class Attribute<T> {
         private final T defaultValue;
         private final String help;
         private String defaultText;
-        private int featureLevel = FIRST_LEVEL;
         private @Nullable String flag;
         private @Nullable String limitingSetting;
         private String refusal;
@@ -154,12 +132,6 @@ public final class Attribute<T> {
         /** Describes the default in words, such as "off". */
         Builder<T> defaultText(String text) {
             defaultText = text;
-            return this;
-        }
-
-        /** Refuses a value other than the default below this feature level, where an older node would ignore it. */
-        Builder<T> featureLevel(int level) {
-            featureLevel = level;
             return this;
         }
 

@@ -7,7 +7,7 @@ import java.util.List;
  * Declares the attributes of consumer groups that brokers obey. Validation, the flags of {@code triad group create}, the console's forms
  * and {@code docs/reference/supported-settings.md} derive from {@link #ALL}.
  *
- * <p>The leader of the broker group that is asked to store the consumer group checks types, limits and its own feature level, in
+ * <p>The leader of the broker group that is asked to store the consumer group checks types and limits, in
  * {@code GroupValidator}. Tools and followers only pass the text on. An unknown attribute is stored, and raises a warning.
  */
 public final class GroupAttributes {
@@ -17,7 +17,6 @@ public final class GroupAttributes {
                     false,
                     "Shared and gRPC consumers get [each key's messages in order](consumers.md#order-per-key),"
                             + " and a failing key blocks no other. Implies `--orderly`.")
-            .featureLevel(4)
             .flag("--order-per-key")
             .build();
 
@@ -28,7 +27,6 @@ public final class GroupAttributes {
                     "",
                     "Names the [team](../operate/teams.md) that owns the consumer group's problems and alerts. An empty value removes the team.")
             .defaultText("none")
-            .featureLevel(8)
             .flag("--team")
             .checkedOnlyWhenSet()
             .build();

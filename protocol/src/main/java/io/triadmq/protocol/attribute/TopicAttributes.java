@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>The leader of the broker group that owns the catalog checks names, types and limits, in {@code TopicValidator}.
- *   <li>If an attribute with a feature level or a limiting setting gets a new value, the owner asks the leader of each broker group that
+ *   <li>If an attribute with a limiting setting gets a new value, the owner asks the leader of each broker group that
  *       is to have the topic ({@code AttributeChecks}). That leader checks the value in {@code BrokerGroupLimits}.
  * </ol>
  *
@@ -46,8 +46,10 @@ public final class TopicAttributes {
     /** Compaction is refused, because a user who expects it would silently lose the last value of a key after some days. */
     public static final Attribute<String> CLEANUP_POLICY = Attribute.of(
                     "cleanup.policy",
-                    new AttributeType<>("POLICY", KEPT_FOR_A_TIME, text -> Optional.of(KEPT_FOR_A_TIME)
-                            .filter(text::equalsIgnoreCase)),
+                    new AttributeType<>(
+                            "POLICY",
+                            KEPT_FOR_A_TIME,
+                            text -> Optional.of(KEPT_FOR_A_TIME).filter(text::equalsIgnoreCase)),
                     KEPT_FOR_A_TIME,
                     "Messages are kept for a time. `COMPACTION` is refused.")
             .refusal("and only " + KEPT_FOR_A_TIME + " is supported: messages are kept for a time, not by key")
@@ -71,7 +73,6 @@ public final class TopicAttributes {
                     "",
                     "Names the [team](../operate/teams.md) that owns the topic's problems and alerts. An empty value removes the team.")
             .defaultText("none")
-            .featureLevel(8)
             .flag("--team")
             .build();
 

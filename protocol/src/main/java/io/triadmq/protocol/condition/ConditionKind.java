@@ -808,13 +808,6 @@ public enum ConditionKind {
             Severity.WARNING,
             "a node has no `archiveUrl`, and others of its broker group have one; only the tools report it",
             "set it on all nodes"),
-    FIRST_LEVEL(
-            "first-level",
-            Area.UPGRADE,
-            Owner.CLUSTER,
-            "warning; error if nobody can log in",
-            "a broker group has stayed at feature level 1, although its nodes know a higher one; only the tools report it",
-            "run `triad upgrade finalize`"),
     CATALOG_IMPORT(
             "catalog-import",
             Area.UPGRADE,
@@ -829,14 +822,6 @@ public enum ConditionKind {
             Severity.ERROR,
             "keyed sends wait, because a restore has lost a change of queues",
             "remove the cause that is named; usually, start a broker group"),
-    UNRECORDED_LOSS(
-            "unrecorded-loss",
-            Area.UPGRADE,
-            Owner.CLUSTER,
-            Severity.ERROR,
-            "the log may have [lost its end](../operate/consumers-after-loss.md) at a feature level that"
-                    + " does not record losses",
-            "move the consumer groups that have read past its time back to it, then finalize the upgrade"),
     OLD_NAMESERVER(
             "old-nameserver",
             Area.UPGRADE,

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 final class AttributeTest {
     private static final Attribute<Long> SIZE = Attribute.of(
                     "max.size", AttributeType.number(1, 10), 0L, "Limits the size.")
-            .featureLevel(6)
             .build();
 
     @Test
@@ -37,12 +36,5 @@ final class AttributeTest {
                             .isPresent(),
                     text);
         }
-    }
-
-    @Test
-    void featureLevel_refusesOnlyAValueThatIsSet() {
-        assertTrue(SIZE.levelProblem(Map.of("max.size", "1"), 5).isPresent());
-        assertEquals(Optional.empty(), SIZE.levelProblem(Map.of("max.size", "1"), 6));
-        assertEquals(Optional.empty(), SIZE.levelProblem(Map.of(), 5));
     }
 }

@@ -14,7 +14,6 @@ import io.triadmq.broker.store.catalog.Cluster;
 import io.triadmq.broker.store.catalog.LocalRecord;
 import io.triadmq.broker.store.catalog.Member;
 import io.triadmq.broker.store.catalog.Version;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
@@ -239,7 +238,7 @@ public final class CatalogCopier {
      */
     private boolean shouldCopyFrom(PeerStatus peer) {
         PeerStatus.Head head = peer.head();
-        if (head == null || !head.whole() || !featureLevel.allows(Feature.OWNED_CATALOG)) {
+        if (head == null || !head.whole()) {
             return false;
         }
         if (!catalog.hasOwner()) {

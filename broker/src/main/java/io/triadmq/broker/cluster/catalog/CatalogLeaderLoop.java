@@ -119,8 +119,7 @@ public final class CatalogLeaderLoop {
     }
 
     /**
-     * Starts a round if one is due. The timer thread calls this often, while this node leads at feature level 5 or
-     * higher.
+     * Starts a round if one is due. The timer thread calls this often, while this node leads.
      */
     void tick() {
         long now = Environment.current().nanoTime();

@@ -2,8 +2,6 @@ package io.triadmq.broker.cluster.catalog;
 
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.catalog.Catalog;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.env.Environment;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +24,7 @@ public final class CatalogTicker {
 
     private static final long TICK_MILLIS = 50;
 
-    /** A new broker group has a catalog within this time, unless one of its nodes is down or runs an old release. */
+    /** A new broker group has a catalog within this time, unless one of its nodes is down. */
     private static final long START_MILLIS = 3_000;
 
     /** What the ticker needs from the rest of the node. */
@@ -47,7 +45,6 @@ public final class CatalogTicker {
 
     private final Catalog catalog;
     private final Leadership leadership;
-    private final FeatureLevel featureLevel;
     private final CatchUp catchUp;
     private final CatalogLeaderLoop leaderLoop;
     private final MemberClient memberClient;
@@ -63,14 +60,12 @@ public final class CatalogTicker {
     public CatalogTicker(
             Catalog catalog,
             Leadership leadership,
-            FeatureLevel featureLevel,
             CatchUp catchUp,
             CatalogLeaderLoop leaderLoop,
             MemberClient memberClient,
             Node node) {
         this.catalog = catalog;
         this.leadership = leadership;
-        this.featureLevel = featureLevel;
         this.catchUp = catchUp;
         this.leaderLoop = leaderLoop;
         this.memberClient = memberClient;
@@ -90,9 +85,7 @@ public final class CatalogTicker {
         }
         if (view.leading()) {
             wasCurrent = true;
-            if (featureLevel.allows(Feature.OWNED_CATALOG)) {
-                leaderLoop.tick();
-            }
+            leaderLoop.tick();
         } else {
             follow(view.leaderAddress());
         }

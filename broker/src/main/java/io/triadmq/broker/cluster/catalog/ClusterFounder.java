@@ -10,7 +10,6 @@ import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.CatalogRecord;
 import io.triadmq.broker.store.catalog.Member;
 import io.triadmq.broker.store.catalog.Topic;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.layout.QueueLayout;
@@ -106,8 +105,7 @@ public final class ClusterFounder {
                     used,
                     catalog.cluster().foundingLevel());
         }
-        return catalogOf(
-                List.of(inventory()), inherited.get(), used, level >= Feature.FOUNDING_LEVEL.level() ? level : 0);
+        return catalogOf(List.of(inventory()), inherited.get(), used, level);
     }
 
     /** The catalog of a cluster of these broker groups, which an older release has founded. The first is its owner. */

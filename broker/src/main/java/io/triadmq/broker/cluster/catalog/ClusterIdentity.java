@@ -5,8 +5,6 @@ import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Cluster;
 import io.triadmq.broker.store.catalog.LocalRecord;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.state.TermHistory;
 import io.triadmq.protocol.cluster.ClusterClaim;
 import io.triadmq.protocol.identity.GroupIdentity;
@@ -97,12 +95,12 @@ public final class ClusterIdentity implements ClaimCommands.Cluster {
         return isUnregisteredRestore() ? clusterId() : catalog.cluster().id();
     }
 
-    public ClusterDescription describe(boolean developmentMode, FeatureLevel level) {
+    public ClusterDescription describe(boolean developmentMode) {
         // Read this first: the id of an unused cluster can change, but the id of a used one stays.
         boolean used = catalog.hasOwner() && catalog.cluster().used();
         String id = idForClients();
         return new ClusterDescription(
-                id, identity.cluster(), used && !id.isEmpty(), developmentMode, level.allows(Feature.OUTBOX_BINDING));
+                id, identity.cluster(), used && !id.isEmpty(), developmentMode, /* finalized= */ true);
     }
 
     /**

@@ -8,7 +8,6 @@ import io.triadmq.broker.service.messaging.pull.CoalescedCall;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Cluster;
 import io.triadmq.broker.store.catalog.Member;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.catalog.CatalogDelivery;
 import io.triadmq.protocol.env.Environment;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -174,30 +172,11 @@ public final class MemberClient implements Peers {
     private CompletableFuture<?> syncAll(
             Collection<String> groups, PeerStatus.Depth depth, Map<String, PeerStatus> answers) {
         return CompletableFuture.allOf(groups.stream()
-                .map(group -> peer(group).sync(depth).thenAccept(result -> Optional.ofNullable(result.status())
-                        .ifPresent(status -> answers.put(group, status))))
+                .map(group -> peer(group)
+                        .sync(depth)
+                        .thenAccept(result ->
+                                Optional.ofNullable(result.status()).ifPresent(status -> answers.put(group, status))))
                 .toArray(CompletableFuture<?>[]::new));
-    }
-
-    /**
-     * Asks the other members for their feature levels. Fails if no node of an active member answers. A drained member may be switched
-     * off, and is then left out.
-     */
-    public CompletableFuture<SortedMap<String, FeatureLevel>> featureLevels() {
-        Set<String> groups = otherMembers();
-        return syncAll(groups, PeerStatus.Depth.COPY).thenApply(statuses -> {
-            SortedMap<String, FeatureLevel> levels = new TreeMap<>();
-            for (String group : groups) {
-                PeerStatus status = statuses.get(group);
-                if (status != null) {
-                    levels.put(group, status::level);
-                } else if (catalog.cluster().memberMatches(group, Member::active)) {
-                    throw CatalogFailure.retryable(
-                            "the feature level of broker group " + group + " is unknown, because it does not answer");
-                }
-            }
-            return levels;
-        });
     }
 
     @Override

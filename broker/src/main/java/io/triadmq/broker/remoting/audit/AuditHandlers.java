@@ -20,8 +20,6 @@ import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.audit.AuditTable;
 import io.triadmq.broker.store.entry.AuditCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.audit.AuditCode;
 import io.triadmq.protocol.audit.AuditRecord;
 import io.triadmq.protocol.audit.AuditTrail;
@@ -76,7 +74,6 @@ public final class AuditHandlers {
 
     private final AuditTable table;
     private final Leadership leadership;
-    private final FeatureLevel featureLevel;
     private final CommandProposer proposer;
     private final RpcClient toLeader;
     private final AccessConfig access;
@@ -88,14 +85,12 @@ public final class AuditHandlers {
     public AuditHandlers(
             AuditTable table,
             Leadership leadership,
-            FeatureLevel featureLevel,
             CommandProposer proposer,
             RpcClient toLeader,
             AccessConfig access,
             Function<Function<Command, CompletableFuture<Command>>, AuditTrail> trail) {
         this.table = table;
         this.leadership = leadership;
-        this.featureLevel = featureLevel;
         this.proposer = proposer;
         this.toLeader = toLeader;
         this.access = access;
@@ -135,10 +130,6 @@ public final class AuditHandlers {
     }
 
     private void append(Command request, Responder responder) {
-        if (!featureLevel.allows(Feature.AUDIT)) {
-            responder.respond(Responses.refusal(request, Cause.UNSUPPORTED, "run triad upgrade finalize"));
-            return;
-        }
         List<AuditRecord> records = BodyCodec.decodeList(request.body(), AuditRecord.class);
         Consumer<Outcome<?>> done = outcome -> responder.respond(Responses.of(request, outcome));
         try {
@@ -149,9 +140,8 @@ public final class AuditHandlers {
     }
 
     private void propose(Stream<AuditRecord> records, Consumer<Outcome<?>> done) {
-        boolean hasReportSection = featureLevel.allows(Feature.AUDIT_REPORTS);
         List<AuditCommand> commands = records.map(record -> new AuditCommand(
-                        AuditSections.of(record, hasReportSection),
+                        AuditSections.of(record),
                         record.timeMillis(),
                         new String(record.toJson(), StandardCharsets.UTF_8)))
                 .toList();

@@ -16,18 +16,11 @@ final class AuditSections {
 
     private AuditSections() {}
 
-    /**
-     * @param hasReportSection whether the broker group's upgrade to a release with that section is finalized; otherwise
-     *     reports share the section of refusals
-     */
-    static int of(AuditRecord record, boolean hasReportSection) {
-        if (record.comesFromClient()) {
-            return hasReportSection ? REPORTS : REFUSALS;
-        }
-        return AuditRecord.KINDS.indexOf(record.kind());
+    static int of(AuditRecord record) {
+        return record.comesFromClient() ? REPORTS : AuditRecord.KINDS.indexOf(record.kind());
     }
 
-    /** The sections that can hold records of a kind, or of any kind if it is empty. */
+    /** The sections that can hold records of a kind, or of any kind if it is empty. Older stores have reports among the refusals. */
     static List<Integer> holding(String kind) {
         return switch (kind) {
             case "" -> IntStream.rangeClosed(0, REPORTS).boxed().toList();

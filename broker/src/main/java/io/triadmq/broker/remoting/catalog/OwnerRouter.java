@@ -8,7 +8,6 @@ import io.triadmq.broker.cluster.catalog.PeerLink;
 import io.triadmq.broker.cluster.catalog.PeerStatus;
 import io.triadmq.broker.cluster.messaging.nameserver.TopicConfigList;
 import io.triadmq.broker.remoting.base.Responses;
-import io.triadmq.broker.service.access.PasswordRotation;
 import io.triadmq.broker.service.catalog.copy.CatalogFailure;
 import io.triadmq.broker.service.catalog.copy.MembershipState;
 import io.triadmq.broker.service.catalog.topic.TopicUpdater;
@@ -179,11 +178,6 @@ public final class OwnerRouter {
                                 ? CompletableFuture.completedFuture(Command.response(request, ResponseCode.SUCCESS))
                                 : forward(request);
             case RequestCode.UPDATE_AND_CREATE_TOPIC_LIST -> putTopics(request);
-            case TriadCode.ROTATE_PASSWORD ->
-                parts.memberClient().featureLevels().thenCompose(levels -> {
-                    levels.forEach(PasswordRotation::requireLevel);
-                    return forward(request);
-                });
             default -> forward(request);
         };
     }
@@ -191,8 +185,10 @@ public final class OwnerRouter {
     /** Reports to the owner, and waits up to 1 s. If the owner is down, a later round reports the change. */
     private CompletableFuture<?> reported() {
         return CatalogFailure.succeedsWithin(
-                1_000, parts.memberClient().sync(catalog.cluster().owner()).thenCompose(synced -> parts.leaderLoop()
-                        .report()));
+                1_000,
+                parts.memberClient()
+                        .sync(catalog.cluster().owner())
+                        .thenCompose(synced -> parts.leaderLoop().report()));
     }
 
     private CompletableFuture<Command> thenReported(CompletableFuture<Command> change) {

@@ -76,7 +76,7 @@ final class QueryOffsetHandler implements RequestHandler {
     /** @param epoch read before the offset, so that it is never newer than the finished offsets */
     private Command encode(Command request, Optional<OffsetQueries.SavedOffset> saved, @Nullable String epoch) {
         Command response = encodeOffset(request, saved);
-        return request.fields().booleanOr(TakeoverField.WITH_FINISHED, false) && offsets.storesFinished()
+        return request.fields().booleanOr(TakeoverField.WITH_FINISHED, false)
                 ? response.with(TakeoverField.WITH_FINISHED, "true")
                         .with(OffsetField.QUEUE_EPOCH, epoch)
                         .withBody(saved.map(found -> found.finished().encode()).orElse(null))

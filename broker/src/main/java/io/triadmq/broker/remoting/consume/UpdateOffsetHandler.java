@@ -44,13 +44,14 @@ final class UpdateOffsetHandler implements RequestHandler {
             // The offset belongs to a deleted topic of this name, so ignore it. The next pull corrects the consumer.
             responder.respond(Command.response(request, ResponseCode.SUCCESS));
         } else if (request.fields().booleanOr(TakeoverField.WITH_FINISHED, false)
-                && update.kind() == OffsetUpdate.Kind.PROGRESS
-                && offsets.storesFinished()) {
+                && update.kind() == OffsetUpdate.Kind.PROGRESS) {
             offsets.saveProgress(
                     update,
                     finished(update, request),
-                    outcome -> responder.respond(Responses.of(request, outcome, result -> encode(request, result)
-                            .with(TakeoverField.WITH_FINISHED, "true"))));
+                    outcome -> responder.respond(Responses.of(
+                            request,
+                            outcome,
+                            result -> encode(request, result).with(TakeoverField.WITH_FINISHED, "true"))));
         } else {
             offsets.save(
                     offsets.classify(new RemotingSession(connection), update),

@@ -119,10 +119,9 @@ public final class DeadLetterHandlers {
     private void states(Connection connection, Command request, Responder responder) {
         HeaderFields fields = request.fields();
         responder.respond(Responses.of(
-                request, tracker.states(fields.required("topic"), fields.requiredInt("queueId")), states -> success(
-                                request)
-                        .with(DeadLetterCode.TRACKED, Boolean.toString(tracker.isTracking()))
-                        .withBody(states.toJson())));
+                request,
+                tracker.states(fields.required("topic"), fields.requiredInt("queueId")),
+                states -> success(request).with(DeadLetterCode.TRACKED, "true").withBody(states.toJson())));
     }
 
     private void mark(Connection connection, Command request, Responder responder) {

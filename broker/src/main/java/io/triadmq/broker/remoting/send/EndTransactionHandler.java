@@ -67,8 +67,7 @@ final class EndTransactionHandler implements RequestHandler {
                     outcome -> responder.respond(Responses.of(
                             request,
                             outcome,
-                            result -> ended(request, result)
-                                    .with(TransactionField.BATCHES, transactions.takesBatches() ? "true" : null))));
+                            result -> ended(request, result).with(TransactionField.BATCHES, "true"))));
         }
     }
 

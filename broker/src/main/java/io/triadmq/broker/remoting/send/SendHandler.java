@@ -45,8 +45,7 @@ final class SendHandler implements RequestHandler {
                 request.isOneWay() || (forwarded && request.fields().get(SendField.FORWARDED_ONE_WAY) != null),
                 RequestUser.of(request.fields(), forwarded));
         boolean offersBatches = send.header().stamp() != null
-                && SysFlag.transaction(send.header().sysFlag()) == SysFlag.TRANSACTION_PREPARED
-                && produce.batchesHalves();
+                && SysFlag.transaction(send.header().sysFlag()) == SysFlag.TRANSACTION_PREPARED;
         produce.send(send, outcome -> {
             Command response = encode(request, outcome);
             responder.respond(offersBatches ? response.with(TriadCode.TransactionField.BATCHES, "true") : response);

@@ -18,15 +18,12 @@ import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.access.Resources;
 import io.triadmq.broker.service.catalog.trash.TrashService;
 import io.triadmq.broker.service.outcome.Cause;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.catalog.TrashParts;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.Connection;
-import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 import java.util.List;
 import java.util.function.Predicate;
@@ -44,7 +41,7 @@ public final class TrashHandlers {
                                     .requiring(TrashHandlers::namedRights)))
                     .retry(IDEMPOTENT)
                     .runs(LEADER_LINEARIZABLE)
-                    .handledBy(it -> it.atLevel(it::list)),
+                    .handledBy(it -> it::list),
             change(
                             Audits.trash("trash.undelete")
                                     .when(request -> !request.fields().booleanOr("dryRun", false)),
@@ -52,21 +49,18 @@ public final class TrashHandlers {
                     .requires(TrashHandlers::undeleteRights)
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
-                    .handledBy(it -> it.atLevel((connection, request, responder) -> responder.respond(Responses.refusal(
-                            request, Cause.NOT_READY, "an undelete needs a catalog with an owner; see triad status")))),
+                    .handledBy(it -> (connection, request, responder) -> responder.respond(Responses.refusal(
+                            request, Cause.NOT_READY, "an undelete needs a catalog with an owner; see triad status"))),
             change(Audits.trash("trash.purge"), ClusterCode.PURGE_TRASH)
                     .requires(on("name", Action.DELETE))
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
-                    .handledBy(it -> it.atLevel(it::purge)));
+                    .handledBy(it -> it::purge));
 
     private final TrashService trash;
 
-    private final FeatureLevel level;
-
-    public TrashHandlers(TrashService trash, FeatureLevel level) {
+    public TrashHandlers(TrashService trash) {
         this.trash = trash;
-        this.level = level;
     }
 
     private static String kindOf(Command request) {
@@ -120,19 +114,6 @@ public final class TrashHandlers {
         return kindOf(request).equals(TrashParts.GROUP)
                 ? rename.and(Resources.topic(SystemTopic.deadLetterTopic(name), Action.SUB))
                 : rename;
-    }
-
-    private RequestHandler atLevel(RequestHandler handler) {
-        return (connection, request, responder) -> {
-            if (level.allows(Feature.TRASH)) {
-                handler.handle(connection, request, responder);
-            } else {
-                responder.respond(Command.response(
-                        request,
-                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                        "the trash needs feature level " + Feature.TRASH.level() + "; run triad upgrade finalize"));
-            }
-        };
     }
 
     private static TrashService.Target targetOf(Command request) {

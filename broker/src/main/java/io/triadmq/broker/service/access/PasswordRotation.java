@@ -4,8 +4,6 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.catalog.Catalog;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.body.UserInfo;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,25 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class PasswordRotation {
     private final UserService users;
     private final Catalog catalog;
-    private final FeatureLevel level;
 
-    public PasswordRotation(UserService users, Catalog catalog, FeatureLevel level) {
+    public PasswordRotation(UserService users, Catalog catalog) {
         this.users = users;
         this.catalog = catalog;
-        this.level = level;
-    }
-
-    /**
-     * Checks that every node of a broker group would accept a previous password.
-     *
-     * @throws RefusedException if the broker group's feature level is too low
-     */
-    public static void requireLevel(String group, FeatureLevel level) {
-        if (!level.allows(Feature.PREVIOUS_PASSWORDS)) {
-            throw RefusedException.invalid(
-                    "a previous password needs feature level " + Feature.PREVIOUS_PASSWORDS.level() + ", and " + group
-                            + " is at level " + level.current() + "; upgrade all nodes and run triad upgrade finalize");
-        }
     }
 
     /**
@@ -44,7 +27,6 @@ public final class PasswordRotation {
      */
     public void rotate(String name, @Nullable String password, Consumer<Outcome<?>> done) {
         change(name, done, known -> {
-            requireLevel("this broker group", level);
             if (!catalog.hasOwner()) {
                 throw new RefusedException(
                         Cause.NOT_READY, "a previous password needs a catalog with an owner; see triad status");

@@ -13,7 +13,6 @@ import io.triadmq.protocol.body.UserInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,11 +25,8 @@ import org.slf4j.LoggerFactory;
 public final class UserService {
     private static final Logger LOG = LoggerFactory.getLogger(UserService.class);
 
-    private static final int RESEAL_BATCH = 200;
-
     private final Accounts accounts;
     private final UserRecords records;
-    private final AtomicInteger changesInFlight = new AtomicInteger();
     private final CommandProposer proposer;
     private final AccountCopies copies;
     private final boolean authenticates;
@@ -122,7 +118,7 @@ public final class UserService {
                 .map(setting -> (GroupCommand) new MetadataCommand.PutSetting(setting, ""))
                 .toList();
         try {
-            keepingASuperUser(name, then -> propose(new GroupCommand.Together(deletions), then), done);
+            keepingASuperUser(name, then -> proposer.propose(new GroupCommand.Together(deletions), then), done);
         } catch (RefusedException refusal) {
             done.accept(refusal.outcome());
         }
@@ -207,16 +203,6 @@ public final class UserService {
         return given == null || given.isEmpty() ? otherwise : given;
     }
 
-    /**
-     * Encrypts ("seals") a batch of the users that are not encrypted with the current cluster key yet. Does nothing
-     * while a change is in flight: the rewritten record would follow that change in the log and undo it.
-     */
-    public synchronized void reseal() {
-        if (changesInFlight.get() == 0) {
-            records.reseal(RESEAL_BATCH).forEach(command -> propose(command, outcome -> {}));
-        }
-    }
-
     @Nullable
     String previousPasswordOf(String name) {
         StoredUser user = accounts.stored(name);
@@ -230,24 +216,11 @@ public final class UserService {
      */
     void store(UserInfo user, @Nullable String previousPassword, Consumer<Outcome<?>> done) {
         OptionalLong time = copies.changeTime();
-        propose(
+        proposer.propose(
                 time.isPresent() && previousPassword == null
                         ? records.store(user, time.getAsLong())
                         : records.store(user, previousPassword),
                 done);
-    }
-
-    private synchronized void propose(GroupCommand command, Consumer<Outcome<?>> done) {
-        changesInFlight.incrementAndGet();
-        try {
-            proposer.propose(command, outcome -> {
-                changesInFlight.decrementAndGet();
-                done.accept(outcome);
-            });
-        } catch (IllegalArgumentException unstorable) {
-            changesInFlight.decrementAndGet();
-            throw unstorable;
-        }
     }
 
     /** @throws RefusedException if the user exists and this node cannot open its record */

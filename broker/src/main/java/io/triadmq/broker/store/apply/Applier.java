@@ -300,6 +300,11 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
         return timeSteps.current();
     }
 
+    /** Whether the log's format records the steps of the broker group's time, so that the log time follows that time. Any thread. */
+    public boolean recordsTimeSteps() {
+        return commands.featureLevel() >= Feature.TIME_STEPS.level();
+    }
+
     /**
      * Records a loss of messages after a damaged log was salvaged. The messages after these queue ends have new
      * offsets, so consumers must return there. Call it before {@link #endRound}.

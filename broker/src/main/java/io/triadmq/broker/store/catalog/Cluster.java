@@ -27,7 +27,8 @@ import java.util.function.UnaryOperator;
  * @param sequence see {@link Version#sequence}
  * @param runs the most recent runs, oldest first. They show whether two copies share one history
  * @param namespaces whether the namespaces of gRPC clients are separate
- * @param foundingLevel the feature level at which the cluster began; 0 if that level did not record it
+ * @param foundingLevel the feature level at which the cluster began; 0 if that level did not record it. Only nodes
+ *     of 0.8.0 read it, for their default of conflicting subscriptions, so a rollback needs it
  */
 public record Cluster(
         String id,

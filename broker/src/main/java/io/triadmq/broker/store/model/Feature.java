@@ -1,13 +1,13 @@
 package io.triadmq.broker.store.model;
 
-import io.triadmq.protocol.attribute.GroupAttributes;
-
 /**
  * Declares which feature level each use of the log, the state and the Raft port needs. The feature level is a broker
  * group's format version, which is raised after all its nodes are upgraded.
  *
  * <p>Every member of a broker group understands everything up to the group's level, so a node may write only what that
- * level allows. A new entry kind, flag, field, row or behaviour of apply gets a constant here, at a level that is not
+ * level allows. Every serving broker group has {@link FeatureLevel#FLOOR}. So only apply, which replays old logs, and the codec, which writes each
+ * command's level, use the constants up to that level.
+ * <p>A new entry kind, flag, field, row or behaviour of apply gets a constant here, at a level that is not
  * released yet, and its writer asks {@link FeatureLevel#allows} first. A command declares its level in {@code
  * CommandType}. {@code docs/reference/commitlog-format.md} has the table of levels.
  *
@@ -26,18 +26,6 @@ public record Feature(int level) {
     /** The command and the rows that hold the messages finished beyond a consumer offset. */
     public static final Feature FINISHED_OFFSETS = new Feature(4);
 
-    /** Configuration entries that add, remove and name members. */
-    public static final Feature MEMBER_CHANGES = new Feature(3);
-
-    /** User records that are encrypted with the cluster key, and the setting that names this key. */
-    public static final Feature SEALED_USERS = new Feature(3);
-
-    /** The settings that hold rate quotas. An older leader would ignore them. */
-    public static final Feature QUOTAS = new Feature(3);
-
-    /** The settings {@code drain/…}, {@code cluster/…} and {@code leader/…}. An older leader would ignore them. */
-    public static final Feature SEVERAL_GROUPS = new Feature(3);
-
     /** Order keys in leases, and acknowledgements that wait for earlier messages. */
     public static final Feature ORDERED_LEASES = new Feature(4);
 
@@ -48,7 +36,7 @@ public record Feature(int level) {
     public static final Feature MANAGED_TRANSACTIONS = new Feature(4);
 
     /** Leases with a key, of which apply hands out only the oldest. */
-    public static final Feature ORDER_PER_KEY = new Feature(GroupAttributes.ORDER_PER_KEY.featureLevel());
+    public static final Feature ORDER_PER_KEY = new Feature(4);
 
     /**
      * The commands and rows of the catalog (the cluster's shared metadata), and the time of a password in a user's
@@ -56,26 +44,11 @@ public record Feature(int level) {
      */
     public static final Feature CATALOG = new Feature(4);
 
-    /** The settings {@code migration/…}. An older leader would not register at RocketMQ's NameServers. */
-    public static final Feature MIGRATION = new Feature(3);
-
-    /** An operator's change of {@code separateGrpcNamespaces}. An older node would go on ignoring namespaces. */
-    public static final Feature GRPC_NAMESPACES = new Feature(4);
-
-    /** The settings {@code layout/…}, {@code layout-release/…} and {@code layout-late/…}, and their effects in apply. */
-    public static final Feature KEY_LAYOUTS = new Feature(4);
-
-    /** The send flag that makes a keyed message wait behind the pending half messages of its key, and the rows of such messages. */
-    public static final Feature WAITING_SENDS = new Feature(5);
-
     /** The commands that correct the broker group's time, and the row that records its steps. */
     public static final Feature TIME_STEPS = new Feature(5);
 
     /** The command and the rows that record which topic of a name a broadcasting consumer has read. */
     public static final Feature BROADCAST_POSITIONS = new Feature(5);
-
-    /** Half messages with a due time, whose commit sets a timer. */
-    public static final Feature DELAYED_TRANSACTIONS = new Feature(5);
 
     /** The command that appends the record of a half message or an unread message again, and its rows. */
     public static final Feature RECORD_COPIES = new Feature(5);
@@ -85,9 +58,6 @@ public record Feature(int level) {
 
     /** The command and the rows of the audit trail. */
     public static final Feature AUDIT = new Feature(5);
-
-    /** The audit trail's own section for the events that clients report. An older node's search would not find them. */
-    public static final Feature AUDIT_REPORTS = new Feature(6);
 
     /** The commands and the rows that list the segments which nodes read from the archive. */
     public static final Feature ARCHIVED_SEGMENTS = new Feature(5);
@@ -110,26 +80,11 @@ public record Feature(int level) {
     /** The settings {@code admitted/…}. An older leader would let them go stale. */
     public static final Feature SENIORITY = new Feature(9);
 
-    /** The field {@code onRequest} in those settings. An older leader would give such a start to every consumer. */
-    public static final Feature STARTS_ON_REQUEST = new Feature(7);
-
-    /** The field {@code crashLoop} in those settings. An older leader would let it go stale. */
-    public static final Feature CRASH_LOOPS = new Feature(7);
-
     /** The command and the rows that say which dead letters are resent or discarded. */
     public static final Feature DEAD_LETTER_STATES = new Feature(6);
 
-    /** The field {@code previousPassword} of a user. An older node would refuse that password. */
-    public static final Feature PREVIOUS_PASSWORDS = new Feature(6);
-
     /** A Raft port without TLS demands the node credentials. An older node cannot prove them. */
     public static final Feature RAFT_PORT_PROOF = new Feature(9);
-
-    /** The field {@code foundingLevel} of the cluster's record. An older owner would drop it. */
-    public static final Feature FOUNDING_LEVEL = new Feature(6);
-
-    /** The settings {@code agreed/…}. An older leader would let them go stale. */
-    public static final Feature AGREED_SETTINGS = new Feature(6);
 
     /** Sends that set or cancel a named delayed message, and the names in the rows of timers and half messages. */
     public static final Feature NAMED_TIMERS = new Feature(6);
@@ -155,15 +110,9 @@ public record Feature(int level) {
     /** The notes of dropped and of unconfirmed messages, and the restarts in a consumer group's history of reads. */
     public static final Feature DELIVERY_ENDINGS = new Feature(8);
 
-    /** Outbox tables that are bound to the cluster. An older leader does not tell its cluster, so their rows would wait. */
-    public static final Feature OUTBOX_BINDING = new Feature(8);
-
     /** Retention that keeps unfinished work on a full disk, and the settings {@code idle/…} and {@code unread-topic/…}. */
     public static final Feature UNFINISHED_WORK_KEPT = new Feature(9);
 
     /** FIFO topics and orderly consumer groups order every POP consumer, without a default retry limit. An older leader would not. */
     public static final Feature ORDER_BY_DEFAULT = new Feature(9);
-
-    /** The seals and forks of a site takeover. An older node would ignore its seal. */
-    public static final Feature SITE_TAKEOVER = new Feature(8);
 }

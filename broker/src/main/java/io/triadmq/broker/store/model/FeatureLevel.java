@@ -6,8 +6,14 @@ package io.triadmq.broker.store.model;
  */
 @FunctionalInterface
 public interface FeatureLevel {
-    /** The level of a broker group that has never raised it. */
+    /** The level at which every log begins. */
     int FIRST = 1;
+
+    /**
+     * The lowest level at which a broker group serves. A leader raises a lower level in the first entry of its term, so only apply
+     * and the code that reads old formats see one. Every supported release knows this level.
+     */
+    int FLOOR = 8;
 
     /** The highest level that this version can apply. */
     int KNOWN = 9;

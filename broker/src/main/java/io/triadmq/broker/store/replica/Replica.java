@@ -197,7 +197,7 @@ public final class Replica implements AutoCloseable {
                     onBroken);
             CommitLog<EntryAnswer> log = opener.open(config.log(), applier);
             started.complete(log);
-            clock.attach(log, applier::timeSteps, applier.state().featureLevel());
+            clock.attach(log, applier::timeSteps, applier::recordsTimeSteps);
             sequencer.attach(log, applier.state().featureLevel());
             log.attach(new StallHandling(config.clientAddress(), sequencer, leadership));
             StateFlusher flusher =

@@ -1,7 +1,5 @@
 package io.triadmq.broker.store.sequencer;
 
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.time.TimeSteps;
 import io.triadmq.protocol.cluster.MachineClock;
 import io.triadmq.protocol.env.Environment;
@@ -28,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -82,7 +81,7 @@ public final class GroupClock extends Clock implements ClockExchange {
     private final LongSupplier uptimeMillis;
     private final OutsideClocks outside = new OutsideClocks(this::monotonicMillis);
     private volatile Supplier<TimeSteps> steps = () -> TimeSteps.NONE;
-    private volatile FeatureLevel level = () -> FeatureLevel.FIRST;
+    private volatile BooleanSupplier logFollowsTime = () -> false;
     private volatile @Nullable CommitLog<?> log;
 
     private volatile StoredTime stored;
@@ -138,10 +137,14 @@ public final class GroupClock extends Clock implements ClockExchange {
         return outside;
     }
 
-    /** The log and the state exist only after the sequencer. Call this before the sequencer starts. */
-    public void attach(CommitLog<?> commitLog, Supplier<TimeSteps> applied, FeatureLevel featureLevel) {
+    /**
+     * The log and the state exist only after the sequencer. Call this before the sequencer starts.
+     *
+     * @param followsTime false for a new log, and for an old store before its first term under this release
+     */
+    public void attach(CommitLog<?> commitLog, Supplier<TimeSteps> applied, BooleanSupplier followsTime) {
         steps = applied;
-        level = featureLevel;
+        logFollowsTime = followsTime;
         log = commitLog;
         commitLog.exchangeClocks(this);
     }
@@ -153,11 +156,6 @@ public final class GroupClock extends Clock implements ClockExchange {
 
     public TimeSteps steps() {
         return steps.get();
-    }
-
-    /** Whether the broker group's feature level allows {@code StepTime}. */
-    public boolean mayStep() {
-        return level.allows(Feature.TIME_STEPS);
     }
 
     @Override
@@ -251,6 +249,7 @@ public final class GroupClock extends Clock implements ClockExchange {
 
     /** A time before the end of the log is wrong. Of the others the earliest is the safest, because it makes nothing early. */
     private boolean chooseTime(long logMillis, long logEnd, ClockComparison clocks) {
+        boolean logHasTime = logFollowsTime.getAsBoolean();
         long logOffset = logMillis - millis();
         Predicate<Long> possible = offset -> offset >= logOffset - ClockComparison.TOLERANCE_MILLIS;
         boolean usable = known && possible.test(0L);
@@ -271,7 +270,7 @@ public final class GroupClock extends Clock implements ClockExchange {
         // Only witnesses, the clocks of machines outside the broker group, can distinguish a downtime from clocks that
         // were set ahead.
         boolean downtime = logMillis > 0
-                && chosen.map(it -> !ClockComparison.agree(it, logOffset)).orElse(mayStep());
+                && chosen.map(it -> !ClockComparison.agree(it, logOffset)).orElse(logHasTime);
         Witnesses witnesses = clocks.witnesses();
         boolean incomplete = majority == null
                 || (downtime && (witnesses.pending() || clocks.heard().size() < clocks.voters()));
@@ -279,7 +278,7 @@ public final class GroupClock extends Clock implements ClockExchange {
         if (incomplete && monotonicMillis() - waitingSince < (downtime && witnesses.pending() ? 2 : 1) * WAIT_MILLIS) {
             return false;
         }
-        if (mayStep() && guessedFrom == CERTAIN && downtime && witnesses.silent() && !ranBefore) {
+        if (logHasTime && guessedFrom == CERTAIN && downtime && witnesses.silent() && !ranBefore) {
             // A restored store cannot continue from the time of its last entry. The number that identifies a restore's
             // loss of messages comes from the time, and must not repeat.
             if (monotonicMillis() >= warnAt) {
@@ -290,7 +289,7 @@ public final class GroupClock extends Clock implements ClockExchange {
             }
             return false;
         }
-        if (mayStep() && (guessedFrom != CERTAIN || (downtime && witnesses.silent()))) {
+        if (logHasTime && (guessedFrom != CERTAIN || (downtime && witnesses.silent()))) {
             chosen = Optional.empty();
         } else if (downtime) {
             Optional<Long> witness = witnesses
@@ -301,8 +300,8 @@ public final class GroupClock extends Clock implements ClockExchange {
                             .findFirst())
                     .or(() -> Stream.concat(own.stream(), witness.stream()).min(Long::compare));
         }
-        // A log that older releases write may be ahead for good, while its timers go by the clocks.
-        base += chosen.orElse(majority != null && !mayStep() ? majority : logOffset);
+        // A log that an older release wrote may be ahead for good, while its timers go by the clocks.
+        base += chosen.orElse(majority != null && !logHasTime ? majority : logOffset);
         if (guessedFrom == CERTAIN && (chosen.isEmpty() || majority == null)) {
             // If the time was wrong before the start, the older timers must follow a correction too.
             guessedFrom = stored.witnessOffset() == 0 ? logEnd : 0;

@@ -15,6 +15,7 @@ import io.triadmq.raftlog.AppendOutcome;
 import io.triadmq.raftlog.AppendOutcome.Reason;
 import io.triadmq.raftlog.CommitLog;
 import java.lang.invoke.VarHandle;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -404,12 +405,19 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
                 batchBuilder.refuseAll();
             }
             GroupCommand command = now.step != null ? now.step : startTerm.apply(now.term);
-            Pending.Command first = new Pending.Command(
-                    now.term, command, commands.encode(command), outcome -> startTermEnded(now, outcome));
+            List<Pending.Command> first = new ArrayList<>();
+            first.add(new Pending.Command(
+                    now.term, command, commands.encode(command), outcome -> startTermEnded(now, outcome)));
+            if (level.current() < FeatureLevel.FLOOR) {
+                // The node leads only once this entry is applied, so no service sees the lower level.
+                GroupCommand raise = new GroupCommand.RaiseFeatureLevel(FeatureLevel.FLOOR);
+                first.add(new Pending.Command(now.term, raise, commands.encode(raise), _ -> {}));
+            }
             long stamp = now.step != null ? now.step.toMillis() : appender.stampFirst(now.logTimeAtStart);
-            byte[] payload = CommandCodec.payload(List.of(first.encoded), stamp);
+            byte[] payload =
+                    CommandCodec.payload(first.stream().map(it -> it.encoded).toList(), stamp);
             window.appended(payload.length);
-            appender.append(now.term, new BatchBuilder.Entry(List.of(), List.of(first), payload));
+            appender.append(now.term, new BatchBuilder.Entry(List.of(), first, payload));
         }
     }
 

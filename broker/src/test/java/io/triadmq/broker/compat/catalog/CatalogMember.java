@@ -77,7 +77,7 @@ final class CatalogMember implements AutoCloseable {
     CatalogMember(Path root, String name, KeyRing keys, MemoryCommitLog.Stored log) throws Exception {
         this.name = name;
         LongSupplier clock = () -> System.currentTimeMillis() + skewMillis.get();
-        replica = TestReplica.start(root.resolve(name), log);
+        replica = TestReplica.startAt(4, root.resolve(name), log);
         replica.propose(new GroupCommand.RaiseFeatureLevel(4));
         state = replica.state();
         catalog = state.legacyCatalog();

@@ -55,7 +55,8 @@ final class AuditSectionsTest {
                 AuditRecord.DONE,
                 "");
         String json = new String(record.toJson(), StandardCharsets.UTF_8) + " ".repeat(paddingBytes);
-        AuditCommand row = new AuditCommand(AuditSections.of(record, hasReportSection), millis, json);
+        int section = hasReportSection ? AuditSections.of(record) : AuditRecord.KINDS.indexOf(AuditRecord.REFUSAL);
+        AuditCommand row = new AuditCommand(section, millis, json);
         store.update(batch -> table.append(row, batch));
     }
 

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.service.upkeep.condition.UnrecordedLoss;
 import io.triadmq.broker.store.catalog.StoreId;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.ConsumerCommand;
@@ -97,21 +96,6 @@ final class LossRecordTest {
         long recovery = losses().last();
         startTerm(TermGap.afterPowerCut(1));
         assertEquals(recovery, state().store().loss());
-    }
-
-    @Test
-    void gapBelowLevelFour_isAnError_untilTheUpgradeIsFinalized() {
-        startTerm(3);
-        assertEquals(List.of(), UnrecordedLoss.conditions(state().terms(), state().featureLevel()));
-
-        startTerm(1_000);
-        startTerm(1);
-        assertTrue(UnrecordedLoss.conditions(state().terms(), state().featureLevel())
-                .get(0)
-                .fails());
-
-        lose();
-        assertEquals(List.of(), UnrecordedLoss.conditions(state().terms(), state().featureLevel()));
     }
 
     @Test

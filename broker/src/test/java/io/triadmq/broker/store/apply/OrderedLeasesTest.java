@@ -3,7 +3,6 @@ package io.triadmq.broker.store.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.broker.store.entry.CommandResult;
-import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.LeaseCommand.FinishMessages;
 import io.triadmq.broker.store.entry.LeaseCommand.TakeMessages;
 import io.triadmq.broker.store.model.LeaseId;
@@ -34,7 +33,6 @@ final class OrderedLeasesTest {
     @BeforeEach
     void takeBatch() throws Exception {
         replica = TestReplica.start(directory, log);
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
         queue = new QueueId(replica.createTopic("orders", 1), 0);
         replica.send(Records.fill("orders", queue, 4));
         replica.propose(new TakeMessages(

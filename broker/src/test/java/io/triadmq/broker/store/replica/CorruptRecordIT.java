@@ -17,9 +17,11 @@ import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.MessageLookup;
+import io.triadmq.broker.testing.OldLogs;
 import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.MessageRecordBuilder;
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
+import io.triadmq.raftlog.jraft.JRaftCommitLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -52,7 +54,7 @@ final class CorruptRecordIT {
 
     @BeforeEach
     void start() throws Exception {
-        group = new ReplicaGroup(root, 3, FlushMode.ASYNC);
+        group = new ReplicaGroup(root, 3, FlushMode.ASYNC, OldLogs.at(6, JRaftCommitLog::start));
         queue = new QueueId(group.createTopic("orders", 1), 0);
         victim = group.node(0);
         group.awaitEqualStates();

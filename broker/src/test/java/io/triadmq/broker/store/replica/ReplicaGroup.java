@@ -44,6 +44,7 @@ final class ReplicaGroup implements AutoCloseable {
     private final List<Peer> peers = new ArrayList<>();
     private final @Nullable Replica[] nodes;
     private final FlushMode flushMode;
+    private final LogOpener logs;
 
     /** By node, how many milliseconds its clock is ahead. */
     final Map<Integer, Long> clockOffsets = new ConcurrentHashMap<>();
@@ -54,6 +55,11 @@ final class ReplicaGroup implements AutoCloseable {
     };
 
     ReplicaGroup(Path root, int size, FlushMode flushMode) throws IOException {
+        this(root, size, flushMode, JRaftCommitLog::start);
+    }
+
+    ReplicaGroup(Path root, int size, FlushMode flushMode, LogOpener logs) throws IOException {
+        this.logs = logs;
         this.root = root;
         this.flushMode = flushMode;
         this.nodes = new Replica[size];
@@ -83,7 +89,7 @@ final class ReplicaGroup implements AutoCloseable {
                 true);
         nodes[node] = Replica.start(
                 ReplicaConfig.of(log, directory(node).resolve("state"), "127.0.0.1:" + (10911 + node)),
-                JRaftCommitLog::start,
+                logs,
                 new GroupClock(
                         "n" + node,
                         log.directory(),

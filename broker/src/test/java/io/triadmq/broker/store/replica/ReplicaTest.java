@@ -11,6 +11,7 @@ import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.entry.SendResult;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.ProducerStamp;
 import io.triadmq.broker.store.model.QueueId;
@@ -67,6 +68,20 @@ class ReplicaTest {
             assertEquals(1, StoredMessage.decode(one, 0).queueOffset());
             assertNull(replica.replica().lookup().readAt(second.positions()[0] + 1));
             assertNull(replica.replica().lookup().readAt(1L << 40));
+        }
+    }
+
+    @Test
+    void oldStore_isAtTheFloorOnceItsNodeLeads_andKeepsItsMessages() throws Exception {
+        QueueId queue;
+        try (TestReplica old = TestReplica.startAt(3, directory, stored)) {
+            queue = new QueueId(old.createTopic("orders", 1), 0);
+            old.send(Records.request("orders", queue, null, 7, "create"));
+            assertEquals(3, old.state().featureLevel().current());
+        }
+        try (TestReplica replica = TestReplica.start(directory, stored)) {
+            assertEquals(FeatureLevel.FLOOR, replica.state().featureLevel().current());
+            assertEquals(new QueueRange(0, 1), replica.state().index().range(queue));
         }
     }
 
@@ -191,8 +206,8 @@ class ReplicaTest {
     }
 
     @Test
-    void deletedTopic_takesItsQueuesAlong() throws Exception {
-        try (TestReplica replica = TestReplica.start(directory, stored)) {
+    void deletedTopic_takesItsQueuesAlong_inALogWithoutATrash() throws Exception {
+        try (TestReplica replica = TestReplica.startAt(4, directory, stored)) {
             int old = replica.createTopic("orders", 1);
             QueueId queue = new QueueId(old, 0);
             replica.send(Records.request("orders", queue, null, 0, "a"));

@@ -5,12 +5,9 @@ import io.triadmq.client.admin.Teams;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cluster.ClusterProblem;
-import io.triadmq.ops.cluster.Member;
 import io.triadmq.ops.cluster.Overview;
 import io.triadmq.ops.cluster.ProblemFilter;
 import io.triadmq.ops.cluster.Visibility;
-import io.triadmq.protocol.attribute.GroupAttributes;
-import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.condition.ProblemScope;
 import java.util.List;
 import java.util.function.Predicate;
@@ -59,7 +56,7 @@ final class OwnerOptions {
     /**
      * Checks the selected team against the cluster, and returns a test for the names of the selected consumer groups.
      *
-     * @throws CommandFailure if the team would look healthy only because it owns nothing, or because a node reports no teams
+     * @throws CommandFailure if the team would look healthy only because it owns nothing
      */
     Predicate<String> resolveConsumerGroups(Overview overview, List<ClusterProblem> problems, Supplier<Admin> connect) {
         ProblemFilter filter = filter();
@@ -68,8 +65,6 @@ final class OwnerOptions {
         if (wanted == null || !filter.blindSpots(problems).isEmpty()) {
             return group -> true;
         }
-        overview.groups().values().forEach(members -> Member.statuses(members)
-                .forEach(OwnerOptions::requireReportsTeams));
         try (Admin admin = connect.get()) {
             Teams teams = admin.teams();
             if (!withoutTeam
@@ -82,13 +77,6 @@ final class OwnerOptions {
                                 : "the teams are " + String.join(", ", teams.names())));
             }
             return group -> teams.ofConsumerGroup(group).equals(wanted);
-        }
-    }
-
-    private static void requireReportsTeams(NodeStatus node) {
-        if (node.knownLevel() < GroupAttributes.TEAM.featureLevel()) {
-            throw new CommandFailure(node.nodeId() + " of " + node.group() + " runs " + node.version()
-                    + ", which reports no teams; upgrade it, or use --scope application");
         }
     }
 

@@ -24,7 +24,6 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.ops.cli.OldStores;
 import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cluster.RpcClients;
@@ -102,7 +101,6 @@ final class StrandedMessagesIT {
     private static Broker startWithMetrics(Path directory) throws Exception {
         Map<String, String> keys = new HashMap<>();
         keys.put("brokerName", B);
-        keys.put("brokerClusterName", "Other"); // Without a shared catalog, the tools must copy consumer groups.
         keys.put("bindAddress", "127.0.0.1");
         keys.put("listenPort", "0");
         keys.put("raftPort", Integer.toString(freePort()));
@@ -114,7 +112,6 @@ final class StrandedMessagesIT {
         keys.put("metricsPromExporterHost", "127.0.0.1");
         keys.put("metricsPromExporterPort", Integer.toString(freePort()));
         BrokerConfig config = BrokerConfig.of(keys, directory);
-        OldStores.create(4, List.of(config)); // Two clusters whose catalogs have owners cannot share a topic.
         return Broker.start(config, cause -> {
             throw new AssertionError("broken", cause);
         });
@@ -282,8 +279,10 @@ final class StrandedMessagesIT {
                         .subscribe("Parcels", "*")
                         .start(message -> SharedListener.Result.SUCCESS)) {
             send("Parcels", B, 0, "waits");
-            until("the consumers' warnings", () -> Stream.of("shipping", "labels")
-                    .allMatch(group -> warned("consumer group " + group + " gets no messages from")));
+            until(
+                    "the consumers' warnings",
+                    () -> Stream.of("shipping", "labels")
+                            .allMatch(group -> warned("consumer group " + group + " gets no messages from")));
             until(
                     "the broker's condition",
                     () -> cluster.run("status") == ExitCode.FAILED

@@ -27,7 +27,7 @@ final class ExplainAfterUpgradeIT extends CatalogFixture {
 
     @Override
     void setUp() throws Exception {
-        addAtLevel(7, "a");
+        addAtLevel(8, "a");
         awaitRegistered("a");
         awaitOutput("triad topic create Orders --queues 1", 0, "Orders");
         send("order-1");

@@ -2,8 +2,6 @@ package io.triadmq.broker.cluster.messaging.nameserver;
 
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.entry.ConsumerCommand.RecordWipe;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.sequencer.Proposals;
 import io.triadmq.broker.store.state.Losses;
 import io.triadmq.broker.store.state.TermHistory;
@@ -37,7 +35,6 @@ public final class ReusedQueues implements ClaimCommands.Attachment {
     private final Leadership leadership;
     private final TermHistory terms;
     private final Losses losses;
-    private final FeatureLevel featureLevel;
     private final Proposals proposals;
     private final AtomicLong heardDeletion = new AtomicLong();
     private final AtomicBoolean proposing = new AtomicBoolean();
@@ -45,17 +42,11 @@ public final class ReusedQueues implements ClaimCommands.Attachment {
     private volatile Newest newest = new Newest(-1, 0);
 
     public ReusedQueues(
-            TopicTable topics,
-            Leadership leadership,
-            TermHistory terms,
-            Losses losses,
-            FeatureLevel featureLevel,
-            Proposals proposals) {
+            TopicTable topics, Leadership leadership, TermHistory terms, Losses losses, Proposals proposals) {
         this.topics = topics;
         this.leadership = leadership;
         this.terms = terms;
         this.losses = losses;
-        this.featureLevel = featureLevel;
         this.proposals = proposals;
     }
 
@@ -106,7 +97,7 @@ public final class ReusedQueues implements ClaimCommands.Attachment {
     }
 
     /**
-     * Records the wipe once, if this node leads, the log format allows it, and the store is new enough for old offsets
+     * Records the wipe once, if this node leads and the store is new enough for old offsets
      * to matter. A restored or recovered store has recorded its loss of messages instead. After a failure, the next
      * answer to a claim tries again.
      */
@@ -115,7 +106,6 @@ public final class ReusedQueues implements ClaimCommands.Attachment {
                 && !losses.hasWipe()
                 && losses.last() == 0
                 && leadership.current().leading()
-                && featureLevel.allows(Feature.BROADCAST_POSITIONS)
                 && Environment.current().currentTimeMillis() - terms.founded() < Losses.TRACKED.toMillis()
                 && proposing.compareAndSet(false, true)) {
             proposals.propose(new RecordWipe(), outcome -> {

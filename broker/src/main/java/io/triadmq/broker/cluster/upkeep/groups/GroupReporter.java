@@ -5,8 +5,6 @@ import io.triadmq.broker.service.catalog.copy.CatalogPlacements;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Version;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.cluster.ClusterClaim;
 import io.triadmq.protocol.cluster.GroupReport;
 import io.triadmq.protocol.cluster.RouteRules;
@@ -98,7 +96,6 @@ public final class GroupReporter {
     private final RpcClient rpc;
     private final Catalog catalog;
     private final Leadership leadership;
-    private final FeatureLevel featureLevel;
     /**
      * Supplies the cluster identity that this node sends with its registrations; null while the catalog has no owner.
      */
@@ -120,7 +117,6 @@ public final class GroupReporter {
             RpcClient rpc,
             Catalog catalog,
             Leadership leadership,
-            FeatureLevel featureLevel,
             Supplier<@Nullable ClusterClaim> claim,
             WithoutOwner legacy,
             LeaderSpreading spreading,
@@ -128,7 +124,6 @@ public final class GroupReporter {
         this.rpc = rpc;
         this.catalog = catalog;
         this.leadership = leadership;
-        this.featureLevel = featureLevel;
         this.claim = claim;
         this.legacy = legacy;
         this.spreading = spreading;
@@ -155,9 +150,6 @@ public final class GroupReporter {
      * @return completes, never with an error, when the NameServer may be sent the topics
      */
     public CompletableFuture<?> claimAccepted(String address, boolean hasNoTopics) {
-        if (!featureLevel.allows(Feature.SEVERAL_GROUPS)) {
-            return CompletableFuture.completedFuture(true);
-        }
         long now = Environment.current().nanoTime();
         links.values().removeIf(link -> now - link.claimedNanos > ABSENT_NANOS);
         old.retainAll(links.keySet());

@@ -4,8 +4,6 @@ import io.triadmq.broker.config.GrpcConfig;
 import io.triadmq.broker.service.catalog.copy.Placements;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.state.TermHistory;
 import io.triadmq.protocol.cluster.DrainStatus;
 import io.triadmq.protocol.message.DelayLevels;
@@ -34,7 +32,6 @@ public final class NamespaceSwitch {
     private final String group;
     private final Supplier<@Nullable DelayLevels> delayLevels;
     private final TermHistory terms;
-    private final FeatureLevel featureLevel;
     private final Store store;
     private final Supplier<Placements> placements;
     private final Consumer<Consumer<Outcome<DrainStatus>>> backlog;
@@ -44,7 +41,6 @@ public final class NamespaceSwitch {
             String group,
             Supplier<@Nullable DelayLevels> delayLevels,
             TermHistory terms,
-            FeatureLevel featureLevel,
             Store store,
             Supplier<Placements> placements,
             Consumer<Consumer<Outcome<DrainStatus>>> backlog) {
@@ -52,7 +48,6 @@ public final class NamespaceSwitch {
         this.group = group;
         this.delayLevels = delayLevels;
         this.terms = terms;
-        this.featureLevel = featureLevel;
         this.store = store;
         this.placements = placements;
     }
@@ -76,12 +71,6 @@ public final class NamespaceSwitch {
         if (!flag.equals("true") && !flag.equals("false")) {
             done.accept(Outcome.refused(
                     Cause.INVALID_REQUEST, GrpcConfig.NAMESPACES + " is '" + value + "', expected true or false"));
-        } else if (!featureLevel.allows(Feature.GRPC_NAMESPACES)) {
-            done.accept(Outcome.refused(
-                    Cause.INVALID_REQUEST,
-                    GrpcConfig.NAMESPACES + " needs feature level " + Feature.GRPC_NAMESPACES.level()
-                            + ", the broker group is at level "
-                            + featureLevel.current() + "; run triad upgrade finalize"));
         } else if (value.endsWith(NamespaceBacklog.CHECKED) || separate == isOn()) {
             store.change(separate, done);
         } else {

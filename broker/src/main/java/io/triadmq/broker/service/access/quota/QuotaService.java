@@ -4,8 +4,6 @@ import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.MetadataCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.state.Settings;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.Quota;
@@ -24,12 +22,10 @@ public final class QuotaService {
     private static final int MAX_USER_CHARS = 255;
 
     private final Settings settings;
-    private final FeatureLevel level;
     private final CommandProposer proposer;
 
-    public QuotaService(Settings settings, FeatureLevel level, CommandProposer proposer) {
+    public QuotaService(Settings settings, CommandProposer proposer) {
         this.settings = settings;
-        this.level = level;
         this.proposer = proposer;
     }
 
@@ -39,10 +35,6 @@ public final class QuotaService {
         try {
             setting = settingOf(change.kind(), change.name());
             checkLimits(change);
-            if (!level.allows(Feature.QUOTAS)) {
-                throw RefusedException.invalid("quotas need feature level " + Feature.QUOTAS.level()
-                        + ", the broker group is at level " + level.current() + "; run triad upgrade finalize");
-            }
         } catch (RefusedException refusal) {
             done.accept(refusal.outcome());
             return;

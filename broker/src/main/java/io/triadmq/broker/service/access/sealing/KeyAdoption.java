@@ -3,8 +3,6 @@ package io.triadmq.broker.service.access.sealing;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.entry.MetadataCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,7 +27,6 @@ public final class KeyAdoption {
 
     private final UserRecords records;
     private final Leadership leadership;
-    private final FeatureLevel level;
     private final Function<String, CompletableFuture<List<String>>> membersWithout;
     private final CommandProposer proposer;
     private final Runnable reseal;
@@ -44,13 +41,11 @@ public final class KeyAdoption {
     public KeyAdoption(
             UserRecords records,
             Leadership leadership,
-            FeatureLevel level,
             Function<String, CompletableFuture<List<String>>> membersWithout,
             CommandProposer proposer,
             Runnable reseal) {
         this.records = records;
         this.leadership = leadership;
-        this.level = level;
         this.membersWithout = membersWithout;
         this.proposer = proposer;
         this.reseal = reseal;
@@ -58,7 +53,7 @@ public final class KeyAdoption {
 
     public void check() {
         String wanted = records.keys().firstId();
-        if (wanted == null || !leadership.current().leading() || !level.allows(Feature.SEALED_USERS)) {
+        if (wanted == null || !leadership.current().leading()) {
             awaited = List.of();
             return;
         }

@@ -1,7 +1,5 @@
 package io.triadmq.broker.service.access.sealing;
 
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import java.util.List;
@@ -14,24 +12,19 @@ import java.util.function.LongSupplier;
  * timer thread.
  */
 public final class KeyConditions {
-    /** Begins the problem of a broker group without users. The tools look for this text in nodes of every release. */
-    public static final String NO_USER = "no user can be created";
 
     /** A new broker group adopts its key within a second or two, which is not worth a warning. */
     private static final long FOUNDING_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final UserRecords records;
     private final KeyAdoption adoption;
-    private final FeatureLevel level;
     private final String nodeId;
     private final LongSupplier nanoClock;
     private final long startNanos;
 
-    public KeyConditions(
-            UserRecords records, KeyAdoption adoption, FeatureLevel level, String nodeId, LongSupplier nanoClock) {
+    public KeyConditions(UserRecords records, KeyAdoption adoption, String nodeId, LongSupplier nanoClock) {
         this.records = records;
         this.adoption = adoption;
-        this.level = level;
         this.nodeId = nodeId;
         this.nanoClock = nanoClock;
         this.startNanos = nanoClock.getAsLong();
@@ -51,15 +44,12 @@ public final class KeyConditions {
             return List.of();
         }
         String problem = survey.users() == 0
-                ? NO_USER + ", because the cluster key " + wanted + " is not in use yet"
+                ? "no user can be created, because the cluster key " + wanted + " is not in use yet"
                 : "not all passwords are sealed with the cluster key " + wanted + " yet";
         return List.of(ConditionKind.CLUSTER_KEY_PENDING.of(wanted, problem, advice()));
     }
 
     private String advice() {
-        if (!level.allows(Feature.SEALED_USERS)) {
-            return "sealing needs feature level " + Feature.SEALED_USERS.level() + ": run triad upgrade finalize";
-        }
         List<String> awaited = adoption.awaited();
         return "start " + (awaited.isEmpty() ? "every member" : String.join(", ", awaited))
                 + " with this key as the first line of clusterKeyFile, and keep older keys in the lines below";

@@ -4,7 +4,6 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.state.Settings;
 import io.triadmq.protocol.body.UserInfo;
 import java.util.ArrayList;
@@ -134,9 +133,7 @@ public final class UserRecords {
             throw new RefusedException(
                     Cause.NOT_READY,
                     "no user can be stored yet, because the password would not be sealed: all nodes need the same"
-                            + " clusterKeyFile, and the broker group needs feature level "
-                            + Feature.SEALED_USERS.level()
-                            + " (triad upgrade finalize)");
+                            + " clusterKeyFile");
         }
         if (keyId != null && !keys.has(keyId)) {
             throw new RefusedException(

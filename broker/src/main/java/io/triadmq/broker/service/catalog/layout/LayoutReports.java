@@ -4,8 +4,6 @@ import io.triadmq.broker.service.catalog.copy.KeyedTopics;
 import io.triadmq.broker.service.catalog.copy.Placements;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Topic;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
@@ -55,7 +53,6 @@ public final class LayoutReports {
     private final ConsumeQueueIndex index;
     private final HalfMessages halves;
     private final Catalog catalog;
-    private final FeatureLevel featureLevel;
     private final LayoutStore store;
     private final Supplier<Placements> placements;
     private final BooleanSupplier draining;
@@ -68,7 +65,6 @@ public final class LayoutReports {
             ConsumeQueueIndex index,
             HalfMessages halves,
             Catalog catalog,
-            FeatureLevel featureLevel,
             LayoutStore store,
             Supplier<Placements> placements,
             BarrierProgress barriers,
@@ -79,7 +75,6 @@ public final class LayoutReports {
         this.index = index;
         this.halves = halves;
         this.catalog = catalog;
-        this.featureLevel = featureLevel;
         this.store = store;
         this.placements = placements;
         this.draining = draining;
@@ -109,7 +104,7 @@ public final class LayoutReports {
                 isDraining(),
                 topic != null && (now.epoch() > 0 || isOrdered(topic)),
                 topic != null && index.usedQueues(topic.id()) > 0,
-                featureLevel.allows(Feature.KEY_LAYOUTS),
+                /* supported= */ true,
                 obstacle(now),
                 groups,
                 progress("", topic, now));
@@ -190,11 +185,6 @@ public final class LayoutReports {
 
     @Nullable
     public String obstacle(LayoutState now) {
-        if (!featureLevel.allows(Feature.KEY_LAYOUTS)) {
-            return ownGroup + " is at feature level " + featureLevel.current()
-                    + ", and keeping key order needs level " + Feature.KEY_LAYOUTS.level()
-                    + "; run triad upgrade finalize";
-        }
         if (now.pending() != null) {
             return "another change of the topic is in progress in " + ownGroup;
         }

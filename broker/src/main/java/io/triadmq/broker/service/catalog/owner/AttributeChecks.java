@@ -3,7 +3,6 @@ package io.triadmq.broker.service.catalog.owner;
 import io.triadmq.broker.service.catalog.copy.CatalogFailure;
 import io.triadmq.broker.service.catalog.copy.PeerCall;
 import io.triadmq.broker.service.catalog.copy.Peers;
-import io.triadmq.broker.service.catalog.topic.BrokerGroupLimits;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
@@ -11,27 +10,20 @@ import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.TopicAttributes;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets each broker group check a topic's attributes before they are stored for the whole cluster. Some attributes
- * depend on a broker group's own settings or on its feature level, the version of the log formats that it may write.
+ * depend on a broker group's own settings.
  * {@link TopicAttributes} declares which do. Runs in the "owner", the broker group that decides all changes of topics.
  * Thread-safe; blocks.
  */
 public final class AttributeChecks {
 
-    /** The highest feature level of release 0.4.0. */
-    private static final int LEVEL_OF_OLD_MEMBER = 5;
-
     private final Peers peers;
-    private final Consumer<TopicSettings> ownCheck;
 
-    /** @param ownCheck judges by the owner's settings. It stands in for a member of release 0.4.0, which cannot be asked */
-    public AttributeChecks(Peers peers, Consumer<TopicSettings> ownCheck) {
+    public AttributeChecks(Peers peers) {
         this.peers = peers;
-        this.ownCheck = ownCheck;
     }
 
     /**
@@ -43,7 +35,7 @@ public final class AttributeChecks {
      */
     void require(String group, Topic.@Nullable Part before, TopicSettings wanted, Cause ifRefused) {
         Attribute<?> changed = TopicAttributes.ALL.stream()
-                .filter(attribute -> attribute.dependsOnBrokerGroup() && getsNewValue(attribute, before, wanted))
+                .filter(attribute -> attribute.limitingSetting().isPresent() && getsNewValue(attribute, before, wanted))
                 .findFirst()
                 .orElse(null);
         if (changed == null) {
@@ -57,20 +49,12 @@ public final class AttributeChecks {
                     ? refused.cause()
                     : Cause.NOT_READY;
             String reason = CatalogFailure.reasonOf(failure);
-            switch (cause) {
-                case UNSUPPORTED -> {
-                    ownCheck.accept(wanted);
-                    BrokerGroupLimits.checkLevel(TopicAttributes.ALL, wanted.attributes(), LEVEL_OF_OLD_MEMBER);
-                }
-                case INVALID_REQUEST ->
-                    throw new RefusedException(ifRefused, "in broker group " + group + ", " + reason);
-                default ->
-                    throw CatalogFailure.retryable("attribute " + changed.name()
-                            + " must fit the " + changed.limitingSetting().orElse("feature level") + " of broker group "
-                            + group
-                            + ", which cannot be asked now: "
-                            + reason);
+            if (cause == Cause.INVALID_REQUEST) {
+                throw new RefusedException(ifRefused, "in broker group " + group + ", " + reason);
             }
+            throw CatalogFailure.retryable("attribute " + changed.name() + " must fit the "
+                    + changed.limitingSetting().orElseThrow() + " of broker group " + group
+                    + ", which cannot be asked now: " + reason);
         }
     }
 

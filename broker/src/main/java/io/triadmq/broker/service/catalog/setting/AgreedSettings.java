@@ -4,8 +4,6 @@ import io.triadmq.broker.config.ArchiveConfig;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.catalog.CatalogCodec;
 import io.triadmq.broker.store.entry.MetadataCommand.PutSetting;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.state.Settings;
 import io.triadmq.broker.store.state.TermHistory;
 import java.util.Collection;
@@ -38,21 +36,14 @@ public final class AgreedSettings {
     private final Settings settings;
     private final Leadership leadership;
     private final TermHistory terms;
-    private final FeatureLevel featureLevel;
     private final BooleanSupplier isOnlyMember;
     private volatile @Nullable Parsed parsed;
     private volatile @Nullable Compared compared;
 
-    public AgreedSettings(
-            Settings settings,
-            Leadership leadership,
-            TermHistory terms,
-            FeatureLevel featureLevel,
-            BooleanSupplier isOnlyMember) {
+    public AgreedSettings(Settings settings, Leadership leadership, TermHistory terms, BooleanSupplier isOnlyMember) {
         this.settings = settings;
         this.leadership = leadership;
         this.terms = terms;
-        this.featureLevel = featureLevel;
         this.isOnlyMember = isOnlyMember;
     }
 
@@ -94,11 +85,11 @@ public final class AgreedSettings {
         return fresh == null || fresh.severalArchives() ? Optional.empty() : Optional.of(ownUrl);
     }
 
-    /** Takes the values that a leader has heard. Returns the command that replicates the agreed ones, if the log lacks them and can hold them. */
+    /** Takes the values that a leader has heard. Returns the command that replicates the agreed ones, if the log lacks them. */
     public Optional<PutSetting> update(long term, NodeValues heard, Collection<String> voters) {
         Map<String, String> values = heard.agree(current(), voters);
         compared = new Compared(term, Map.copyOf(values), heard.nameSeveralArchives(voters));
-        return featureLevel.allows(Feature.AGREED_SETTINGS) && !values.equals(stored())
+        return !values.equals(stored())
                 ? Optional.of(new PutSetting(ROW, CatalogCodec.encode(new Row(terms.founded(), values))))
                 : Optional.empty();
     }

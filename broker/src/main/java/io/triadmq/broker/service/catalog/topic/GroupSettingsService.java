@@ -4,7 +4,6 @@ import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.MetadataCommand;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import java.util.List;
@@ -18,18 +17,13 @@ import java.util.function.Supplier;
  */
 public final class GroupSettingsService {
     private final GroupTable stored;
-    private final FeatureLevel level;
     private final CommandProposer proposer;
     private final Supplier<CompletableFuture<Void>> flushOffsets;
 
     /** @param flushOffsets completes when the buffered consumer offsets are in the log; never fails */
     public GroupSettingsService(
-            GroupTable stored,
-            FeatureLevel level,
-            CommandProposer proposer,
-            Supplier<CompletableFuture<Void>> flushOffsets) {
+            GroupTable stored, CommandProposer proposer, Supplier<CompletableFuture<Void>> flushOffsets) {
         this.stored = stored;
-        this.level = level;
         this.proposer = proposer;
         this.flushOffsets = flushOffsets;
     }
@@ -42,8 +36,6 @@ public final class GroupSettingsService {
                     .map(group -> new MetadataCommand.PutGroup(
                             GroupValidator.checked(stored.get(group.groupName()), group), /* onlyIfAbsent= */ false))
                     .toList();
-            commands.forEach(put -> GroupValidator.requireLevelForChange(
-                    stored.get(put.settings().name()), put.settings(), level));
         } catch (RefusedException refusal) {
             done.accept(refusal.outcome());
             return;

@@ -6,7 +6,6 @@ import static io.triadmq.protocol.attribute.GroupAttributes.TEAM;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.broker.service.catalog.setting.RetryBackoff;
 import io.triadmq.broker.service.outcome.RefusedException;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** Validates the names and settings of consumer groups. Every method throws {@link RefusedException} for an invalid value. */
 public final class GroupValidator {
     private static final int MAX_RETRY_QUEUES = 1024;
-    private static final List<Attribute<?>> DELIVERY_ATTRIBUTES = List.of(ORDER_PER_KEY);
 
     private GroupValidator() {}
 
@@ -93,17 +91,6 @@ public final class GroupValidator {
                 config.brokerId(),
                 config.whichBrokerWhenConsumeSlowly(),
                 attributes);
-    }
-
-    /** Refuses to serve a consumer group whose order an older leader would ignore. The team never stops a delivery. */
-    public static void requireLevel(GroupSettings group, FeatureLevel level) {
-        BrokerGroupLimits.checkLevel(DELIVERY_ATTRIBUTES, group.attributes(), level.current());
-    }
-
-    /** Refuses to store an attribute that an older leader would ignore. */
-    static void requireLevelForChange(@Nullable GroupSettings before, GroupSettings after, FeatureLevel level) {
-        BrokerGroupLimits.checkLevel(
-                attributesToCheck(before, after.attributes()), after.attributes(), level.current());
     }
 
     /** An older release stores an unknown attribute with any value, which must not block a change of another setting. */

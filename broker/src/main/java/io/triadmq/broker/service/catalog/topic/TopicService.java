@@ -81,7 +81,7 @@ public final class TopicService {
         return wanted;
     }
 
-    /** @throws RefusedException if this broker group's own settings or its feature level do not allow the topic's attributes */
+    /** @throws RefusedException if this broker group's own settings do not allow the topic's attributes */
     public void checkAttributes(TopicSettings wanted) {
         limits.check(wanted);
     }

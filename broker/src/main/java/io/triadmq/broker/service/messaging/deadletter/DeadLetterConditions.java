@@ -113,8 +113,7 @@ public final class DeadLetterConditions {
         String group = ShellWords.quote(summary.group());
         String resend = "triad dlq resend " + group + " --open";
         String discard = "triad dlq discard " + group + " --before " + Instant.ofEpochMilli(logTime.getAsLong() + 1);
-        String first = "see triad dlq list " + group
-                + (tracker.isTracking() ? "" : ", complete the upgrade with triad upgrade finalize");
+        String first = "see triad dlq list " + group;
         Set<String> readers = new TreeSet<>(offsets.groupsOf(summary.topic().id()));
         if (readers.isEmpty()) {
             return first + ", then run " + resend + ", or " + discard;

@@ -4,8 +4,6 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.store.entry.ConsumerCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.model.TopicSettings;
@@ -39,25 +37,14 @@ public final class DeadLetterTracker {
     private final TopicTable topics;
     private final ConsumeQueueIndex index;
     private final DeadLetterRows rows;
-    private final FeatureLevel level;
     private final CommandProposer proposer;
 
     public DeadLetterTracker(
-            TopicTable topics,
-            ConsumeQueueIndex index,
-            DeadLetterRows rows,
-            FeatureLevel level,
-            CommandProposer proposer) {
+            TopicTable topics, ConsumeQueueIndex index, DeadLetterRows rows, CommandProposer proposer) {
         this.topics = topics;
         this.index = index;
         this.rows = rows;
-        this.level = level;
         this.proposer = proposer;
-    }
-
-    /** Whether the broker group stores states. Until it does, every dead letter is open. */
-    public boolean isTracking() {
-        return level.allows(Feature.DEAD_LETTER_STATES);
     }
 
     public Outcome<DeadLetterStates> states(String topic, int queueNumber) {
@@ -73,12 +60,7 @@ public final class DeadLetterTracker {
             return;
         }
         QueueRange range = index.range(queue.value());
-        if (!isTracking()) {
-            done.accept(Outcome.refused(
-                    Cause.UNSUPPORTED,
-                    "the states of dead letters need feature level " + Feature.DEAD_LETTER_STATES.level()
-                            + "; upgrade all nodes and run triad upgrade finalize"));
-        } else if (begin < 0 || begin > end || end > range.next()) {
+        if (begin < 0 || begin > end || end > range.next()) {
             // A state beyond the end would hide a later dead letter.
             done.accept(Outcome.refused(
                     Cause.INVALID_PARAMETER,

@@ -7,8 +7,6 @@ import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.history.FailureTable;
 import io.triadmq.broker.store.model.FailureKind;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
@@ -24,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts consumers' failure reports into the log. Below the feature level that stores them, it drops them. An error can be several times as
+ * Puts consumers' failure reports into the log. An error can be several times as
  * large as the rest of a retry, so a report with an unchanged error writes only its count. Runs on the leader. Thread-safe.
  */
 public final class FailureNotes {
@@ -37,7 +35,6 @@ public final class FailureNotes {
     private final ConsumeQueueIndex index;
     private final MessageReader reader;
     private final FailureTable stored;
-    private final FeatureLevel level;
     private final CommandProposer proposer;
     private final PullPool pool;
 
@@ -49,14 +46,12 @@ public final class FailureNotes {
             ConsumeQueueIndex index,
             MessageReader reader,
             FailureTable stored,
-            FeatureLevel level,
             CommandProposer proposer,
             PullPool pool) {
         this.topics = topics;
         this.index = index;
         this.reader = reader;
         this.stored = stored;
-        this.level = level;
         this.proposer = proposer;
         this.pool = pool;
     }
@@ -65,10 +60,8 @@ public final class FailureNotes {
     public GroupCommand attach(
             List<GroupCommand> commands, String group, IndexRow row, @Nullable FailureReport report) {
         List<GroupCommand> all = new ArrayList<>(commands);
-        if (report != null && level.allows(Feature.CONSUMPTION_HISTORY)) {
-            FailureKind failed = report.overdue() && level.allows(Feature.DELIVERY_ENDINGS)
-                    ? FailureKind.OVERDUE
-                    : FailureKind.ERROR;
+        if (report != null) {
+            FailureKind failed = report.overdue() ? FailureKind.OVERDUE : FailureKind.ERROR;
             FailureKind kind = report.skipped() ? FailureKind.SKIP : failed;
             all.add(
                     all.size() - 1,
@@ -79,32 +72,25 @@ public final class FailureNotes {
 
     /** Notes the failure of a POP message in the background. An overloaded or deposed leader drops the note. Never blocks. */
     public void failed(Attempted message) {
-        if (level.allows(Feature.CONSUMPTION_HISTORY)) {
-            var unused = pool.tryExecute(() -> propose(message, FailureKind.ERROR, outcome -> {}));
-        }
+        var _ = pool.tryExecute(() -> propose(message, FailureKind.ERROR, outcome -> {}));
     }
 
     /** As {@link #failed}, for an acknowledgement that has come after the end of its lease. The message may be a dead letter by then. */
     public void acknowledgedLate(Attempted message) {
-        if (level.allows(Feature.DELIVERY_ENDINGS)) {
-            var unused = pool.tryExecute(() -> propose(message, FailureKind.OVERDUE, outcome -> {}));
-        }
+        var _ = pool.tryExecute(() -> propose(message, FailureKind.OVERDUE, outcome -> {}));
     }
 
     /** Notes that an operator hands a message to a listener, whose success leaves no other trace. A follower drops the note. Reads from disk. */
     public void deliveredDirectly(String group, IndexRow row) {
         // A second note of the kind would replace the first one's error.
-        if (level.allows(Feature.DELIVERY_ENDINGS)
-                && stored.get(group, row.origin()).stream().noneMatch(note -> note.kind() == FailureKind.OVERDUE)) {
+        if (stored.get(group, row.origin()).stream().noneMatch(note -> note.kind() == FailureKind.OVERDUE)) {
             proposer.propose(noteOf(group, row, FailureKind.OVERDUE, NO_FAILURE), outcome -> {});
         }
     }
 
     /** Notes a leased message that the leader is about to finish without a delivery. Never blocks. */
     public void unwanted(String group, IndexRow row) {
-        if (level.allows(Feature.DELIVERY_ENDINGS)) {
-            proposer.propose(noteOf(group, row, FailureKind.UNWANTED, NO_FAILURE), outcome -> {});
-        }
+        proposer.propose(noteOf(group, row, FailureKind.UNWANTED, NO_FAILURE), outcome -> {});
     }
 
     /**
@@ -113,10 +99,7 @@ public final class FailureNotes {
      * @param done called once, on any thread; must not block
      */
     public void dropped(Attempted message, Consumer<Outcome<?>> done) {
-        FailureKind kind = level.allows(Feature.DELIVERY_ENDINGS) ? FailureKind.DROP : FailureKind.ERROR;
-        if (!level.allows(Feature.CONSUMPTION_HISTORY)) {
-            done.accept(Outcome.done(false));
-        } else if (!pool.tryExecute(() -> propose(message, kind, done))) {
+        if (!pool.tryExecute(() -> propose(message, FailureKind.DROP, done))) {
             done.accept(Outcome.refused(Cause.OVERLOADED, pool.fullness()));
         }
     }
@@ -129,7 +112,6 @@ public final class FailureNotes {
      */
     public void beforeUnconfirmedAck(List<Attempted> messages, Runnable acknowledge) {
         boolean noting = !messages.isEmpty()
-                && level.allows(Feature.DELIVERY_ENDINGS)
                 && pool.tryExecute(() -> {
                     try {
                         messages.forEach(message -> propose(message, FailureKind.UNCONFIRMED_ACK, outcome -> {}));
@@ -156,9 +138,7 @@ public final class FailureNotes {
     }
 
     private GroupCommand noteOf(String group, IndexRow row, FailureKind kind, FailureReport report) {
-        if (level.allows(Feature.FAILURE_COUNTS)
-                && kind == FailureKind.ERROR
-                && stored.hasLastError(group, row.origin(), report.error())) {
+        if (kind == FailureKind.ERROR && stored.hasLastError(group, row.origin(), report.error())) {
             return new ConsumerCommand.CountFailure(group, row.origin(), report.failures());
         }
         long start = reader.minPosition();

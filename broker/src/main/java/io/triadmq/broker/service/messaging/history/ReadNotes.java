@@ -13,8 +13,6 @@ import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.entry.ConsumerCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumerOffsets;
@@ -83,7 +81,6 @@ public final class ReadNotes implements ReadListener {
     private final TopicTable topics;
     private final ConsumerOffsets offsets;
     private final Leadership leadership;
-    private final FeatureLevel level;
     private final GroupMembership membership;
     private final GroupDirectory directory;
     private final CommandProposer proposer;
@@ -93,7 +90,6 @@ public final class ReadNotes implements ReadListener {
             TopicTable topics,
             ConsumerOffsets offsets,
             Leadership leadership,
-            FeatureLevel level,
             GroupMembership membership,
             GroupDirectory directory,
             CommandProposer proposer,
@@ -101,7 +97,6 @@ public final class ReadNotes implements ReadListener {
         this.topics = topics;
         this.offsets = offsets;
         this.leadership = leadership;
-        this.level = level;
         this.membership = membership;
         this.directory = directory;
         this.proposer = proposer;
@@ -118,7 +113,7 @@ public final class ReadNotes implements ReadListener {
     @Override
     public void reread(String group, QueueId queue, long from, long until) {
         Leadership.View view = leadership.current();
-        if (!view.leading() || !level.allows(Feature.DELIVERY_ENDINGS) || !records(group)) {
+        if (!view.leading() || !records(group)) {
             return;
         }
         GroupQueue reader = new GroupQueue(group, queue);
@@ -159,7 +154,7 @@ public final class ReadNotes implements ReadListener {
 
     /** Whether leaders note the reads of a consumer group. */
     public boolean records(String group) {
-        return level.allows(Feature.CONSUMPTION_HISTORY) && !savesNoOffsets(group);
+        return !savesNoOffsets(group);
     }
 
     private CompletableFuture<Boolean> note(String group, QueueId queue, long from, long next, boolean unfiltered) {

@@ -13,8 +13,6 @@ import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.replica.StateBudget;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
@@ -55,7 +53,6 @@ public final class OffsetService implements OffsetCommitter {
     private final ConsumeQueueIndex index;
     private final ConsumerOffsets offsets;
     private final Losses losses;
-    private final FeatureLevel featureLevel;
     private final OffsetBuffer buffer;
     private final StateBudget budget;
     private final CommandProposer proposer;
@@ -69,7 +66,6 @@ public final class OffsetService implements OffsetCommitter {
             ConsumeQueueIndex index,
             ConsumerOffsets offsets,
             Losses losses,
-            FeatureLevel featureLevel,
             OffsetBuffer buffer,
             StateBudget budget,
             CommandProposer proposer,
@@ -81,7 +77,6 @@ public final class OffsetService implements OffsetCommitter {
         this.index = index;
         this.offsets = offsets;
         this.losses = losses;
-        this.featureLevel = featureLevel;
         this.buffer = buffer;
         this.budget = budget;
         this.proposer = proposer;
@@ -177,11 +172,7 @@ public final class OffsetService implements OffsetCommitter {
                 done.accept(proposer.outcomes().of(outcome).then(result -> saveResult(offset, reset, result))));
     }
 
-    public boolean storesFinished() {
-        return featureLevel.allows(Feature.FINISHED_OFFSETS);
-    }
-
-    /** Saves a consumer's offset together with the later messages that it has finished. Needs {@link #storesFinished}. */
+    /** Saves a consumer's offset together with the later messages that it has finished. */
     public void saveProgress(
             OffsetUpdate update, FinishedOffsets finished, Consumer<? super Outcome<SaveResult>> done) {
         SaveOffsets.Offset offset;

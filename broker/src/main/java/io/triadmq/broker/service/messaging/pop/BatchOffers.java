@@ -4,8 +4,6 @@ import io.triadmq.broker.service.messaging.filter.PropertyKey;
 import io.triadmq.broker.service.messaging.filter.RecordProperties;
 import io.triadmq.broker.service.messaging.pull.QueueReader;
 import io.triadmq.broker.store.entry.LeaseCommand.TakeMessages;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.Lease;
 import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.PropertyName;
@@ -22,19 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class BatchOffers {
     private static final PropertyKey MESSAGE_GROUP = new PropertyKey(PropertyName.SHARDING_KEY);
 
-    private final FeatureLevel level;
     private final NewMessageReader newMessages;
     private final RedeliveryReader redeliveries;
     private final LeaseLimit limit;
     private final LeaseProposer proposer;
 
-    BatchOffers(
-            FeatureLevel level,
-            NewMessageReader newMessages,
-            RedeliveryReader redeliveries,
-            LeaseLimit limit,
-            LeaseProposer proposer) {
-        this.level = level;
+    BatchOffers(NewMessageReader newMessages, RedeliveryReader redeliveries, LeaseLimit limit, LeaseProposer proposer) {
         this.newMessages = newMessages;
         this.redeliveries = redeliveries;
         this.limit = limit;
@@ -89,7 +80,7 @@ final class BatchOffers {
 
     /** Messages without a message group share one key. A collision of hashes only causes duplicates. */
     private List<Integer> orderKeys(ValidatedPop validated, byte[] records) {
-        if (!validated.inOrder() || !level.allows(Feature.ORDERED_LEASES)) {
+        if (!validated.inOrder()) {
             return List.of();
         }
         List<Integer> keys = new ArrayList<>();

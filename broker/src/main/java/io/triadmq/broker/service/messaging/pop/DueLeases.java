@@ -1,7 +1,5 @@
 package io.triadmq.broker.service.messaging.pop;
 
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Lease;
 import io.triadmq.broker.store.model.QueueId;
@@ -26,12 +24,10 @@ public final class DueLeases {
 
     private final ConsumeQueueIndex index;
     private final SharedQueues shared;
-    private final FeatureLevel level;
 
-    public DueLeases(ConsumeQueueIndex index, SharedQueues shared, FeatureLevel level) {
+    public DueLeases(ConsumeQueueIndex index, SharedQueues shared) {
         this.index = index;
         this.shared = shared;
-        this.level = level;
     }
 
     /** The messages of a lost response to the same attempt. */
@@ -55,8 +51,7 @@ public final class DueLeases {
         if (shared.lastDue(group, queue) > now) {
             return List.of();
         }
-        // At an older feature level, every message of the batch would use up an attempt.
-        List<Lease> first = shared.first(group, queue, level.allows(Feature.ORDERED_LEASES) ? max : 1);
+        List<Lease> first = shared.first(group, queue, max);
         // The check above misses a lease that apply is renewing at this moment.
         return first.stream().allMatch(lease -> lease.acknowledged() || shared.dueAt(lease) <= now) ? first : List.of();
     }

@@ -1,6 +1,5 @@
 package io.triadmq.broker.service.messaging.pop;
 
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.SharedQueues;
@@ -25,7 +24,6 @@ public final class LeaseChooser {
     public LeaseChooser(
             ConsumeQueueIndex index,
             SharedQueues shared,
-            FeatureLevel level,
             DueLeases dueLeases,
             NewMessageReader newMessages,
             RedeliveryReader redeliveries,
@@ -34,11 +32,11 @@ public final class LeaseChooser {
             LeaseProposer proposer) {
         this.newMessages = newMessages;
         this.proposer = proposer;
-        BatchOffers batches = new BatchOffers(level, newMessages, redeliveries, limit, proposer);
+        BatchOffers batches = new BatchOffers(newMessages, redeliveries, limit, proposer);
         this.unordered = new UnorderedTaker(dueLeases, batches);
         this.queueOrder = new QueueOrderTaker(shared, dueLeases, batches);
         this.keyOrder = new KeyOrderTaker(index, shared, dueLeases, newMessages, redeliveries, limit, proposer);
-        this.retried = new RetryTaker(shared, level, retries, dueLeases, batches, limit, proposer);
+        this.retried = new RetryTaker(shared, retries, dueLeases, batches, limit, proposer);
     }
 
     /**

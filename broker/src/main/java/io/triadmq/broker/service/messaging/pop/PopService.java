@@ -4,7 +4,6 @@ import io.triadmq.broker.service.access.quota.Allowance;
 import io.triadmq.broker.service.access.quota.Direction;
 import io.triadmq.broker.service.access.quota.QuotaLimiter;
 import io.triadmq.broker.service.catalog.setting.IgnoredRetryPolicies;
-import io.triadmq.broker.service.catalog.topic.GroupValidator;
 import io.triadmq.broker.service.messaging.filter.FilterSyntaxException;
 import io.triadmq.broker.service.messaging.group.ClientSession;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
@@ -19,8 +18,6 @@ import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.LeaseCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.Lease;
 import io.triadmq.broker.store.model.LeaseId;
@@ -103,7 +100,6 @@ public final class PopService {
     private final TopicTable topics;
     private final GroupTable groups;
     private final SharedQueues sharedQueues;
-    private final FeatureLevel featureLevel;
     private final DeliveryPolicies policies;
     private final GroupMembership membership;
     private final ConsumeChecks checks;
@@ -119,7 +115,6 @@ public final class PopService {
             TopicTable topics,
             GroupTable groups,
             SharedQueues sharedQueues,
-            FeatureLevel featureLevel,
             DeliveryPolicies policies,
             GroupMembership membership,
             ConsumeChecks checks,
@@ -133,7 +128,6 @@ public final class PopService {
         this.topics = topics;
         this.groups = groups;
         this.sharedQueues = sharedQueues;
-        this.featureLevel = featureLevel;
         this.policies = policies;
         this.membership = membership;
         this.checks = checks;
@@ -250,17 +244,12 @@ public final class PopService {
             membership.pulledUnregistered(session, group);
         }
         GroupSettings settings = groups.get(group);
-        if (settings != null) {
-            GroupValidator.requireLevel(settings, featureLevel);
-        }
         GroupSettings effective = settings == null ? GroupSettings.defaults(group) : settings;
         DeliveryPolicy policy = policies.of(effective, topic, request.askedOrder());
         boolean byKey = policy.isByKey();
         int maxMessages = byKey && isOrderedPush(request) ? 1 : MAX_MESSAGES;
         String attempt = request.attemptId();
-        boolean repeatable = request.ordered()
-                || byKey
-                || (request.selfContained() && featureLevel.allows(Feature.UNORDERED_ATTEMPTS));
+        boolean repeatable = request.ordered() || byKey || request.selfContained();
         // A retry topic is created with its first message, which a start at the end would skip.
         boolean fromEnd = request.fromEnd() && !SystemTopic.isRetry(request.topic());
         return new ValidatedPop(
@@ -349,9 +338,8 @@ public final class PopService {
     }
 
     private void finish(String group, List<LeaseId> leases, Consumer<Outcome<List<LeaseId>>> done) {
-        boolean keepsOrder = featureLevel.allows(Feature.ORDERED_LEASES);
         lastAttempts.acknowledged(group, leases);
-        proposer.propose(new LeaseCommand.FinishMessages(group, leases, keepsOrder), outcome -> {
+        proposer.propose(new LeaseCommand.FinishMessages(group, leases, /* acknowledged= */ true), outcome -> {
             leases.stream()
                     .map(LeaseId::queue)
                     .distinct()

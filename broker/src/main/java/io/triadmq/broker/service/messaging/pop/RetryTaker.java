@@ -1,8 +1,6 @@
 package io.triadmq.broker.service.messaging.pop;
 
 import io.triadmq.broker.store.entry.GroupCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.Lease;
 import io.triadmq.broker.store.state.SharedQueues;
 import java.io.IOException;
@@ -20,7 +18,6 @@ final class RetryTaker {
     private static final int ORDERED_RETRIES_CHECKED = 1_024;
 
     private final SharedQueues shared;
-    private final FeatureLevel level;
     private final RetryQueues retries;
     private final DueLeases dueLeases;
     private final BatchOffers batches;
@@ -29,14 +26,12 @@ final class RetryTaker {
 
     RetryTaker(
             SharedQueues shared,
-            FeatureLevel level,
             RetryQueues retries,
             DueLeases dueLeases,
             BatchOffers batches,
             LeaseLimit limit,
             LeaseProposer proposer) {
         this.shared = shared;
-        this.level = level;
         this.retries = retries;
         this.dueLeases = dueLeases;
         this.batches = batches;
@@ -82,7 +77,7 @@ final class RetryTaker {
                         && (due.size() < own.size() || due.get(0).acknowledged()))) {
             return null;
         }
-        int count = validated.inOrder() && !level.allows(Feature.ORDERED_LEASES) ? 1 : Math.min(max, due.size());
+        int count = Math.min(max, due.size());
         return batches.offerAgain(validated, key, open, popTime, due.subList(0, count), RedeliveryCause.LEASE_ENDED);
     }
 

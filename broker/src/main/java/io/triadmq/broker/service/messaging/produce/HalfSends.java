@@ -4,14 +4,11 @@ import io.triadmq.broker.config.TransactionConfig;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.SendRequest;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.OrderKey;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.CommitOrder;
 import io.triadmq.broker.store.state.HalfMessages;
-import io.triadmq.broker.store.state.TermHistory;
 import io.triadmq.protocol.budget.Budget;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.MessageProperties;
@@ -22,7 +19,6 @@ import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +28,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Beyond RocketMQ's transactions, TriadMQ's client sends managed ones, which are tied to a database transaction.
  * Their messages can keep order: a later message with the same order key (derived from the sharding key) waits until
- * the earlier one is resolved. The feature level says which formats a broker group may write into its log.
+ * the earlier one is resolved.
  */
 public final class HalfSends {
     /** Caps the delay that a producer may request before the first transaction check. */
     private static final long MAX_IMMUNITY_SECONDS = TimeUnit.DAYS.toSeconds(7);
-
-    /** A new broker group raises its feature level within this time. */
-    private static final long FOUNDING_MILLIS = 60_000;
 
     /** Each ordered half message takes about 200 bytes of heap until it is in its queue. They get at most a quarter of the heap. */
     private final Budget budget =
@@ -48,20 +41,9 @@ public final class HalfSends {
     private final TransactionConfig config;
 
     private final HalfMessages halves;
-    private final TermHistory terms;
-    private final FeatureLevel featureLevel;
-    private final LongSupplier logTime;
 
-    public HalfSends(
-            TransactionConfig config,
-            HalfMessages halves,
-            TermHistory terms,
-            FeatureLevel featureLevel,
-            LongSupplier logTime) {
+    public HalfSends(TransactionConfig config, HalfMessages halves) {
         this.halves = halves;
-        this.terms = terms;
-        this.featureLevel = featureLevel;
-        this.logTime = logTime;
         this.config = config;
     }
 
@@ -78,17 +60,9 @@ public final class HalfSends {
         return budget.limit() / 4;
     }
 
-    boolean allowsManaged() {
-        return featureLevel.allows(Feature.MANAGED_TRANSACTIONS);
-    }
-
     /** Describes the half messages of a {@linkplain SendHeader#managed managed} send, which must all be of one kind. */
     SendRequest.Half ofManaged(SendHeader header, QueueId queue, List<SendProperties> messages) {
         boolean delayed = header.kind() == SendHeader.Kind.DELAYED_HALF;
-        if (delayed) {
-            requireDelays();
-        }
-        requireLevel(Feature.MANAGED_TRANSACTIONS, "database transactions");
         SendRequest.Half first = messages.isEmpty() ? null : of(header, messages.get(0));
         if (first == null) {
             throw new RefusedException(Cause.ILLEGAL_MESSAGE, "this request is only for transactional messages");
@@ -123,7 +97,6 @@ public final class HalfSends {
      * @return the half message, which is now checked until it is resolved; null if {@code half} is
      */
     SendRequest.@Nullable Half orderedByName(QueueId queue, String name, SendRequest.@Nullable Half half) {
-        requireLevel(Feature.NAMED_TIMERS, "named delayed messages");
         int ofName = halves.order().sizeOfName(queue.topicId(), name);
         if (half == null) {
             if (ofName > 0) {
@@ -133,22 +106,6 @@ public final class HalfSends {
         }
         requireRoom(ofName, maxInAll(half));
         return new SendRequest.Half(half.producerGroup(), half.firstCheckMillis(), List.of(OrderKey.ofName(name)));
-    }
-
-    /** Refuses a delayed half message if the feature level has none, because it would be delivered early. */
-    void requireDelays() {
-        requireLevel(Feature.DELAYED_TRANSACTIONS, "delayed transactional messages");
-    }
-
-    private void requireLevel(Feature feature, String what) {
-        int level = featureLevel.current();
-        int needed = feature.level();
-        if (level < needed) {
-            boolean founding = level == FeatureLevel.FIRST && logTime.getAsLong() - terms.founded() < FOUNDING_MILLIS;
-            throw new RefusedException(
-                    founding ? Cause.OVERLOADED : Cause.UNSUPPORTED,
-                    what + " need feature level " + needed + ", the broker group is at level " + level);
-        }
     }
 
     private static boolean has(SendProperties message, String mark) {
@@ -187,7 +144,7 @@ public final class HalfSends {
      * @throws RefusedException if one would have to wait, and too many do
      */
     boolean keepsKeyOrder(SendHeader header, QueueId queue, List<SendProperties> messages) {
-        if (header.kind() != SendHeader.Kind.KEY_ORDER || !featureLevel.allows(Feature.WAITING_SENDS)) {
+        if (header.kind() != SendHeader.Kind.KEY_ORDER) {
             return false;
         }
         CommitOrder order = halves.order();

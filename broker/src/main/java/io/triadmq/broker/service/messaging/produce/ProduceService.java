@@ -180,11 +180,6 @@ public final class ProduceService {
         }
     }
 
-    /** Whether the feature level allows several half messages in one send. */
-    public boolean batchesHalves() {
-        return records.batchesHalves();
-    }
-
     /** Starts a new epoch of a producer on one queue. Calls {@code done} exactly once. */
     public void fence(FenceRequest request, Consumer<Outcome<FenceResult>> done) {
         QueueId queue;

@@ -67,10 +67,6 @@ public final class SendRecords {
         System.arraycopy(clusterProperty, 0, ofRequests, always.length, clusterProperty.length);
     }
 
-    boolean batchesHalves() {
-        return halves.allowsManaged();
-    }
-
     /** Extracts the properties of one message of a send. */
     SendProperties propertiesOf(SendHeader header, String text) {
         return delays.withStartTime(header, new SendProperties(text));
@@ -101,9 +97,6 @@ public final class SendRecords {
         } else {
             // TriadMQ's client sends a delayed half message as DELAYED_HALF, which gives it no order key.
             later = header.kind() == SendHeader.Kind.HALVES ? null : delays.of(envelope.topic.name(), properties);
-            if (half != null && later != null) {
-                halves.requireDelays();
-            }
         }
         String text = DelayedSends.text(envelope.topic.name(), properties, later);
         text = half == null ? text : HalfSends.text(text, properties, half);

@@ -327,10 +327,8 @@ public final class RolloutTracker {
             }
             Set<TopicFilter> crashLoops = rollout.crashLoops();
             rollout = withStart(group, topic, rollout, view.members(), position).after(name, view);
-            if (tables.featureLevel().allows(Feature.CRASH_LOOPS)) {
-                rollout = rollout.withCrashLoops(filter -> view.returns().looksLikeCrashLoop(name, filter)
-                        || (crashLoops.contains(filter) && !view.returns().hasStayedAGrace(name, filter)));
-            }
+            rollout = rollout.withCrashLoops(filter -> view.returns().looksLikeCrashLoop(name, filter)
+                    || (crashLoops.contains(filter) && !view.returns().hasStayedAGrace(name, filter)));
             if (!rollout.isEmpty()) {
                 next.put(name, rollout);
             }
@@ -340,8 +338,7 @@ public final class RolloutTracker {
 
     private TopicRollout withStart(
             String group, TopicSettings topic, TopicRollout rollout, Coverage members, LongSupplier position) {
-        boolean onRequest = members.isAddedWithUnknownStart(topic.name())
-                && tables.featureLevel().allows(Feature.STARTS_ON_REQUEST);
+        boolean onRequest = members.isAddedWithUnknownStart(topic.name());
         if (rollout.start() == null && !members.startsAtEnd(topic.name()) && !onRequest) {
             return rollout;
         }
@@ -365,18 +362,12 @@ public final class RolloutTracker {
     private boolean needsWriting(String group, Tracked tracked, long now) {
         Map<String, TopicRollout> proposed = tracked.proposed;
         Map<String, TopicRollout> row = tracked.row();
-        if (row.equals(proposed)
-                || !isReplicated()
-                || (tables.groups().get(group) == null && !tracked.topics.isEmpty())) {
+        if (row.equals(proposed) || (tables.groups().get(group) == null && !tracked.topics.isEmpty())) {
             return false;
         }
         return proposed == null
                 || Math.abs(now - tracked.proposedMillis) >= COUNTS_MILLIS
                 || !withoutCounts(proposed).equals(withoutCounts(row));
-    }
-
-    private boolean isReplicated() {
-        return tables.featureLevel().allows(Feature.ROLLOUTS);
     }
 
     /** Keeps the queues that have a count, because a replay needs their first offsets. */

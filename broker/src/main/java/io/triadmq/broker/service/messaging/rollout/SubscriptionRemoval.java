@@ -8,8 +8,6 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.store.entry.ConsumerCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.body.MessageModel;
@@ -20,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Deletes what this broker group keeps about one topic of a consumer group that no longer reads it. Runs on the leader. Thread-safe. */
 public final class SubscriptionRemoval {
     private final TopicTable topics;
-    private final FeatureLevel featureLevel;
     private final GroupDirectory directory;
     private final GroupMembership membership;
     private final OffsetBuffer buffer;
@@ -29,14 +26,12 @@ public final class SubscriptionRemoval {
 
     public SubscriptionRemoval(
             TopicTable topics,
-            FeatureLevel featureLevel,
             GroupDirectory directory,
             GroupMembership membership,
             OffsetBuffer buffer,
             RolloutTracker tracker,
             CommandProposer proposer) {
         this.topics = topics;
-        this.featureLevel = featureLevel;
         this.directory = directory;
         this.membership = membership;
         this.buffer = buffer;
@@ -68,12 +63,6 @@ public final class SubscriptionRemoval {
             return Outcome.refused(
                     Cause.INVALID_REQUEST,
                     "a retry topic cannot be dropped, because it holds the retries of all topics of " + group);
-        }
-        if (!featureLevel.allows(Feature.DROPPED_SUBSCRIPTIONS)) {
-            return Outcome.refused(
-                    Cause.INVALID_REQUEST,
-                    "dropping one topic needs feature level " + Feature.DROPPED_SUBSCRIPTIONS.level()
-                            + "; run triad upgrade finalize");
         }
         if (membership.list(group).isEmpty()) {
             return GroupMembership.membersUnknown(group);

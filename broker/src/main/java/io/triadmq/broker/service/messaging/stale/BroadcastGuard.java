@@ -16,8 +16,6 @@ import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.entry.ConsumerCommand.MarkBroadcaster;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.model.BroadcastPosition;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
@@ -68,7 +66,6 @@ final class BroadcastGuard {
     private final ConsumerOffsets offsets;
     private final Leadership leadership;
     private final Losses losses;
-    private final FeatureLevel featureLevel;
     private final CommandProposer proposer;
     private final ConnectionReads connectionReads;
 
@@ -77,7 +74,6 @@ final class BroadcastGuard {
             ConsumerOffsets offsets,
             Leadership leadership,
             Losses losses,
-            FeatureLevel featureLevel,
             ConnectionReads connectionReads,
             CommandProposer proposer) {
         this.connectionReads = connectionReads;
@@ -85,7 +81,6 @@ final class BroadcastGuard {
         this.offsets = offsets;
         this.leadership = leadership;
         this.losses = losses;
-        this.featureLevel = featureLevel;
         this.proposer = proposer;
     }
 
@@ -108,9 +103,8 @@ final class BroadcastGuard {
                             + " may be from a deleted topic of this name; pull again after the next heartbeat"));
         } else if (member != null && member.messageModel() != MessageModel.BROADCASTING) {
             serve.run();
-        } else if (member == null || !featureLevel.allows(Feature.BROADCAST_POSITIONS)) {
-            if ((member != null || mayBroadcast(request))
-                    && startsAtSafeOffset(session, request, queue, /* seeks= */ false)) {
+        } else if (member == null) {
+            if (mayBroadcast(request) && startsAtSafeOffset(session, request, queue, /* seeks= */ false)) {
                 connectionReads.admitBroadcaster(session, request.group(), queue, UNRECORDED);
             }
             serve.run();

@@ -15,7 +15,6 @@ import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.ConsumerOffsets;
@@ -85,7 +84,6 @@ public final class StaleOffsetGuard {
             Losses losses,
             AbandonedHistories abandoned,
             TopicEpochs epochs,
-            FeatureLevel featureLevel,
             Leadership leadership,
             GroupDirectory directory,
             Predicate<ClientSession> hasHeartbeat,
@@ -104,8 +102,7 @@ public final class StaleOffsetGuard {
         this.directory = directory;
         this.mayHoldReplacedTopic = mayHoldReplacedTopic;
         this.numberedGuard = new NumberedOffsetGuard(index, offsets, losses, abandoned, starts, hasHeartbeat);
-        this.broadcastGuard =
-                new BroadcastGuard(index, offsets, leadership, losses, featureLevel, connectionReads, proposer);
+        this.broadcastGuard = new BroadcastGuard(index, offsets, leadership, losses, connectionReads, proposer);
         this.lossGuard = new LossGuard(
                 index, offsets, leadership, losses, abandoned, groupReads, connectionReads, starts, proposer);
         this.wipeGuard = new UnrecordedWipeGuard(

@@ -15,8 +15,6 @@ import io.triadmq.broker.store.entry.ConsumerCommand.MarkBroadcaster;
 import io.triadmq.broker.store.history.ReadHistory;
 import io.triadmq.broker.store.history.ReadHistoryTable;
 import io.triadmq.broker.store.model.BroadcastPosition;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
@@ -62,7 +60,6 @@ public final class StartChooser {
     private final ConsumeQueueIndex index;
     private final ConsumerOffsets offsets;
     private final ReadHistoryTable history;
-    private final FeatureLevel featureLevel;
     private final Leadership leadership;
     private final GroupDirectory directory;
     private final YoungQueues young;
@@ -75,7 +72,6 @@ public final class StartChooser {
             ConsumeQueueIndex index,
             ConsumerOffsets offsets,
             ReadHistoryTable history,
-            FeatureLevel featureLevel,
             Leadership leadership,
             GroupDirectory directory,
             YoungQueues young,
@@ -86,7 +82,6 @@ public final class StartChooser {
         this.index = index;
         this.offsets = offsets;
         this.history = history;
-        this.featureLevel = featureLevel;
         this.leadership = leadership;
         this.directory = directory;
         this.young = young;
@@ -257,8 +252,7 @@ public final class StartChooser {
      * shares the table of the {@link BroadcastPosition}s.
      */
     public void recordProvisional(String group, String topic, QueueId queue, long start) {
-        if (featureLevel.allows(Feature.BROADCAST_POSITIONS)
-                && start < provisional(group, topic, queue).orElse(Long.MAX_VALUE)) {
+        if (start < provisional(group, topic, queue).orElse(Long.MAX_VALUE)) {
             long key = ReaderKey.ofQueue(group, topic, "", queue.number());
             proposer.propose(
                     new MarkBroadcaster(key, queue.topicId(), BroadcastPosition.OF_GROUP, start), outcome -> {});
@@ -347,10 +341,8 @@ public final class StartChooser {
                 && member.messageModel() == MessageModel.CLUSTERING;
     }
 
-    /** False also while the broker group logs no reads. */
     private boolean isUnread(String group, QueueId queue) {
-        return featureLevel.allows(Feature.CONSUMPTION_HISTORY)
-                && firstRead(group, queue).isEmpty();
+        return firstRead(group, queue).isEmpty();
     }
 
     /** Where the consumer group has already been, which counts even for a consumer that starts at a later time. */

@@ -2,10 +2,9 @@ package io.triadmq.broker.service.messaging.timer;
 
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
+import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.DelayCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.state.CommitOrder;
 import io.triadmq.broker.store.state.Timers;
 import io.triadmq.protocol.env.Environment;
@@ -27,15 +26,15 @@ public final class TimerAdvance {
     private static final Duration LONGEST = Duration.ofDays(10_000);
 
     private final InstantSource clock;
-    private final FeatureLevel level;
+    private final Leadership leadership;
     private final Timers timers;
     private final CommitOrder order;
     private final CommandProposer proposer;
 
     public TimerAdvance(
-            InstantSource clock, FeatureLevel level, Timers timers, CommitOrder order, CommandProposer proposer) {
+            InstantSource clock, Leadership leadership, Timers timers, CommitOrder order, CommandProposer proposer) {
         this.clock = clock;
-        this.level = level;
+        this.leadership = leadership;
         this.timers = timers;
         this.order = order;
         this.proposer = proposer;
@@ -50,7 +49,7 @@ public final class TimerAdvance {
             throw new IllegalArgumentException("time cannot go back, got " + time);
         }
         long millis = (time.compareTo(LONGEST) > 0 ? LONGEST : time).toMillis();
-        await("feature level " + Feature.ADVANCED_TIMERS.level(), () -> level.allows(Feature.ADVANCED_TIMERS));
+        await("leadership", () -> leadership.current().leading());
         CompletableFuture<Outcome<CommandResult>> ended = new CompletableFuture<>();
         proposer.propose(new DelayCommand.AdvanceTimers(millis), ended::complete);
         await("the log", ended::isDone);
@@ -59,8 +58,9 @@ public final class TimerAdvance {
             throw new IllegalStateException("advancing the delayed messages has failed: " + outcome);
         }
         long now = clock.millis();
-        await("the delivery of the due messages", () -> timers.due(now, 1, order::holds)
-                .isEmpty());
+        await(
+                "the delivery of the due messages",
+                () -> timers.due(now, 1, order::holds).isEmpty());
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {

@@ -4,8 +4,6 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.store.entry.ProducerCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
@@ -56,7 +54,6 @@ public final class TransactionOperations {
     private final HalfMessages halves;
     private final TopicTable topics;
     private final ConsumeQueueIndex index;
-    private final FeatureLevel level;
     private final MessageLookup messages;
     private final CommandProposer proposer;
     private final CheckService checks;
@@ -66,7 +63,6 @@ public final class TransactionOperations {
             TopicTable topics,
             ConsumeQueueIndex index,
             HalfMessages halves,
-            FeatureLevel level,
             MessageLookup messages,
             CommandProposer proposer,
             CheckService checks,
@@ -74,7 +70,6 @@ public final class TransactionOperations {
         this.halves = halves;
         this.topics = topics;
         this.index = index;
-        this.level = level;
         this.messages = messages;
         this.proposer = proposer;
         this.checks = checks;
@@ -187,18 +182,13 @@ public final class TransactionOperations {
                     new ProducerCommand.ResolveHalf(
                             position, action == Action.COMMIT, half == null ? "" : half.producerGroup()),
                     outcome -> done.accept(outcome.map(TransactionService::resultOf)));
-        } else if (level.allows(Feature.MANAGED_TRANSACTIONS)) {
+        } else {
             proposer.propose(new ProducerCommand.RecheckHalf(position), outcome -> {
                 if (half != null) {
                     checks.reopened(half);
                 }
                 done.accept(outcome.map(TransactionService::resultOf));
             });
-        } else {
-            done.accept(Outcome.refused(
-                    Cause.ILLEGAL_OPERATION,
-                    "a recheck needs feature level " + Feature.MANAGED_TRANSACTIONS.level()
-                            + "; run triad upgrade finalize"));
         }
     }
 

@@ -9,8 +9,6 @@ import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.message.SysFlag;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,25 +22,14 @@ public final class TransactionService {
     private final CommandProposer proposer;
     private final ReusedHalfPositions positions;
     private final TransactionConfig config;
-    private final FeatureLevel level;
 
     /** @param clients learns which sessions can answer transaction checks */
     public TransactionService(
-            ClientRegistry clients,
-            CommandProposer proposer,
-            ReusedHalfPositions positions,
-            TransactionConfig config,
-            FeatureLevel level) {
+            ClientRegistry clients, CommandProposer proposer, ReusedHalfPositions positions, TransactionConfig config) {
         this.clients = clients;
         this.proposer = proposer;
         this.positions = positions;
         this.config = config;
-        this.level = level;
-    }
-
-    /** Whether every member of the broker group knows batches of resolutions. */
-    public boolean takesBatches() {
-        return level.allows(Feature.MANAGED_TRANSACTIONS);
     }
 
     /**

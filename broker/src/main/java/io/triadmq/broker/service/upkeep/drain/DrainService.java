@@ -4,8 +4,6 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.store.entry.GroupCommand;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.cluster.DrainOrder;
 import io.triadmq.protocol.cluster.DrainStatus;
 import io.triadmq.protocol.cluster.DrainStatus.Item;
@@ -41,7 +39,6 @@ public final class DrainService {
 
     private final DrainState drain;
     private final Remains remains;
-    private final FeatureLevel level;
     private final CommandProposer proposer;
     private final Supplier<CompletableFuture<Boolean>> departure;
     private final Clock clock;
@@ -50,14 +47,12 @@ public final class DrainService {
     public DrainService(
             DrainState drain,
             Remains remains,
-            FeatureLevel level,
             CommandProposer proposer,
             Supplier<CompletableFuture<Boolean>> departure,
             Clock clock) {
         this.departure = departure;
         this.drain = drain;
         this.remains = remains;
-        this.level = level;
         this.proposer = proposer;
         this.clock = clock;
     }
@@ -66,12 +61,7 @@ public final class DrainService {
     public void order(DrainOrder order, Consumer<Outcome<?>> done) {
         Set<String> ignored = new TreeSet<>(drain.ignoredTopics());
         ignored.addAll(order.ignoredTopics());
-        if (!level.allows(Feature.SEVERAL_GROUPS)) {
-            done.accept(Outcome.refused(
-                    Cause.ILLEGAL_OPERATION,
-                    "a drain needs feature level " + Feature.SEVERAL_GROUPS.level() + ", the broker group is at level "
-                            + level.current() + "; run triad upgrade finalize"));
-        } else if (order.undo()) {
+        if (order.undo()) {
             LOG.info("event=drain-undone");
             proposer.proposeAll(DrainState.undo(), done);
         } else if (order.graceSeconds() < 0 || order.graceSeconds() > DrainOrder.MAX_GRACE_SECONDS) {

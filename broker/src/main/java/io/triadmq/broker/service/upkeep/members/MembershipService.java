@@ -5,7 +5,6 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.state.LiveRoster;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.body.GroupRoster;
 import io.triadmq.protocol.command.NodeStatus;
@@ -195,13 +194,6 @@ public final class MembershipService {
     private CompletableFuture<Outcome<GroupRoster>> change(Supplier<CompletableFuture<Void>> change) {
         if (!leadership.current().leading()) {
             return CompletableFuture.completedFuture(notLeader());
-        }
-        if (!level.allows(Feature.MEMBER_CHANGES)) {
-            return refuse(
-                    Cause.ILLEGAL_OPERATION,
-                    "changing members needs feature level " + Feature.MEMBER_CHANGES.level() + ", and the broker group"
-                            + " has level " + level.current()
-                            + "; upgrade all its nodes, then run triad upgrade finalize");
         }
         return change.get()
                 .thenCompose(committed -> list())

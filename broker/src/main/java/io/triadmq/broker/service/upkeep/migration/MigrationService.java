@@ -5,8 +5,6 @@ import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.MetadataCommand.PutSetting;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.migration.MigratedTopic;
 import io.triadmq.protocol.migration.Migration;
@@ -23,8 +21,7 @@ import org.slf4j.LoggerFactory;
  * Stores the progress of a migration for {@code triad migrate}, which decides each step. Runs on the leader.
  * Thread-safe.
  *
- * <p>A migration moves topics from a RocketMQ cluster, the source, to TriadMQ. The feature level says which formats a
- * broker group may write into its log.
+ * <p>A migration moves topics from a RocketMQ cluster, the source, to TriadMQ.
  */
 public final class MigrationService {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationService.class);
@@ -36,24 +33,16 @@ public final class MigrationService {
 
     private final MigrationState state;
     private final TopicTable topics;
-    private final FeatureLevel level;
     private final CommandProposer proposer;
 
-    public MigrationService(MigrationState state, TopicTable topics, FeatureLevel level, CommandProposer proposer) {
+    public MigrationService(MigrationState state, TopicTable topics, CommandProposer proposer) {
         this.state = state;
         this.topics = topics;
-        this.level = level;
         this.proposer = proposer;
     }
 
-    /** Refused below the feature level, so that a tool learns of it before it changes anything. */
     public Outcome<Migration> get() {
-        try {
-            requireLevel();
-            return Outcome.done(state.read());
-        } catch (RefusedException refusal) {
-            return refusal.outcome();
-        }
+        return Outcome.done(state.read());
     }
 
     /** The migration without its topics and RocketMQ's NameServers. */
@@ -89,7 +78,6 @@ public final class MigrationService {
     }
 
     private List<PutSetting> commandsOf(Migration change) {
-        requireLevel();
         List<PutSetting> commands = new ArrayList<>();
         MigrationSource source = change.source();
         if (source != null) {
@@ -110,15 +98,6 @@ public final class MigrationService {
                     "the source and each topic take at most " + MAX_SETTING_CHARS + " characters");
         }
         return commands;
-    }
-
-    private void requireLevel() {
-        if (!level.allows(Feature.MIGRATION)) {
-            throw new RefusedException(
-                    Cause.ILLEGAL_OPERATION,
-                    "a migration needs feature level " + Feature.MIGRATION.level() + ", the broker group is at level "
-                            + level.current() + "; run triad upgrade finalize");
-        }
     }
 
     private static void check(MigrationSource source) {

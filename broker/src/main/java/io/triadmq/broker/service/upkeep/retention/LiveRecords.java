@@ -9,7 +9,6 @@ import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.LeaseCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
 import io.triadmq.broker.store.entry.RecordChecksum;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.IndexRow;
@@ -62,9 +61,6 @@ public final class LiveRecords {
 
     /** A search for local records ends after so many others. Those that it misses are read from the archive later. */
     private static final int MAX_SKIPPED = 100_000;
-
-    /** Retention may have chosen its position before the message was parked, which extends its time. */
-    private static final long MIN_PARKED_MILLIS = 60_000;
 
     private final TopicTable topics;
     private final ConsumeQueueIndex index;
@@ -251,9 +247,8 @@ public final class LiveRecords {
                 ? "sends that wait for a transaction"
                 : (parked ? "parked" : "open") + " transactions of producer group " + half.producerGroup();
         // Unless unfinished work is kept, a parked message stays as long as any other that became visible late.
-        long parkedMillis = mayCopy()
-                ? keep.get().minus(keep.get().dividedBy(OldRecords.OLD_PART)).toMillis()
-                : MIN_PARKED_MILLIS;
+        long parkedMillis =
+                keep.get().minus(keep.get().dividedBy(OldRecords.OLD_PART)).toMillis();
         boolean expired = parked && !unread.keepsUnfinished() && logTime.getAsLong() - half.nextCheck() >= parkedMillis;
         if (topics.isDeleted(half.queue().topicId()) || expired) {
             return new Live(place, 0, holder, done -> {
@@ -267,14 +262,10 @@ public final class LiveRecords {
         return copy(place, half.queue(), position, position, half.size(), holder);
     }
 
-    private boolean mayCopy() {
-        return featureLevel.allows(Feature.RECORD_COPIES);
-    }
-
     private Live copy(long place, QueueId queue, long position, long visibleAt, int size, String holder) {
         return new Live(
                 place,
-                mayCopy() ? size + OVERHEAD_BYTES : IMMOVABLE,
+                size + OVERHEAD_BYTES,
                 holder,
                 done -> propose(
                         new GroupCommand.CopyRecord(position, visibleAt, queue, forLog(lookup.readIntact(position)), 0),

@@ -199,7 +199,7 @@ public final class LogCompactor {
         long gain = 0;
         for (int i = 0; i < ends.length; i++) {
             if (costs[i] >= LiveRecords.IMMOVABLE) {
-                reason = "; they or later messages are too many to append again, or the upgrade is not finalized";
+                reason = "; they or later messages are too many to append again";
                 return true;
             }
             // A record that does not fit leaves the end of a segment empty, and its copy may do so again.

@@ -197,7 +197,7 @@ public final class ClockService {
         TimeSteps steps = clock.steps();
         long logMillis = replica.appliedTime();
         boolean logIsAhead = logMillis - clock.millis() > ClockComparison.TOLERANCE_MILLIS;
-        if (!clock.mayStep() || !(isLarge(millis) || logIsAhead || !confirmedNode.isEmpty())) {
+        if (!(isLarge(millis) || logIsAhead || !confirmedNode.isEmpty())) {
             clock.adjust(millis);
             done.accept(true);
         } else if (steps.shift() == null) {
@@ -244,10 +244,6 @@ public final class ClockService {
                     Cause.ILLEGAL_OPERATION,
                     "the clock of " + node + " is " + ClockOffsets.describe(off)
                             + " this machine's; correct the wrong one, or use --force"));
-        } else if (majority == null && !clock.mayStep()) {
-            done.accept(Outcome.refused(
-                    Cause.ILLEGAL_OPERATION,
-                    "the upgrade is not finalized; correct the clocks, or run triad upgrade finalize"));
         } else {
             LOG.warn("an operator confirms the clock of {}", node);
             move(nearest.getValue(), node, applied -> done.accept(applied ? Outcome.done(node) : busy));

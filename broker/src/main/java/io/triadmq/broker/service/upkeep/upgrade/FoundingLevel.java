@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a new broker group at the highest feature level that all its members know.
+ * Raises a new broker group from {@link FeatureLevel#FLOOR} to the highest feature level that all its members know.
  *
  * <p>The group's first leader does so in its first term. Leadership can change before all members have answered, so a
  * later leader does so too, if it already ran when the group was founded and that is less than a minute ago. An upgrade

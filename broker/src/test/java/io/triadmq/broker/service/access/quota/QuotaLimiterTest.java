@@ -11,7 +11,6 @@ import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.ProposalOutcomes;
 import io.triadmq.broker.service.outcome.RefusedException;
-import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.broker.testing.MemoryCommitLog;
 import io.triadmq.broker.testing.TestReplica;
@@ -41,7 +40,6 @@ final class QuotaLimiterTest {
         ReplicaState state = replica.state();
         quotas = new QuotaService(
                 state.settings(),
-                state.featureLevel(),
                 new CommandProposer(
                         replica.replica().proposals(), new ProposalOutcomes(state.leadership(), () -> false)));
         limiter = new QuotaLimiter(state.settings(), true, () -> nanos);
@@ -59,7 +57,6 @@ final class QuotaLimiterTest {
     }
 
     private void put(Quota quota) throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(3));
         assertInstanceOf(Outcome.Done.class, tryPut(quota));
     }
 
@@ -90,16 +87,7 @@ final class QuotaLimiterTest {
     }
 
     @Test
-    void belowLevelThree_aQuotaIsRefusedWithTheCommandThatHelps() {
-        Outcome<?> outcome = tryPut(Quota.ofTopic("orders").withSendMessages(1));
-
-        assertTrue(outcome.toString().contains("run triad upgrade finalize"), outcome.toString());
-        assertEquals(List.of(), quotas.list());
-    }
-
-    @Test
     void badQuotas_areRefused() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(3));
 
         for (Quota bad : List.of(
                 Quota.ofTopic("orders"),

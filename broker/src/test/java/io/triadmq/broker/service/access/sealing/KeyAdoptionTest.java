@@ -41,9 +41,6 @@ final class KeyAdoptionTest {
     private TestReplica replica;
     private List<String> membersWithout = List.of();
 
-    /** While this is not null, proposals wait here instead of reaching the log. */
-    private @Nullable List<Runnable> held;
-
     private final class Leader implements Proposals {
         final UserRecords records;
         final UserService users;
@@ -59,11 +56,10 @@ final class KeyAdoptionTest {
             adoption = new KeyAdoption(
                     records,
                     state.leadership(),
-                    state.featureLevel(),
                     key -> CompletableFuture.completedFuture(membersWithout),
                     proposer,
-                    users::reseal);
-            conditions = new KeyConditions(records, adoption, state.featureLevel(), "n0", () -> 0);
+                    () -> records.reseal(200).forEach(command -> proposer.propose(command, outcome -> {})));
+            conditions = new KeyConditions(records, adoption, "n0", () -> 0);
         }
 
         @Override
@@ -73,12 +69,7 @@ final class KeyAdoptionTest {
 
         @Override
         public void propose(GroupCommand command, Consumer<AppendOutcome<CommandResult>> done) {
-            Runnable proposal = () -> replica.replica().proposals().propose(command, done);
-            if (held == null) {
-                proposal.run();
-            } else {
-                held.add(proposal);
-            }
+            replica.replica().proposals().propose(command, done);
         }
 
         /** More rounds than an adoption and the sealing after it take. */
@@ -115,28 +106,18 @@ final class KeyAdoptionTest {
         replica.propose(new MetadataCommand.PutSetting("marker", ""));
     }
 
-    private void finalizeUpgrade() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(3));
-    }
-
     private @Nullable String keyOf(String user) {
         return KeyRing.keyIdOf(Objects.requireNonNull(replica.state().settings().get(UserRecords.settingOf(user))));
     }
 
     @Test
-    void existingUsers_areSealed_onceTheLevelAndAllMembersAreThere() throws Exception {
+    void existingUsers_areSealed_onceAllMembersAreThere() throws Exception {
         new Leader(KeyRing.EMPTY).create("alice", "wonder");
         Leader leader = new Leader(ring(1));
-
-        leader.work();
-        assertNull(keyOf("alice"));
-        assertInstanceOf(Outcome.Done.class, leader.create("bob", "builder"), "an old cluster stays manageable");
-        assertTrue(leader.conditions.current().get(0).advice().contains("triad upgrade finalize"));
-
-        finalizeUpgrade();
         membersWithout = List.of("n2");
         leader.work();
         assertNull(keyOf("alice"));
+        assertInstanceOf(Outcome.Done.class, leader.create("bob", "builder"), "an old cluster stays manageable");
         assertTrue(leader.conditions.current().get(0).advice().contains("start n2 with this key"));
 
         membersWithout = List.of();
@@ -154,8 +135,6 @@ final class KeyAdoptionTest {
 
         assertFalse(leader.users.createFirst(root));
         assertInstanceOf(Outcome.Refused.class, leader.create("alice", "wonder"));
-        finalizeUpgrade();
-        assertFalse(leader.users.createFirst(root));
         leader.work();
         assertEquals(List.of(), leader.records.all());
 
@@ -179,25 +158,6 @@ final class KeyAdoptionTest {
         Leader onlyNew = new Leader(ring(2));
         assertEquals("wonder", onlyNew.password("alice"));
         assertEquals("builder", onlyNew.password("bob"));
-    }
-
-    @Test
-    void sealing_doesNotUndoAPasswordChangeInFlight() throws Exception {
-        new Leader(KeyRing.EMPTY).create("alice", "wonder");
-        finalizeUpgrade();
-        Leader leader = new Leader(ring(1));
-        leader.adoption.check();
-        awaitApplied();
-
-        List<Runnable> proposals = new ArrayList<>();
-        held = proposals;
-        leader.users.update("alice", new UserInfo("alice", "changed", null, null), outcome -> {});
-        leader.adoption.check();
-        held = null;
-        proposals.forEach(Runnable::run);
-        leader.work();
-
-        assertEquals("changed", leader.password("alice"));
     }
 
     @Test
@@ -231,7 +191,6 @@ final class KeyAdoptionTest {
     }
 
     private void sealedWithKeyOne() throws Exception {
-        finalizeUpgrade();
         Leader first = new Leader(ring(1));
         first.work();
         assertInstanceOf(Outcome.Done.class, first.create("alice", "wonder"));

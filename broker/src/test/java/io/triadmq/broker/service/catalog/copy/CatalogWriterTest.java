@@ -40,7 +40,6 @@ final class CatalogWriterTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         replica = TestReplica.start(directory, new MemoryCommitLog.Stored());
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         state = replica.state();
         NodeIdentity identity = BrokerConfig.of(Map.of("brokerName", "broker-b", "brokerIP1", "127.0.0.1"), directory)
                 .identity();

@@ -46,9 +46,7 @@ final class OrderPerKeySettingTest {
     }
 
     @Test
-    void otherValues_andOlderFeatureLevels_areRefused() {
+    void otherValues_areRefused() {
         assertThrows(RefusedException.class, () -> change(true, Map.of("order.per.key", "yes")));
-        assertThrows(RefusedException.class, () -> GroupValidator.requireLevel(ON, () -> 3));
-        GroupValidator.requireLevel(ON, () -> 4);
     }
 }

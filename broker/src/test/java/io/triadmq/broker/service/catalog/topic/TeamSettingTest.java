@@ -37,17 +37,14 @@ final class TeamSettingTest {
     }
 
     @Test
-    void newTeam_needsAValidNameAndAFinalizedUpgrade() {
+    void newTeam_needsAValidName() {
         assertThrows(RefusedException.class, () -> change(OWNED, Map.of("team", "two words")));
-        assertThrows(RefusedException.class, () -> GroupValidator.requireLevelForChange(null, OWNED, () -> 7));
-        assertDoesNotThrow(() -> GroupValidator.requireLevelForChange(null, OWNED, () -> 8));
     }
 
     @Test
-    void teamThatAnOlderReleaseStored_blocksNeitherDeliveriesNorOtherChanges() {
+    void teamThatAnOlderReleaseStored_blocksNoOtherChange() {
         for (GroupSettings old : List.of(OWNED, stored("two words"))) {
-            assertDoesNotThrow(() -> GroupValidator.requireLevel(old, () -> 7));
-            assertDoesNotThrow(() -> GroupValidator.requireLevelForChange(old, change(old, old.attributes()), () -> 7));
+            assertDoesNotThrow(() -> change(old, old.attributes()));
         }
     }
 }

@@ -16,7 +16,6 @@ import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.entry.SendResult;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Lease;
@@ -100,7 +99,6 @@ final class TrashTest {
     @BeforeEach
     void start() throws Exception {
         replica = TestReplica.start(directory, log, clock::get);
-        replica.propose(new GroupCommand.RaiseFeatureLevel(Feature.TRASH.level()));
     }
 
     @AfterEach

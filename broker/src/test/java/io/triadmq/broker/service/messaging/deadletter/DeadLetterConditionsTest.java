@@ -41,8 +41,7 @@ final class DeadLetterConditionsTest {
             CommandProposer proposer = new CommandProposer(
                     replica.replica().proposals(), new ProposalOutcomes(state.leadership(), () -> false));
             DeadLetterConditions conditions = new DeadLetterConditions(
-                    new DeadLetterTracker(
-                            state.topics(), state.index(), state.deadLetters(), state.featureLevel(), proposer),
+                    new DeadLetterTracker(state.topics(), state.index(), state.deadLetters(), proposer),
                     state.index(),
                     state.offsets(),
                     state.leadership(),

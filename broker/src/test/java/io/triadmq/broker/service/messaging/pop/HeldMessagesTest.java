@@ -11,7 +11,6 @@ import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.service.upkeep.retention.RetentionService;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.ConsumerCommand;
-import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.LeaseCommand;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.IndexRow;
@@ -190,7 +189,6 @@ final class HeldMessagesTest {
 
     @Test
     void messagesBehindAFailingKey_areKept_untilTheConsumerGroupIsGone() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
         settings = Records.orderedPerKey(GROUP, 16);
         replica.send(Records.request("orders", queue, null, 7, "failing", "second", "third"));
         for (int day = 0; day < 7; day++) {

@@ -6,7 +6,6 @@ import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.service.messaging.timer.OldRecords;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.ConsumerCommand;
-import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.LeaseCommand;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.LeaseId;
@@ -47,7 +46,6 @@ final class KeyedQueue implements AutoCloseable {
     KeyedQueue(Path directory) throws Exception {
         this.directory = directory;
         replica = TestReplica.start(directory, log, now::get);
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
         queue = new QueueId(replica.createTopic("orders", 1), 0);
     }
 

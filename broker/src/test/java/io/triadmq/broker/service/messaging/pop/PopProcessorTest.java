@@ -16,7 +16,6 @@ import io.triadmq.broker.service.messaging.pull.TagFilter;
 import io.triadmq.broker.service.messaging.stats.TrafficMeter;
 import io.triadmq.broker.service.messaging.timer.OldRecords;
 import io.triadmq.broker.store.entry.CommandResult;
-import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.QueueId;
@@ -411,7 +410,6 @@ final class PopProcessorTest {
     /** Apply treats ordered leases with the same pop time as one batch, whose acknowledgements wait for each other. */
     @Test
     void orderedRetriesOfTwoTopics_neverShareAPopTime() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
         replica.createTopic("refunds", 1);
         QueueId retries = new QueueId(replica.createTopic("%RETRY%G", 1), 0);
         replica.send(Records.fill("orders", retries, 1));

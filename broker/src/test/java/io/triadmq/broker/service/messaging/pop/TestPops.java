@@ -23,7 +23,7 @@ final class TestPops {
         PopStarts popStarts =
                 new PopStarts(state.index(), state.offsets(), state.shared(), young, TestConsumers.recorded(replica));
         leases = new LeaseProposer(replica.proposals(), pool);
-        dueLeases = new DueLeases(state.index(), state.shared(), state.featureLevel());
+        dueLeases = new DueLeases(state.index(), state.shared());
         retries = new RetryQueues(
                 state.topics(), state.index(), state.offsets(), state.shared(), state.leadership(), replica.reader());
         LeaseLimit leaseLimit =
@@ -31,7 +31,6 @@ final class TestPops {
         chooser = new LeaseChooser(
                 state.index(),
                 state.shared(),
-                state.featureLevel(),
                 dueLeases,
                 new NewMessageReader(
                         state.index(),

@@ -36,7 +36,6 @@ import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.ProposalOutcomes;
 import io.triadmq.broker.service.outcome.RefusedException;
-import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
 import io.triadmq.broker.store.model.HalfMessage;
@@ -119,21 +118,12 @@ final class ProduceServiceTest {
                 proposer,
                 new RouteAnnouncer(() -> announced),
                 config,
-                new BrokerGroupLimits(retention, state.featureLevel()));
+                new BrokerGroupLimits(retention));
         produce = new ProduceService(
                 new TopicCreation(maker, outcomes, new RouteAnnouncer(() -> announced), TopicCreation.Cluster.NONE),
                 new ClientRegistry(Clock.systemUTC(), System::nanoTime),
                 new RetriedSends(state.groups(), state.locks(), node.logClock()::millis, traffic),
-                new SendRecords(
-                        config,
-                        HOST,
-                        delays,
-                        new HalfSends(
-                                config.transactions(),
-                                state.halves(),
-                                state.terms(),
-                                state.featureLevel(),
-                                node.logClock()::millis)),
+                new SendRecords(config, HOST, delays, new HalfSends(config.transactions(), state.halves())),
                 new SendProposer(
                         node.proposals(),
                         outcomes,
@@ -172,14 +162,7 @@ final class ProduceServiceTest {
                 proposer,
                 new LeaderCheck(new CoalescedCall(() -> raftRead), pool, outcomes),
                 traffic,
-                new FailureNotes(
-                        state.topics(),
-                        state.index(),
-                        node.reader(),
-                        node.failures(),
-                        state.featureLevel(),
-                        proposer,
-                        pool));
+                new FailureNotes(state.topics(), state.index(), node.reader(), node.failures(), proposer, pool));
         recalls = new RecallService(state.topics(), state.timers(), proposer, "broker-a");
         replica.createTopic("Orders", 1);
     }
@@ -379,13 +362,7 @@ final class ProduceServiceTest {
 
     @Test
     void orderedHalfMessages_areLimitedPerKeyAndInAll() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
-        HalfSends halves = new HalfSends(
-                config.transactions(),
-                replica.state().halves(),
-                replica.state().terms(),
-                replica.state().featureLevel(),
-                () -> 0);
+        HalfSends halves = new HalfSends(config.transactions(), replica.state().halves());
         QueueId queue = new QueueId(1, 0);
         SendHeader header = request("Orders", "", true, null).header();
         ToLongFunction<String> admit = key -> halves.ofManaged(
@@ -419,13 +396,7 @@ final class ProduceServiceTest {
 
     @Test
     void waitingSends_areLimited_andLeaveRoomForTransactionsAndOtherKeys() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
-        HalfSends halves = new HalfSends(
-                config.transactions(),
-                replica.state().halves(),
-                replica.state().terms(),
-                replica.state().featureLevel(),
-                () -> 0);
+        HalfSends halves = new HalfSends(config.transactions(), replica.state().halves());
         QueueId queue = new QueueId(1, 0);
         SendHeader header =
                 request("Orders", "", false, null, SendHeader.Kind.KEY_ORDER).header();
@@ -453,12 +424,7 @@ final class ProduceServiceTest {
 
     /** A quarter of this budget is 2 messages. */
     private HalfSends halfSendsWithABudgetOfEight() {
-        HalfSends halves = new HalfSends(
-                config.transactions(),
-                replica.state().halves(),
-                replica.state().terms(),
-                replica.state().featureLevel(),
-                () -> 0);
+        HalfSends halves = new HalfSends(config.transactions(), replica.state().halves());
         halves.budget().setLimit(8);
         return halves;
     }
@@ -489,7 +455,6 @@ final class ProduceServiceTest {
 
     @Test
     void openTransactionsWithKeys_leaveRoomForOtherProducerGroups() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         HalfSends halves = halfSendsWithABudgetOfEight();
         QueueId queue = new QueueId(1, 0);
         SendHeader own =
@@ -511,19 +476,15 @@ final class ProduceServiceTest {
     }
 
     @Test
-    void keyedSend_waitsOnlyFromLevelFiveOn_andOnlyIfItAsks() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
+    void keyedSend_waitsOnlyIfItAsks() throws Exception {
         store(orderedHalf("k"), SendHeader.Kind.HALVES);
-        assertEquals(0, store(keyed("k"), SendHeader.Kind.KEY_ORDER).queueOffset());
 
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         assertEquals(List.of(0), store(keyed("k"), SendHeader.Kind.KEY_ORDER).waiting());
-        assertEquals(1, store(keyed("k"), SendHeader.Kind.STOCK).queueOffset());
+        assertEquals(0, store(keyed("k"), SendHeader.Kind.STOCK).queueOffset());
     }
 
     @Test
     void waitingSendWithoutAStamp_isRecognisedByItsUniqueKey() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         replica.propose(new MetadataCommand.PutTopic(
                 new TopicSettings(
                         0, "Orders", 1, 1, 6, 0, false, Map.of(TopicAttributes.UNIQUE_KEY_WINDOW.name(), "60s")),
@@ -539,16 +500,9 @@ final class ProduceServiceTest {
     }
 
     @Test
-    void delayOfAHalfMessage_isRefusedBelowLevelFive_andNeverIgnored() throws Exception {
+    void delayOfAHalfMessage_isNeverIgnored() throws Exception {
         String properties = MessageProperties.append(orderedHalf("k"), PropertyName.TIMER_DELAY_SEC, "60");
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
-        Outcome<ProduceResult> early = call(
-                done -> produce.send(request("Orders", properties, false, null, SendHeader.Kind.DELAYED_HALF), done));
-        assertEquals(Cause.UNSUPPORTED, causeOf(early));
-        Outcome<ProduceResult> stock = call(done -> produce.send(request("Orders", properties, false, null), done));
-        assertEquals(Cause.UNSUPPORTED, causeOf(stock));
 
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         store(properties, SendHeader.Kind.STOCK);
         store(properties, SendHeader.Kind.DELAYED_HALF);
 
@@ -559,17 +513,10 @@ final class ProduceServiceTest {
     }
 
     @Test
-    void name_needsItsOwnRequest_levelSix_andADelay() throws Exception {
+    void name_needsItsOwnRequest_andADelay() throws Exception {
         String name = MessageProperties.append("", PropertyName.MESSAGE_NAME, "order-1");
         String delayed = MessageProperties.append(name, PropertyName.TIMER_DELAY_SEC, "60");
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
-        assertEquals(
-                Outcome.refused(
-                        Cause.UNSUPPORTED,
-                        "named delayed messages need feature level 6, the broker group is at level 5"),
-                sendNamed(delayed));
 
-        replica.propose(new GroupCommand.RaiseFeatureLevel(6));
         assertEquals(Cause.ILLEGAL_MESSAGE, causeOf(sendNamed(name)));
         assertEquals(
                 Cause.ILLEGAL_MESSAGE,
@@ -585,7 +532,6 @@ final class ProduceServiceTest {
 
     @Test
     void cancel_countsAgainstTheSendQuota() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(6));
         String quota = new String(
                 new Quota(Quota.TOPIC, "Orders", 1L, Quota.UNLIMITED, Quota.UNLIMITED, Quota.UNLIMITED).toJson(),
                 StandardCharsets.UTF_8);

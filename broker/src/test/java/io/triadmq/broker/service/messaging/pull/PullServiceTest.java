@@ -126,7 +126,6 @@ final class PullServiceTest {
                 state.index(),
                 state.offsets(),
                 node.readHistories(),
-                state.featureLevel(),
                 state.leadership(),
                 groups,
                 young,
@@ -151,7 +150,6 @@ final class PullServiceTest {
                         proposer,
                         task -> false),
                 state.epochs(),
-                state.featureLevel(),
                 state.leadership(),
                 groups,
                 membership::hasHeartbeat,
@@ -167,7 +165,6 @@ final class PullServiceTest {
                 state.index(),
                 state.offsets(),
                 state.losses(),
-                state.featureLevel(),
                 buffer,
                 replica.replica().stateBudget(),
                 proposer,
@@ -419,7 +416,6 @@ final class PullServiceTest {
 
     @Test
     void stockBroadcastingConsumer_isMovedToTheStartOfARecreatedTopic() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         registerBroadcaster("c1");
         assertEquals(5, valueOf(pull("T", 0, 0, -1)).nextOffset());
         replica.propose(new MetadataCommand.DeleteTopic("T"));
@@ -434,7 +430,6 @@ final class PullServiceTest {
 
     @Test
     void stockBroadcastingConsumer_skipsNothingOfARecreatedTopic_acrossRestartsOfBothSides() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         registerBroadcaster("c1");
         assertEquals(5, valueOf(pull("T", 0, 0, -1)).nextOffset());
         replica.propose(new MetadataCommand.DeleteTopic("T"));
@@ -463,7 +458,6 @@ final class PullServiceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void stockConsumerThatWasCutOff_skipsNothingOfARecreatedTopic(boolean purged) throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         valueOf(commit("G", "c1", 3));
         replica.propose(new MetadataCommand.DeleteTopic("T"));
         if (purged) {
@@ -541,7 +535,6 @@ final class PullServiceTest {
 
     @Test
     void stockBroadcastingConsumerFromAWipedStore_isMovedToTheStartOfEachQueue() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         int topic = replica.createTopic("N", 3);
         for (int number = 0; number < 3; number++) {
             replica.send(new SendRequest(new QueueId(topic, number), Collections.nCopies(8, message), null));
@@ -558,12 +551,10 @@ final class PullServiceTest {
         assertEquals(8, valueOf(pull("N", 0, 6, -1)).nextOffset());
         registerBroadcaster("c2");
         assertEquals(0, valueOf(pull("N", 0, 6, -1)).nextOffset(), "a second member with an old file");
-        assertEquals(5, valueOf(pull("T", 0, 3, -1)).nextOffset(), "this topic is older than the records");
     }
 
     @Test
     void afterARecordedWipe_aNewMemberThatArrivesFirstVouchesForNoOther() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         replica.propose(new ConsumerCommand.RecordWipe());
         QueueId created = new QueueId(replica.createTopic("N", 1), 0);
         replica.send(new SendRequest(created, Collections.nCopies(8, message), null));
@@ -580,19 +571,7 @@ final class PullServiceTest {
     }
 
     @Test
-    void stockBroadcastingConsumerThatWaitsInAnEmptyTopic_isNotMovedAfterAnUpgrade() throws Exception {
-        QueueId empty = new QueueId(replica.createTopic("N", 1), 0);
-        registerBroadcaster("c1");
-        valueOf(pull("N", 0, 0, -1));
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
-        replica.send(new SendRequest(empty, Collections.nCopies(8, message), null));
-
-        assertEquals(8, valueOf(pull("N", 0, 1, -1)).nextOffset());
-    }
-
-    @Test
     void stockBroadcastingConsumerWhoseRecordIsForgotten_isMovedOnlyInARecreatedTopic() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         replica.send(
                 new SendRequest(new QueueId(replica.createTopic("N", 1), 0), Collections.nCopies(8, message), null));
         registerBroadcaster("c1");
@@ -615,7 +594,6 @@ final class PullServiceTest {
 
     @Test
     void oneWayCommitBeforeTheHeartbeat_keepsTheStartOfALostConsumerGroup() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         lose();
         replica.send(new SendRequest(queue, Collections.nCopies(8, message), null));
 
@@ -723,7 +701,6 @@ final class PullServiceTest {
     }
 
     private void lose() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
         stored.acceptLoss();
         restart();
     }

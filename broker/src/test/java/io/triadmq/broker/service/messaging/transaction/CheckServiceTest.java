@@ -11,7 +11,6 @@ import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.group.Heartbeat;
 import io.triadmq.broker.service.upkeep.retention.RetentionService;
 import io.triadmq.broker.service.upkeep.retention.UnreadMessages;
-import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
 import io.triadmq.broker.store.entry.SendRequest;
@@ -292,7 +291,6 @@ final class CheckServiceTest {
     }
 
     private long sendOrdered() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
         SendRequest.Half half = new SendRequest.Half("producers", 1_000, List.of(7L));
         return replica.send(new SendRequest(
                         queue, Records.request("orders", queue, null, 0, "half").messages(), null, half))
@@ -301,7 +299,6 @@ final class CheckServiceTest {
 
     @Test
     void sendThatWaitsBehindALongOpenTransaction_isAnError_evenBeforeTheFirstCheck() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(5));
         List<SendRequest.Message> one =
                 Records.keyed("orders", queue, List.of("k")).messages();
         List<Long> keys = List.of(OrderKey.ofRecord(one.get(0).record(), 0));
@@ -373,7 +370,6 @@ final class CheckServiceTest {
 
     @Test
     void parkedMessage_canBeCommitted_untilRetentionEnds() throws Exception {
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
         long committed = sendHalf(Duration.ZERO);
         long abandoned = sendHalf(Duration.ZERO);
         replica.propose(new ProducerCommand.GiveUpHalf(committed, givenUp));

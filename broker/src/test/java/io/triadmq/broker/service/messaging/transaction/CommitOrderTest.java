@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.triadmq.broker.store.entry.CommandResult;
-import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.model.HalfMessage;
@@ -47,7 +46,6 @@ final class CommitOrderTest {
     void start(@TempDir Path root) throws Exception {
         directory = root;
         lead();
-        replica.propose(new GroupCommand.RaiseFeatureLevel(4));
         queue = new QueueId(replica.createTopic("orders", 1), 0);
     }
 

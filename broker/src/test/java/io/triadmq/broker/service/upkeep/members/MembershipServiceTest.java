@@ -36,7 +36,7 @@ final class MembershipServiceTest {
     private final List<String> changes = new ArrayList<>();
     private CompletableFuture<Void> result = CompletableFuture.completedFuture(null);
     private AccessConfig access = AccessConfig.OPEN;
-    private int level = 3;
+    private final int level = 3;
 
     private final class Log extends UnusedCommitLog<Void> {
         @Override
@@ -103,19 +103,6 @@ final class MembershipServiceTest {
         assertEquals(
                 Outcome.done(new GroupRoster("g", "n0", false, nodes)),
                 service().list().join());
-    }
-
-    @Test
-    void belowLevelThree_nothingReachesTheLog() {
-        level = 2;
-        connectLearner(3);
-        assertRefused(
-                Cause.ILLEGAL_OPERATION, "triad upgrade finalize", service().addLearner(NEW));
-        assertRefused(
-                Cause.ILLEGAL_OPERATION, "triad upgrade finalize", service().promote(Set.of("n1")));
-        assertRefused(
-                Cause.ILLEGAL_OPERATION, "triad upgrade finalize", service().remove("n1"));
-        assertEquals(List.of(), changes);
     }
 
     @Test

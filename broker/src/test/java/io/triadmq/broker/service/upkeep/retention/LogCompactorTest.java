@@ -467,20 +467,4 @@ final class LogCompactorTest {
         assertTrue(replica.replica().log().minPosition() > 0, "the later segments are worth the copies");
         assertEquals(32, replica.state().timers().count(100));
     }
-
-    @Test
-    void belowFeatureLevelFive_nothingNewEntersTheLog_andTheHoldersAreNamed() throws Exception {
-        start(4);
-        sendHalf("open");
-        deadLetter("failed");
-
-        traffic(SEGMENTS + 2);
-
-        assertEquals(0, replica.replica().log().minPosition());
-        assertTrue(
-                holders()
-                        .contains(
-                                "dead letters of consumer group billing (1), open transactions of producer group shop (1)"),
-                holders());
-    }
 }
