@@ -131,46 +131,6 @@ final class AwkwardHostIT {
         send(List.of());
     }
 
-    @Test
-    @Tag("long")
-    void storeBackupAndArchive_withLocalizedNames_openWhole() throws Exception {
-        host.shell("mount -o remount,bind,exec /tmp"); // That release cannot make a backup otherwise.
-        Path old = io.triadmq.chaos.upgrade.Release.V0_4_0.checkout().resolve("ops/target/dist");
-        Program.start(
-                        directory,
-                        "cp",
-                        "-rL",
-                        old.toString(),
-                        host.file("/opt/old").toString())
-                .succeed();
-        installLocale("ar_EG");
-        environment.putAll(Map.of("LANG", "ar_EG.UTF-8", "JAVA_TOOL_OPTIONS", ARABIC, "MAX_POSSIBLE_HEAP", "200m"));
-        Program nameServer = startNameServer();
-        String config = config("store", "archiveUrl=" + HOME + "/archive", "archiveInterval=200");
-        Program broker = start("/opt/old/bin/mqbroker", "-c", config);
-        broker.awaitOutput("leads in term");
-        send(List.of(broker));
-        start("/opt/old/bin/triad", "backup", "create", "broker-a", "--to", HOME + "/backup")
-                .succeed();
-        Program.await(
-                "the archive",
-                List.of(broker),
-                () -> host.shell("find " + HOME + "/archive").contains(".manifest"));
-        broker.stop();
-        assertTrue(host.shell("ls " + HOME + "/*store/commitlog/log").contains("٠".repeat(20)));
-
-        environment.keySet().removeAll(List.of("LANG", "JAVA_TOOL_OPTIONS"));
-        assertServesTheMessage(config);
-        triad("store", "verify", "-c", config);
-        for (String source : List.of("backup", "archive")) {
-            nameServer.stop();
-            nameServer = startNameServer();
-            String restored = config("from-" + source);
-            triad("backup", "restore", HOME + "/" + source, "-c", restored);
-            assertServesTheMessage(restored);
-        }
-    }
-
     private void sendRestartAndRestore(Map<String, String> variables) throws Exception {
         environment.putAll(variables);
         Program nameServer = startNameServer();

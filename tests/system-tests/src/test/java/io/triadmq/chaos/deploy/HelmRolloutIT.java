@@ -1,6 +1,6 @@
 package io.triadmq.chaos.deploy;
 
-import static io.triadmq.chaos.upgrade.Release.V0_2_0;
+import static io.triadmq.chaos.upgrade.Release.V0_8_0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +49,7 @@ final class HelmRolloutIT {
         issueCertificates();
         // The kubelet links the libraries of a pod's image tag.
         Files.move(release.resolve("lib"), release.resolve("lib-" + release.version()));
-        Program.start(release.home(), "cp", "-r", V0_2_0.lib().toString(), "lib-0.2.0")
+        Program.start(release.home(), "cp", "-r", V0_8_0.lib().toString(), "lib-0.8.0")
                 .succeed();
         try (Lan lan = Lan.create(directory, release)) {
             kubernetes = new ControlPlane(lan, directory.resolve("kubernetes"));
@@ -175,7 +175,7 @@ final class HelmRolloutIT {
                 kubernetes.helm(
                         "install",
                         "mq",
-                        V0_2_0.checkout().resolve("ops/deploy/helm/triadmq").toString(),
+                        V0_8_0.checkout().resolve("ops/deploy/helm/triadmq").toString(),
                         "--set=broker.securitySecret=broker,namesrv.securitySecret=namesrv",
                         "--set=console.enabled=false,broker.grpc=false,broker.env.MAX_POSSIBLE_HEAP=256m"));
         await("5 ready pods", () -> kubelet.ready().size() == 5);
@@ -228,7 +228,7 @@ final class HelmRolloutIT {
         kubernetes.helm("rollback", "mq", "1").succeed();
 
         assertEquals(
-                "triadmq:0.2.0",
+                "triadmq:0.8.0",
                 brokerSet().at("/spec/template/spec/containers/0/image").asText());
         assertEquals("OnDelete", brokerSet().at("/spec/updateStrategy/type").asText());
     }

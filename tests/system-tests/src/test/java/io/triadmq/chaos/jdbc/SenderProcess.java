@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A producer that a test can kill between any two steps of a transaction. It uses only the API of release 0.3.0. Each input line is a
+ * A producer that a test can kill between any two steps of a transaction. Each input line is a
  * step and a word, and gets one line as its answer. It ends with its standard input.
  */
 final class SenderProcess {
@@ -42,13 +42,9 @@ final class SenderProcess {
                 tx.prepare();
                 prepared.put(word, connection);
                 System.out.println("ok " + tx.id());
-            } else if (line.startsWith("commit ")) {
+            } else {
                 prepared.get(word).commit(); // The producer does not learn of it.
                 System.out.println("ok " + word);
-            } else if (line.startsWith("clean ")) {
-                System.out.println("ok " + producer.cleanUp());
-            } else {
-                System.out.println("ok " + producer.call(tx -> tx.markOnce("billing", word)));
             }
         }
         Runtime.getRuntime().halt(0);

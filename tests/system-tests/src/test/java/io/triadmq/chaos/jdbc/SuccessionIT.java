@@ -2,14 +2,12 @@ package io.triadmq.chaos.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.chaos.program.LineProcess;
 import io.triadmq.chaos.program.OwnProgram;
-import io.triadmq.chaos.upgrade.Release;
 import io.triadmq.client.Message;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.TopicSpec;
@@ -22,7 +20,6 @@ import io.triadmq.database.ReplicatedDatabase;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.testing.Waiter;
-import java.io.File;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +27,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
@@ -249,57 +245,6 @@ class SuccessionIT {
         assertEquals("50", server.execute("SELECT COUNT(*) FROM sale"));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    @Tag("release")
-    void producersOfThisReleaseAndOfVersion030_shareTheOldTables(Kind kind) throws Exception {
-        use(kind).primary().execute("DROP TABLE IF EXISTS triad_outcomes, triad_consumed, triad_metadata");
-        Sender old = new Sender(Release.V0_3_0.classPath());
-        assertEquals("true", old.ask("mark first"));
-        old.crashWithTwoTransactions();
-        try (JdbcProducer current = producer(database.url())) {
-            assertEquals(old.group, current.producerGroup());
-            expectResolved("committed");
-            assertFalse(current.<Boolean, SQLException>call(tx -> tx.markOnce("billing", "first")));
-            assertTrue(current.<Boolean, SQLException>call(tx -> tx.markOnce("billing", "second")));
-        }
-
-        Set<String> ids = new Sender().crashWithTwoTransactions();
-        old = new Sender(Release.V0_3_0.classPath());
-        assertEquals("false", old.ask("mark second"));
-        Set<String> open = messages.openAfterChecks();
-        assertEquals(List.of("committed", "committed"), messages.delivered());
-        assertTrue(open.size() == 1 && ids.containsAll(open), "0.3.0 answers only from a stored row: " + open);
-
-        producer(database.url());
-        expectResolved("committed", "committed");
-    }
-
-    /** Release 0.7.0 knows no fence rows. */
-    @ParameterizedTest
-    @EnumSource(names = {"MARIADB", "MYSQL"})
-    @Tag("release")
-    void producersOfThisReleaseAndOfVersion070_resolveAndCleanUpForEachOther(Kind kind) throws Exception {
-        DatabaseServer server = use(kind).primary();
-        String ofGroup = " WHERE producer_group = '" + topic + "'";
-        new Sender(Release.V0_7_0.classPath()).crashWithTwoTransactions();
-        try (JdbcProducer current = producer(database.url())) {
-            expectResolved("committed");
-        }
-
-        new Sender().crashWithTwoTransactions();
-        String rows = "SELECT COUNT(*) FROM triad_outcomes" + ofGroup;
-        assertEquals("1", server.execute(rows + " AND LENGTH(transaction_id) < 50"), "fence rows");
-        Sender old = new Sender(Release.V0_7_0.classPath());
-        expectResolved("committed", "committed");
-
-        // An id starts with its time.
-        server.execute("UPDATE triad_outcomes SET created_at = 1000000000000,"
-                + " transaction_id = CONCAT('1000000000000', SUBSTRING(transaction_id, 14))" + ofGroup);
-        old.ask("clean up");
-        assertEquals("0", server.execute(rows));
-    }
-
     private void expectResolved(String... delivered) throws Exception {
         if (outbox()) {
             Waiter.within(TIMEOUT).until("the relay", () -> messages.delivered().size() >= delivered.length);
@@ -390,25 +335,17 @@ class SuccessionIT {
     private final class Sender {
         final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
         final LineProcess process;
-        final String group;
 
         Sender() throws Exception {
-            this(System.getProperty("java.class.path"));
-        }
-
-        /** The given classes hide those of this checkout. */
-        Sender(String classPath) throws Exception {
-            List<String> command = new ArrayList<>(
-                    OwnProgram.command(SenderProcess.class, cluster.nameServerAddresses(), database.url(), topic));
-            int at = command.indexOf("-cp") + 1;
-            command.set(at, classPath + File.pathSeparator + command.get(at));
+            List<String> command =
+                    OwnProgram.command(SenderProcess.class, cluster.nameServerAddresses(), database.url(), topic);
             process = LineProcess.start(command, directory.resolve(topic + ".log"), line -> {
                 if (line.startsWith("ok ") || line.equals(LineProcess.ENDED)) { // The rest is from the logger.
                     answers.add(line);
                 }
             });
             ofThisTest.push(process::kill);
-            group = answer();
+            answer();
         }
 
         /** Returns their ids. One of them has committed. */

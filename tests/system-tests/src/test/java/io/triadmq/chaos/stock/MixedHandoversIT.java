@@ -79,7 +79,7 @@ final class MixedHandoversIT {
     @Test
     void membersOfThreeClientsThatReplaceEachOther_skipNothing_alsoAfterAReset() throws Exception {
         try (SlowMembers current = members(null, "billing");
-                SlowMembers released = members(Release.V0_6_0, "billing");
+                SlowMembers released = members(Release.LAST, "billing");
                 StockClient stock = StockClient.start(StockVersion.V4_9_8, cluster.nameServerAddresses(), directory)) {
             current.add();
             startLoad();
@@ -109,7 +109,7 @@ final class MixedHandoversIT {
     @Tag("long")
     void threeMembersThatAreReplacedInTurn_skipNothing() throws Exception {
         try (SlowMembers current = members(null, "current");
-                SlowMembers released = members(Release.V0_6_0, "released")) {
+                SlowMembers released = members(Release.LAST, "released")) {
             for (int member = 0; member < 3; member++) {
                 current.add();
                 released.add();
@@ -124,7 +124,7 @@ final class MixedHandoversIT {
             awaitAll(count, () -> List.of(released.calls()));
             System.out.println("redelivered of " + count + " messages: "
                     + (current.calls().size() - count) + " with this client, "
-                    + (released.calls().size() - count) + " with " + Release.V0_6_0);
+                    + (released.calls().size() - count) + " with " + Release.LAST);
         }
     }
 

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A standby takes over after a power cut at the main site, which boots again while the link is still cut. Both sites then acknowledge
- * other messages at the same offsets, and the abandoned site has recorded the later loss. Consumers of this build and of 0.7.0,
- * which is older than the broker's rule for such positions, read at the abandoned site first.
+ * other messages at the same offsets, and the abandoned site has recorded the later loss. Consumers of this build and of the
+ * last release read at the abandoned site first.
  */
 @Tag("release")
 final class AbandonedSiteIT {
@@ -67,12 +67,11 @@ final class AbandonedSiteIT {
     void consumersThatReadAtTheAbandonedSite_getEveryMessageOfTheSurvivingSite() throws Exception {
         Optional<String> obstacle = NetworkKind.RELAY.whyNot();
         assumeTrue(obstacle.isEmpty(), obstacle::get);
-        Release.V0_7_0.lib(); // A first build should not run beside the servers.
+        Release.LAST.lib(); // A first build should not run beside the servers.
         try (RelayNetwork network = new RelayNetwork(directory.resolve("hosts"));
                 LocalCluster started = startWithStandby(network);
                 Application current = Application.current(started.nameServerAddresses(), TOPIC, directory);
-                Application released =
-                        new Application(Release.V0_7_0, started.nameServerAddresses(), TOPIC, directory)) {
+                Application released = new Application(Release.LAST, started.nameServerAddresses(), TOPIC, directory)) {
             applications = List.of(current, released);
             network.locate(APPLICATIONS.get(0), current.pid());
             network.locate(APPLICATIONS.get(1), released.pid());

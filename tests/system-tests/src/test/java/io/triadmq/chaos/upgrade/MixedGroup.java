@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -182,7 +183,7 @@ final class MixedGroup implements AutoCloseable {
         launch(NAME_SERVER, version, "io.triadmq.nameserver.NameServerMain", settings);
     }
 
-    /** Returns at once. */
+    /** Returns at once. {@code moreSettings} replace the usual ones of the same key. */
     void start(int node, Version version, String... moreSettings) throws IOException {
         List<String> peers = new ArrayList<>();
         for (int peer = 0; peer < nodes; peer++) {
@@ -205,7 +206,9 @@ final class MixedGroup implements AutoCloseable {
                 "transactionCheckMax=10000",
                 archiveSetting,
                 String.join("\n", moreSettings));
-        launch(id(node), version, "io.triadmq.broker.BrokerMain", settings);
+        Map<String, String> lineByKey = new LinkedHashMap<>();
+        settings.lines().forEach(line -> lineByKey.put(line.replaceFirst("=.*", ""), line));
+        launch(id(node), version, "io.triadmq.broker.BrokerMain", String.join("\n", lineByKey.values()));
     }
 
     private void launch(String name, Version version, String main, String settings) throws IOException {
@@ -309,13 +312,10 @@ final class MixedGroup implements AutoCloseable {
     }
 
     /**
-     * Waits until the registered broker groups share a catalog with an owner, if the release has one. Data that is stored earlier
+     * Waits until the registered broker groups share a catalog with an owner. Data that is stored earlier
      * counts as an older release's, and a deletion does not go to the trash.
      */
-    void awaitCatalog(Release release, Admin admin) throws Exception {
-        if (release.compareTo(Release.V0_4_0) < 0) {
-            return;
-        }
+    void awaitCatalog(Admin admin) throws Exception {
         await("a catalog with an owner", () -> {
             Map<String, Optional<CatalogStatus>> copies = admin.catalog().status();
             return copies.containsKey(groupName)

@@ -20,13 +20,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A released version. Builds its commit from git history, once. */
 public enum Release {
-    V0_1_0("779bfe8f", 1),
-    V0_2_0("871c7da0", 3),
-    V0_3_0("390f2722", 4),
-    V0_4_0("e0d672c6", 5),
-    V0_5_0("52b526c4", 6),
-    V0_6_0("3353e37a", 7),
-    V0_7_0("b11b6abc1", 8),
     V0_8_0("a0e2b0905", 8);
 
     public static final Release LAST = V0_8_0;
@@ -82,7 +75,7 @@ public enum Release {
         require(root, log, List.of("git", "archive", "-o", archive.toString(), commit));
         require(checkout, log, List.of("tar", "-xf", archive.toString()));
         Files.delete(archive);
-        String modules = this == LAST ? "ops,testkit,client/spring-boot-starter" : "ops";
+        String modules = "ops,testkit,client/spring-boot-starter";
         List<String> maven = new ArrayList<>(List.of(
                 "sh", "mvnw", "-B", "-ntp", "-q", "-Dquick", "-Dmaven.test.skip", "-pl", modules, "-am", "package"));
         String repository = System.getProperty("maven.repo.local");

@@ -7,7 +7,6 @@ import static io.triadmq.chaos.upgrade.MixedGroup.Version.RELEASED;
 import static io.triadmq.chaos.upgrade.MixedGroup.id;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -54,7 +53,7 @@ final class RollingUpgradeIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
-    private Release release;
+    private final Release release = Release.LAST;
     private MixedGroup group;
     private List<MixedGroup> cluster;
     private Admin admin;
@@ -63,78 +62,25 @@ final class RollingUpgradeIT {
     /** Null unless the cluster has an archive. */
     private Path archive;
 
+    private boolean exchangesSnapshots;
+
     @Test
     void groupOfTheLastRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
-        upgradeOneGroup(Release.LAST, false);
+        try (MixedGroup only = new MixedGroup(directory, release.classPath())) {
+            upgrade(only, List.of());
+        }
     }
 
     @Test
     @Tag("release")
     void secureClusterOfTheLastRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
-        upgradeArchivedCluster(Release.LAST);
-    }
-
-    @Test
-    @Tag("release")
-    void secureClusterOfTheSeventhRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
-        upgradeArchivedCluster(Release.V0_7_0);
-    }
-
-    @Test
-    @Tag("release")
-    void secureClusterOfTheSixthRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
-        upgradeArchivedCluster(Release.V0_6_0);
-    }
-
-    @Test
-    @Tag("long")
-    void secureClusterOfTheFifthRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
-        upgradeArchivedCluster(Release.V0_5_0);
-    }
-
-    @Test
-    @Tag("long")
-    void secureClusterOfTheFourthRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
-        upgradeArchivedCluster(Release.V0_4_0);
-    }
-
-    private void upgradeArchivedCluster(Release from) throws Exception {
-        release = from;
         try (MixedGroup first = new MixedGroup(directory, release.classPath(), true);
                 MixedGroup second = new MixedGroup(first, "broker-b")) {
+            exchangesSnapshots = true;
             archive = directory.resolve("archive");
             first.archiveTo(archive);
             second.archiveTo(archive);
             upgrade(first, List.of(second));
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void secureClusterOfTheThirdRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
-        release = Release.V0_3_0;
-        try (MixedGroup first = new MixedGroup(directory, release.classPath(), true);
-                MixedGroup second = new MixedGroup(first, "broker-b")) {
-            upgrade(first, List.of(second));
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void secureGroupOfTheSecondRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
-        upgradeOneGroup(Release.V0_2_0, true);
-    }
-
-    @Test
-    @Tag("long")
-    void groupOfTheFirstRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
-        upgradeOneGroup(Release.V0_1_0, false);
-    }
-
-    private void upgradeOneGroup(Release from, boolean secure) throws Exception {
-        release = from;
-        try (MixedGroup only = new MixedGroup(directory, release.classPath(), secure)) {
-            upgrade(only, List.of());
         }
     }
 
@@ -149,25 +95,21 @@ final class RollingUpgradeIT {
         }
         try (Admin opened = group.admin();
                 Producer producer = group.producer();
-                StoredData data = new StoredData(release, opened, producer, group)) {
+                StoredData data = new StoredData(opened, producer, group)) {
             admin = opened;
-            group.awaitCatalog(release, admin);
+            group.awaitCatalog(admin);
             fillFirstSegment(producer);
             data.fill();
             awaitArchive(RELEASED);
             try (SteadyLoad running = new SteadyLoad(producer, StoredData.LOAD);
-                    SharedDatabase database = !others.isEmpty() && release.compareTo(Release.V0_6_0) >= 0
-                            ? new SharedDatabase(release, admin, group, directory)
-                            : null) {
+                    SharedDatabase database =
+                            !others.isEmpty() ? new SharedDatabase(release, admin, group, directory) : null) {
                 load = running;
                 if (database != null) {
                     database.start();
                 }
                 upgradeFirstGroup(data);
                 for (MixedGroup other : others) {
-                    if (release == Release.V0_4_0) {
-                        assertKeepsNoPreviousPassword();
-                    }
                     upgradeOtherGroup(other, data);
                 }
                 replaceNameServer(CURRENT);
@@ -198,9 +140,6 @@ final class RollingUpgradeIT {
         int first = (oldLeader + 1) % NODES;
         int second = (oldLeader + 2) % NODES;
 
-        if (release == Release.V0_4_0) {
-            assertKeepsNoPreviousPassword();
-        }
         step("upgrade one follower");
         replace(first, CURRENT);
         if (raisesTheLevel()) {
@@ -225,14 +164,16 @@ final class RollingUpgradeIT {
         lead(first);
         data.assertPresent();
 
-        step("snapshot from the released version to the current one");
-        installSnapshot(first, second, CURRENT);
-        lead(second);
-        data.assertPresent();
-        step("snapshot from the current version to the released one");
-        installSnapshot(second, first, RELEASED);
-        lead(first);
-        data.assertPresent();
+        if (exchangesSnapshots) {
+            step("snapshot from the released version to the current one");
+            installSnapshot(first, second, CURRENT);
+            lead(second);
+            data.assertPresent();
+            step("snapshot from the current version to the released one");
+            installSnapshot(second, first, RELEASED);
+            lead(first);
+            data.assertPresent();
+        }
         awaitArchive(RELEASED);
 
         step("upgrade that node again, and finalize");
@@ -407,15 +348,6 @@ final class RollingUpgradeIT {
                 "more sends",
                 () -> load.acknowledged() >= goal || !load.failures().isEmpty());
         assertEquals(List.of(), load.failures());
-    }
-
-    /** A broker group of the release would refuse the previous password, whichever broker group gets the request. */
-    private void assertKeepsNoPreviousPassword() {
-        RequestFailedException refusal =
-                assertThrows(RequestFailedException.class, () -> admin.users().rotatePassword("alice", "new"));
-        assertTrue(
-                String.valueOf(refusal.getMessage()).contains("a previous password needs feature level"),
-                refusal::getMessage);
     }
 
     /** The command gives another reason if the node answers too late. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendResult;
@@ -22,7 +21,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -48,21 +46,14 @@ final class StoredData implements AutoCloseable {
     private final List<SendResult> dueTomorrow = new ArrayList<>();
     private final Set<String> users = new HashSet<>(USERS);
 
-    /** Empty for a release without layouts and database transactions. */
-    private final Optional<OpenTransfers> transfers;
-
-    /** Empty for a release without a trash. */
-    private final Optional<DeletedData> trash;
+    private final OpenTransfers transfers;
+    private final DeletedData trash;
 
     private volatile boolean deciding;
 
-    StoredData(Release release, Admin admin, Producer producer, MixedGroup group) throws SQLException {
-        this.transfers = release.featureLevel >= Release.V0_3_0.featureLevel
-                ? Optional.of(new OpenTransfers(admin, producer, group))
-                : Optional.empty();
-        this.trash = release.featureLevel >= Feature.TRASH.level()
-                ? Optional.of(new DeletedData(admin, ORDERS))
-                : Optional.empty();
+    StoredData(Admin admin, Producer producer, MixedGroup group) throws SQLException {
+        this.transfers = new OpenTransfers(admin, producer, group);
+        this.trash = new DeletedData(admin, ORDERS);
         this.admin = admin;
         this.producer = producer;
         var builder = TransactionProducer.builder("payers")
@@ -98,17 +89,19 @@ final class StoredData implements AutoCloseable {
         admin.setOffsets("billing", offsets);
         users.addAll(storedUsers());
         USERS.forEach(name -> admin.users().create(new UserInfo(name, "secret-of-" + name, null, null)));
-        trash.ifPresent(deleted -> deleted.fill(producer));
-        if (transfers.isPresent()) {
-            transfers.get().fill();
-            OpenTransfers.changeLayout(admin, LOAD);
-        }
+        trash.fill(producer);
+        transfers.fill();
+        OpenTransfers.changeLayout(admin, LOAD);
     }
 
     /** Asks the current leader. */
     void assertPresent() {
-        trash.ifPresent(deciding ? DeletedData::assertUndeleted : DeletedData::assertInTrash);
-        transfers.ifPresent(OpenTransfers::assertPending);
+        if (deciding) {
+            trash.assertUndeleted();
+        } else {
+            trash.assertInTrash();
+        }
+        transfers.assertPending();
         assertEquals(range(MESSAGES, 1), sorted(ORDERS));
         assertEquals(
                 List.of(7),
@@ -130,14 +123,12 @@ final class StoredData implements AutoCloseable {
     /** Undeletes, resolves the open transactions and recalls the waiting timers, which works only if the brokers still have them. */
     void finishOpenWork(MixedGroup group) throws Exception {
         assertEquals(0, count(PAYMENTS), "no open transaction is visible");
-        trash.ifPresent(DeletedData::undelete);
+        trash.undelete();
         deciding = true;
         group.await("the commits", () -> count(PAYMENTS) >= TRANSACTIONS / 2);
         group.await("the timers", () -> count(REMINDERS) >= SHORT_TIMERS);
         dueTomorrow.forEach(timer -> assertTrue(producer.recall(timer), "recall of " + timer));
-        if (transfers.isPresent()) {
-            transfers.get().resolveAndConsume();
-        }
+        transfers.resolveAndConsume();
     }
 
     /** After {@link #finishOpenWork}: each message once, and the load in order per key. */
@@ -197,8 +188,6 @@ final class StoredData implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         payer.close();
-        if (transfers.isPresent()) {
-            transfers.get().close();
-        }
+        transfers.close();
     }
 }

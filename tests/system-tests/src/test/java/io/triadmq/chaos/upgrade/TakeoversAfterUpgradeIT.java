@@ -75,7 +75,7 @@ final class TakeoversAfterUpgradeIT {
         }
         group.awaitLevel(Release.LAST.featureLevel);
         try (Admin admin = group.admin()) {
-            group.awaitCatalog(Release.LAST, admin);
+            group.awaitCatalog(admin);
             admin.putTopic(TopicSpec.of(TOPIC, 2));
             admin.awaitRoute(TOPIC, List.of(group.name()));
         }

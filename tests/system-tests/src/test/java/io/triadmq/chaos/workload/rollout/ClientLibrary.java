@@ -17,8 +17,7 @@ import java.util.List;
 /** The clients of {@link CanaryRolloutsIT}, each with the kinds of consumer that the test runs. */
 enum ClientLibrary {
     CURRENT(Kind.ORDERLY, Kind.CONCURRENT, Kind.SHARED),
-    V0_5_0(Kind.ORDERLY, Kind.SHARED),
-    V0_4_0(Kind.ORDERLY, Kind.SHARED),
+    RELEASED(Kind.ORDERLY, Kind.SHARED),
     ROCKETMQ(Kind.ORDERLY, Kind.CONCURRENT, Kind.LITE_PULL),
     GRPC(Kind.SHARED);
 
@@ -38,9 +37,9 @@ enum ClientLibrary {
         List<String> command = this == GRPC
                 ? GrpcSdkProgram.command(logs.resolve("grpc"), "sdk.ChaosLoad", cluster.grpcEndpoints())
                 : OwnProgram.command(OwnMembersMain.class, nameServers);
-        if (this == V0_5_0 || this == V0_4_0) {
+        if (this == RELEASED) {
             int classPath = command.indexOf("-cp") + 1;
-            command.set(classPath, Release.valueOf(name()).classPath() + File.pathSeparator + command.get(classPath));
+            command.set(classPath, Release.LAST.classPath() + File.pathSeparator + command.get(classPath));
         }
         return (name, listener) -> LineProcess.start(command, logs.resolve(name + ".txt"), listener);
     }
