@@ -57,7 +57,7 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-javadoc-plugin</artifactId>
                         <configuration>
-                            <!-- Plumbing. Outside "internal" it is released, so the API check still covers it. -->
+                            <!-- Plumbing, which applications do not need. -->
                             <sourceFileExcludes>
                                 <exclude>**/internal/**</exclude>
                                 <exclude>**/client/route/**</exclude>

@@ -88,7 +88,29 @@
                 <dependency><groupId>org.springframework</groupId><artifactId>spring-jdbc</artifactId><scope>test</scope></dependency>
                 <dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
                 <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
+                <!-- For the class path below. -->
+                <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
             </dependencies>
+            <build>
+                <plugins>
+                    <!-- The libraries with which ReleasedProgramsIT compiles and runs the programs of the last release. -->
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-dependency-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>test-class-path</id>
+                                <phase>package</phase>
+                                <goals><goal>build-classpath</goal></goals>
+                                <configuration>
+                                    <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
+                                    <regenerateFile>true</regenerateFile>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
     </profiles>
 </project>

@@ -53,6 +53,12 @@
             <type>pom</type><scope>test</scope>
             <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
+        <!-- Only to have it built first, for ReleasedProgramsIT. -->
+        <dependency>
+            <groupId>io.triadmq</groupId><artifactId>triadmq-examples</artifactId><version>${project.version}</version>
+            <type>pom</type><scope>test</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-test-support</artifactId><scope>test</scope></dependency>
     </dependencies>
 

@@ -117,7 +117,7 @@ final class HouseRulesTest {
                 .resideInAPackage("io.triadmq.client.jdbc.."));
     }
 
-    /** A type in a released signature can never change again. */
+    /** A type in a signature that the manual shows must stay, so an internal type must not get there. */
     @Test
     void apiSignatures_nameNoInternalType() {
         List<String> leaks = production.stream()

@@ -1,0 +1,24 @@
+package manual.develop.outbox;
+
+import java.nio.file.*;
+import java.time.*;
+import java.util.*;
+import java.util.concurrent.*;
+import io.triadmq.client.*;
+import io.triadmq.client.admin.*;
+import io.triadmq.client.consume.*;
+import io.triadmq.client.consume.dedup.*;
+import io.triadmq.client.jdbc.*;
+import io.triadmq.client.micrometer.*;
+import io.triadmq.client.opentelemetry.*;
+import io.triadmq.client.produce.*;
+import io.triadmq.client.trace.*;
+import io.triadmq.testkit.*;
+
+/** The fragments of docs/develop/outbox.md. */
+abstract class Fragments extends manual.SnippetContext {
+    void line9() throws Exception {
+        JdbcProducer shop = JdbcProducer.builder("shop", dataSource).outbox(true).build();
+        shop.run(tx -> tx.send(new Message("Orders", body).withShardingKey("17")));
+    }
+}

@@ -1,0 +1,54 @@
+package manual.develop.sending;
+
+import java.nio.file.*;
+import java.time.*;
+import java.util.*;
+import java.util.concurrent.*;
+import io.triadmq.client.*;
+import io.triadmq.client.admin.*;
+import io.triadmq.client.consume.*;
+import io.triadmq.client.consume.dedup.*;
+import io.triadmq.client.jdbc.*;
+import io.triadmq.client.micrometer.*;
+import io.triadmq.client.opentelemetry.*;
+import io.triadmq.client.produce.*;
+import io.triadmq.client.trace.*;
+import io.triadmq.testkit.*;
+import io.triadmq.spring.*;
+import java.net.ConnectException;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.test.context.DynamicPropertyRegistrar;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.util.backoff.*;
+
+/** The fragments of docs/develop/sending.md. */
+abstract class Fragments extends manual.SnippetContext {
+    void line54() throws Exception {
+        producer.sendAsync(new Message("Orders", body)).whenComplete((result, failure) -> {
+            if (failure != null) {
+                System.err.println("the send failed: " + failure);
+            }
+        });
+    }
+
+    void line69() throws Exception {
+        SendResult waiting = producer.send(new Message("Reminders", body).withDeliverAt(tomorrowAtNine));
+        boolean neverDelivered = producer.recall(waiting);
+    }
+
+    abstract static class Line80 extends Fragments {
+        JdbcTemplate database;
+        TriadTemplate triad;
+
+        @EventListener
+        public void publish(Order order) {
+            triad.send("Audit", order);                                 // to any queue
+            triad.send("OrderSteps", order.id(), order);                // in order per key
+            triad.send(triad.message("Orders", order).withTag("paid")); // with a tag, a delay or properties
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package manual.start.why;
+
+import java.nio.file.*;
+import java.time.*;
+import java.util.*;
+import java.util.concurrent.*;
+import io.triadmq.client.*;
+import io.triadmq.client.admin.*;
+import io.triadmq.client.consume.*;
+import io.triadmq.client.consume.dedup.*;
+import io.triadmq.client.jdbc.*;
+import io.triadmq.client.micrometer.*;
+import io.triadmq.client.opentelemetry.*;
+import io.triadmq.client.produce.*;
+import io.triadmq.client.trace.*;
+import io.triadmq.testkit.*;
+
+/** The fragments of docs/start/why.md. */
+abstract class Fragments extends manual.SnippetContext {
+    void line9() throws Exception {
+        JdbcProducer shop = JdbcProducer.builder("shop", dataSource).build();
+        shop.run(tx -> {
+            try (var insert = tx.connection().prepareStatement("INSERT INTO orders VALUES ('17', 'placed')")) {
+                insert.executeUpdate();
+            }
+            tx.send(new Message("Orders", body).withShardingKey("17"));
+            tx.send(new Message("Timeouts", body).withName("17").withDelay(Duration.ofMinutes(30)));
+        });
+    }
+}
