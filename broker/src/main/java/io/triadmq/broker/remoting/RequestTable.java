@@ -103,7 +103,16 @@ public final class RequestTable {
                             .flatMap(type -> type.codes().stream()))
             .collect(Collectors.toUnmodifiableSet());
 
+    private static final Set<Integer> OF_OFFSETS = OffsetHandlers.TYPES.stream()
+            .flatMap(type -> type.codes().stream())
+            .collect(Collectors.toUnmodifiableSet());
+
     private RequestTable() {}
+
+    /** Whether a request sends or consumes messages, or reads or moves an offset. */
+    public static boolean servesClients(int code) {
+        return OF_CLIENTS.contains(code) || OF_OFFSETS.contains(code);
+    }
 
     /** Classifies a request's sender as a node, client or tool, for the connection budget. */
     public static ConnectionBudget.Role roleOf(Command request) {

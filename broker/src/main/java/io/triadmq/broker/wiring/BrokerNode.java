@@ -145,7 +145,7 @@ public final class BrokerNode implements AutoCloseable {
                 cluster.own,
                 services.consuming.readServices.waiters);
         this.groups = new SeveralGroups(node, cluster, services, this::status);
-        this.sending = new SendServices(node, services, groups.catalog::createTopic, groups.catalog.legacy.fence);
+        this.sending = new SendServices(node, services, groups.catalog::createTopic);
         sending.creation.addListener(retention.backlogs.unreadTopics::created);
     }
 

@@ -10,6 +10,7 @@ import io.triadmq.broker.cluster.catalog.ClusterFounder;
 import io.triadmq.broker.cluster.catalog.ClusterJoiner;
 import io.triadmq.broker.cluster.catalog.DisplacementPoll;
 import io.triadmq.broker.cluster.catalog.FollowerProbe;
+import io.triadmq.broker.cluster.catalog.Importer;
 import io.triadmq.broker.cluster.catalog.MemberClient;
 import io.triadmq.broker.cluster.catalog.OwnerClient;
 import io.triadmq.broker.cluster.catalog.PeerLink;
@@ -18,14 +19,13 @@ import io.triadmq.broker.cluster.catalog.PeerStatus;
 import io.triadmq.broker.cluster.catalog.ReplyRelay;
 import io.triadmq.broker.cluster.catalog.Takeover;
 import io.triadmq.broker.cluster.upkeep.groups.GroupReporter;
-import io.triadmq.broker.compat.catalog.CatalogImport;
 import io.triadmq.broker.config.AccessConfig;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.config.TopicPolicy;
+import io.triadmq.broker.oldformat.LegacyRules;
 import io.triadmq.broker.remoting.catalog.CatalogHandlers;
 import io.triadmq.broker.remoting.catalog.OwnerRequests;
 import io.triadmq.broker.remoting.catalog.OwnerRouter;
-import io.triadmq.broker.service.access.sealing.UserRecords;
 import io.triadmq.broker.service.catalog.copy.CatalogCopy;
 import io.triadmq.broker.service.catalog.copy.CatalogWriter;
 import io.triadmq.broker.service.catalog.copy.Draft;
@@ -41,10 +41,10 @@ import io.triadmq.broker.service.catalog.owner.TopicDecisions;
 import io.triadmq.broker.service.catalog.setting.AgreedSettings;
 import io.triadmq.broker.service.catalog.setting.SharedSettings;
 import io.triadmq.broker.service.catalog.topic.TopicCreation;
+import io.triadmq.broker.service.catalog.topic.TopicUpdater;
 import io.triadmq.broker.service.messaging.group.ReplyDelivery;
 import io.triadmq.broker.service.upkeep.drain.DrainState;
 import io.triadmq.broker.store.catalog.Catalog;
-import io.triadmq.broker.store.catalog.CatalogRecord;
 import io.triadmq.broker.store.catalog.Member;
 import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.model.TopicSettings;
@@ -52,7 +52,6 @@ import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.broker.threads.BrokerThreads;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
-import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.SystemTopic;
 import java.time.Duration;
@@ -66,8 +65,7 @@ import java.util.function.Supplier;
  * Assembles the services that share the catalog (the cluster's broker groups, topics, consumer groups and users). One
  * broker group, the owner, decides every change. The others forward requests to it, and copy the result.
  *
- * <p>This class also implements the callbacks through which those services reach the rest of the node. Until an
- * upgraded cluster has an owner, it delegates to {@link LegacyAssembly}, where broker groups merge their copies.
+ * <p>This class also implements the callbacks through which those services reach the rest of the node.
  */
 final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, CatalogTicker.Node {
 
@@ -79,7 +77,8 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
     final ReplyRelay replies;
     final DisplacementPoll displacements;
     final ClusterFounder founder;
-    final LegacyAssembly legacy;
+    final Importer importer;
+    final TopicUpdater topicUpdater;
     final ClusterJoiner joiner;
     final CatalogLeaderLoop leaderLoop;
     final CatalogTicker ticker;
@@ -109,7 +108,6 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
             ClusterLayer cluster,
             ServiceLayer services,
             DrainState drain,
-            Supplier<NodeStatus> status,
             Supplier<GroupReporter> reporter) {
         this.node = node;
         this.cluster = cluster;
@@ -126,7 +124,7 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
         lookup = new PeerLookup(identity, node.clientAddress(), cluster.unsignedRpc, cluster::nameServers);
         catchUp = new CatchUp(
                 cluster.requestForwarder::isElectionOverdue,
-                () -> access.authenticate() || hasPeers(),
+                () -> access.authenticate() || !catalog.hasOwner() || hasPeers(),
                 Environment.current()::nanoTime);
         followerProbe = new FollowerProbe(node.roster(), node.clientAddress(), cluster.followers, threads.timer());
         PeerLink link = new PeerLink(
@@ -150,8 +148,9 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                 layouts.store(),
                 writer,
                 this::member,
-                () -> layouts.legacyRules().of(layouts.legacySettings().current(), List.of()));
-        legacy = new LegacyAssembly(node, cluster, services, this, drain, status);
+                () -> LegacyRules.ofEmptyGroup(state));
+        importer = ImportAssembly.create(node, services, this, link);
+        topicUpdater = new TopicUpdater(services.topics);
         joiner = new ClusterJoiner(
                 state.topics(),
                 state.catalog(),
@@ -163,7 +162,7 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                 memberClient,
                 lookup,
                 this,
-                legacy.upgrade);
+                importer);
 
         LayoutChanger layoutChanger =
                 new LayoutChanger(catalog, writer, memberClient, node.replica().stateBudget());
@@ -188,6 +187,7 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                 new CatalogLeaderLoop.Parts(
                         writer,
                         joiner,
+                        importer,
                         memberClient,
                         takeover,
                         services.catalog.checkpoint,
@@ -196,7 +196,9 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                         catchUp),
                 this,
                 threads.catalogRounds());
-        ticker = new CatalogTicker(state.catalog(), state.leadership(), catchUp, leaderLoop, memberClient, this);
+        ticker = new CatalogTicker(
+                state.catalog(), state.leadership(), catchUp, leaderLoop, memberClient, importer, this);
+
         owner = new OwnerClient(catalog, membershipState, memberClient, leaderLoop, threads.timer());
         CatalogConditions conditions = new CatalogConditions(
                 state.catalog(), state.leadership(), membershipState, memberClient, copier, takeover, leaderLoop);
@@ -216,18 +218,10 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
         router = new OwnerRouter(
                 catalog,
                 membershipState,
-                new OwnerRouter.Parts(ticker, owner, memberClient, leaderLoop, requests),
-                legacy.topicUpdater,
-                legacy.changes);
+                new OwnerRouter.Parts(ticker, importer, owner, memberClient, leaderLoop, requests),
+                topicUpdater);
         handlers = new CatalogHandlers(
-                catalog,
-                membershipState,
-                services.layouts.placements(),
-                link,
-                owner,
-                catchUp.gate(),
-                joiner,
-                legacy.handlers);
+                catalog, membershipState, services.layouts.placements(), link, owner, catchUp.gate(), joiner, importer);
 
         answerCalls(link, requests);
         writer.listen(this::changed);
@@ -259,7 +253,6 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
         link.onLeader(PeerCall.CreateTopic.class, requests::answer);
         link.onLeader(PeerCall.Report.class, requests::answer);
         link.onLeader(OwnerRequests.Forward.class, requests::answer);
-        link.onLeader(CatalogImport.Collect.class, legacy.upgrade::answer);
     }
 
     /** Fails on a leader that has been deposed. */
@@ -289,23 +282,19 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
     CompletableFuture<Boolean> createTopic(TopicSettings wanted, int queuesElsewhere) {
         return !membershipState.isCatalogTopic(wanted.name())
                 ? CompletableFuture.completedFuture(false)
-                : ticker.dispatch(() -> owner.create(wanted, queuesElsewhere).thenApply(created -> true), () -> {
-                    legacy.checkMayCreate(wanted.name());
-                    return CompletableFuture.completedFuture(false);
-                });
+                : ticker.withOwner(() -> owner.create(wanted, queuesElsewhere).thenApply(created -> true));
     }
 
     boolean hasPeers() {
         return catalog.hasOwner()
-                ? catalog.cluster().members().keySet().stream()
-                        .anyMatch(group -> !group.equals(membershipState.group()) && membershipState.isMember(group))
-                : legacy.sync.hasPeers();
+                && catalog.cluster().members().keySet().stream()
+                        .anyMatch(group -> !group.equals(membershipState.group()) && membershipState.isMember(group));
     }
 
     /** Ends a drained broker group's membership. The result says whether it may be switched off. */
     CompletableFuture<Boolean> leave() {
         return !catalog.hasOwner()
-                ? legacy.tasks.leave()
+                ? CompletableFuture.completedFuture(false)
                 : leaderLoop
                         .report()
                         .thenCompose(reported -> reconciler.run())
@@ -366,11 +355,6 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
     }
 
     @Override
-    public boolean runsMergedCatalog() {
-        return legacy.upgrade.runsMergedCatalog();
-    }
-
-    @Override
     public boolean hasUnreported() {
         return leaderLoop.hasUnreported();
     }
@@ -395,12 +379,6 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
         return node.logEnd();
     }
 
-    @Override
-    public boolean isFirstUser(CatalogRecord.Rule rule) {
-        AccessConfig.Login login = node.config().access().firstUser();
-        return login != null && rule.key().equals(UserRecords.settingOf(login.name()));
-    }
-
     /**
      * Builds the catalog of a cluster whose only member is this broker group.
      *
@@ -419,16 +397,6 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
     @Override
     public String previousClusterName() {
         return node.config().effective().getOrDefault(SharedSettings.PREVIOUS_CLUSTER_NAME, "");
-    }
-
-    @Override
-    public void tickWithoutOwner(boolean leading) {
-        legacy.tasks.tick(leading);
-    }
-
-    @Override
-    public boolean isStarting() {
-        return legacy.tasks.isStarting();
     }
 
     OwnerClient owner() {

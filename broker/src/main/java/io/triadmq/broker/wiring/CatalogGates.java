@@ -13,9 +13,11 @@ import io.triadmq.broker.service.catalog.copy.CatalogFailure;
 import io.triadmq.broker.service.messaging.pull.CoalescedCall;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.model.FeatureLevel;
+import io.triadmq.broker.store.state.TermHistory;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.command.TriadCode.ClaimField;
 import io.triadmq.protocol.internal.site.SiteCode;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.raftlog.LogStatus;
@@ -33,6 +35,9 @@ final class CatalogGates {
 
     private static final String OLD_STORE = "this node's store is below feature level " + FeatureLevel.FLOOR
             + ", and serves once a leader of this release has raised it";
+
+    /** The log runs a moment before the node notes its start, and the founder's clock may differ from this node's. */
+    private static final long START_MILLIS = 3_000;
 
     private final NodeBase node;
     private final ClusterLayer cluster;
@@ -70,17 +75,19 @@ final class CatalogGates {
         RequestHandler gated = catchUp.gate()
                 .before(
                         exempt,
-                        !access.authenticate()
-                                ? next
-                                : new CatalogGate(
-                                        node.state().catalog(),
-                                        logins,
-                                        catalog.router,
-                                        login == null ? null : login.name(),
-                                        exempt.negate(),
-                                        cluster.requestForwarder.leaderOnly(catalog.handlers::await),
-                                        raftRead,
-                                        next));
+                        refusingWithoutOwner(
+                                exempt,
+                                !access.authenticate()
+                                        ? next
+                                        : new CatalogGate(
+                                                node.state().catalog(),
+                                                logins,
+                                                catalog.router,
+                                                login == null ? null : login.name(),
+                                                exempt.negate(),
+                                                cluster.requestForwarder.leaderOnly(catalog.handlers::await),
+                                                raftRead,
+                                                next)));
         return (connection, request, responder) -> {
             if (hasOldStore() && !exempt.test(request.code())) {
                 responder.respond(CatchUpGate.refusal(request, OLD_STORE));
@@ -96,6 +103,24 @@ final class CatalogGates {
                 && node.state().terms().founded() != 0;
     }
 
+    /**
+     * Refuses producers and consumers while the catalog has no owner. Tools pass, so that an operator can see and remove
+     * the cause. A new broker group without a leader gives its own refusal.
+     */
+    private RequestHandler refusingWithoutOwner(IntPredicate exempt, RequestHandler next) {
+        return (connection, request, responder) -> {
+            String refusal = catalog.ticker.refusal();
+            if (refusal == null
+                    || exempt.test(request.code())
+                    || !RequestTable.servesClients(request.code())
+                    || (!catalog.importer.isPending() && cluster.requestForwarder.isElectionOverdue())) {
+                next.handle(connection, request, responder);
+            } else {
+                responder.respond(CatchUpGate.refusal(request, refusal));
+            }
+        };
+    }
+
     /** The gRPC server cannot hold a call. A new broker group has nothing outdated, so it need not refuse any. */
     @Nullable
     String grpcRefusal(@Nullable String otherReason) {
@@ -104,6 +129,9 @@ final class CatalogGates {
         }
         if (hasOldStore()) {
             return OLD_STORE;
+        }
+        if (catalog.importer.isPending()) {
+            return catalog.ticker.refusal();
         }
         return catchUp.holdsClients() && isReturning()
                 ? CatchUpGate.REASON
@@ -116,7 +144,15 @@ final class CatalogGates {
     }
 
     private boolean isReturning() {
-        return !(catchUp.isFirst() && catalog.legacy.isNewGroup());
+        return !(catchUp.isFirst() && isNewGroup());
+    }
+
+    /** Whether the broker group was founded while this process ran, and not by a restore. */
+    private boolean isNewGroup() {
+        TermHistory terms = node.state().terms();
+        boolean foundedNow = terms.founded() >= cluster.own.startedMillis() - START_MILLIS
+                || (terms.terms().size() == 1 && node.leadership().current().leading());
+        return foundedNow && !cluster.own.group().groupId().startsWith(ClaimField.RESTORED_PREFIX);
     }
 
     /** Without a leader, an intact voter has all that it had once it has applied its whole log. */

@@ -13,7 +13,6 @@ import io.triadmq.broker.service.messaging.produce.LeaderCheck;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.broker.threads.PullPool;
-import io.triadmq.protocol.cluster.ClusterSettings;
 
 /** Assembles the gRPC calls of producers. */
 final class GrpcSendAssembly {
@@ -30,17 +29,8 @@ final class GrpcSendAssembly {
         String group = node.identity().group();
 
         Catalog catalog = state.catalog();
-        LayoutAssembly.Base layouts = services.layouts;
-        SendTargets targets = new SendTargets(
-                group,
-                parts.routes(),
-                catalog,
-                parts.cluster()::route,
-                () -> catalog.hasOwner()
-                        ? ClusterSettings.EMPTY
-                        : layouts.legacySettings().current(),
-                sessions,
-                layouts.legacy()::completed);
+
+        SendTargets targets = new SendTargets(group, parts.routes(), catalog, parts.cluster()::route, sessions);
         SendExecution execution = new SendExecution(
                 parts.sending().produce,
                 state.topics(),

@@ -1,9 +1,5 @@
 package io.triadmq.broker.wiring;
 
-import io.triadmq.broker.compat.catalog.LegacyRules;
-import io.triadmq.broker.compat.layout.LegacyLayoutRequests;
-import io.triadmq.broker.compat.layout.LegacyLayouts;
-import io.triadmq.broker.compat.settings.StoredSettings;
 import io.triadmq.broker.remoting.topic.LayoutHandlers;
 import io.triadmq.broker.service.catalog.copy.CatalogPlacements;
 import io.triadmq.broker.service.catalog.copy.MembershipState;
@@ -38,10 +34,7 @@ final class LayoutAssembly {
             MembershipState membershipState,
             LayoutStore store,
             Supplier<Placements> placements,
-            SendAdmission admission,
-            StoredSettings legacySettings,
-            LegacyRules legacyRules,
-            LegacyLayouts legacy) {
+            SendAdmission admission) {
 
         static Base of(NodeBase node, CommandProposer proposer) {
             ReplicaState state = node.state();
@@ -49,35 +42,23 @@ final class LayoutAssembly {
             MembershipState membershipState = new MembershipState(node.identity(), state.catalog(), state::store);
             LayoutStore store = new LayoutStore(
                     state.settings(), proposer, node.threads().pools().clients());
-            StoredSettings settings = new StoredSettings(state.settings(), proposer);
-            LegacyLayouts legacy = new LegacyLayouts(state.legacyCatalog(), settings::current);
 
             Placements owned = new CatalogPlacements(catalog);
-            return new Base(
-                    membershipState,
-                    store,
-                    () -> catalog.hasOwner() ? owned : legacy,
-                    new SendAdmission(),
-                    settings,
-                    new LegacyRules(membershipState.group(), state.levels(), state.legacyCatalog(), state.terms()),
-                    legacy);
+            return new Base(membershipState, store, () -> owned, new SendAdmission());
         }
     }
 
     static LayoutHandlers start(NodeBase node, ServiceLayer services, CatalogAssembly catalog) {
         ReplicaState state = node.state();
         LayoutStore store = services.layouts.store();
-        LegacyAssembly legacy = catalog.legacy;
+
         LayoutPeers peers = (group, name) -> {
             Topic topic = state.catalog().topic(name);
-            return state.catalog().hasOwner()
-                    ? catalog.memberClient.ask(group, new PeerCall.Probe(name, topic == null ? 0 : topic.id()))
-                    : legacy.layoutPeers.status(group, name);
+            return catalog.memberClient.ask(group, new PeerCall.Probe(name, topic == null ? 0 : topic.id()));
         };
         BiPredicate<String, String> stillServes = (name, group) -> {
             Topic topic = state.catalog().topic(name);
-            return state.catalog().hasOwner()
-                    && state.catalog().cluster().isDrained(group)
+            return state.catalog().cluster().isDrained(group)
                     && topic != null
                     && topic.parts().containsKey(group)
                     && !catalog.memberClient.hasStopped(group);
@@ -100,9 +81,10 @@ final class LayoutAssembly {
                 .timer()
                 .scheduleWithFixedDelay(
                         () -> {
-                            legacy.layoutRepair.tick();
-                            if (state.catalog().hasOwner()
-                                    && node.leadership().current().leading()) {
+                            if (!state.catalog().hasOwner()) {
+                                return;
+                            }
+                            if (node.leadership().current().leading()) {
                                 services.catalog.lateQueues.tick();
                             }
                             monitor.tick();
@@ -112,7 +94,6 @@ final class LayoutAssembly {
                         TimeUnit.MILLISECONDS);
         return new LayoutHandlers(
                 node.identity().group(),
-                new LegacyLayoutRequests(legacy.coordinator, legacy.participant),
                 services.catalog.layoutReports,
                 releases,
                 new UncommittedReaders(

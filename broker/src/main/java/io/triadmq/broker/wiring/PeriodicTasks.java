@@ -1,8 +1,8 @@
 package io.triadmq.broker.wiring;
 
 import io.triadmq.broker.cluster.peer.LearnerLag;
-import io.triadmq.broker.compat.settings.SettingsSync;
 import io.triadmq.broker.config.AccessConfig;
+import io.triadmq.broker.oldformat.LegacyRules;
 import io.triadmq.broker.service.catalog.setting.SharedSettings;
 import io.triadmq.broker.service.messaging.deadletter.StallDetector;
 import io.triadmq.broker.service.messaging.group.MemberTimeouts;
@@ -179,10 +179,7 @@ final class PeriodicTasks {
     /** Creates the system topics and the default settings, once in each term in which this node leads. */
     private void createDefaults(Leadership.View view) {
         if (view.leading()) {
-            SettingsSync.foundingCommand(
-                            node.identity().group(),
-                            node.state().levels(),
-                            node.state().terms())
+            LegacyRules.foundingCommand(node.state())
                     .ifPresent(command -> services.proposer.propose(command, outcome -> {}));
         }
         boolean named = node.agreed()
@@ -200,10 +197,7 @@ final class PeriodicTasks {
 
     private boolean hasCreatedFirstUser() {
         AccessConfig.Login login = node.config().access().firstUser();
-        if (node.state().catalog().hasOwner()) {
-            return ownsCatalog.getAsBoolean() && services.firstUser.createFirst(login);
-        }
-        return node.state().legacyCatalog().isStarted() && services.catalogUpkeep.createFirstUser(login);
+        return ownsCatalog.getAsBoolean() && services.firstUser.createFirst(login);
     }
 
     private void announceChangedTopics() {

@@ -348,7 +348,7 @@ final class RemotingLayer implements ConnectionListener {
                 TopicHandlers.TYPES,
                 new TopicHandlers(
                         services.topics,
-                        groups.catalog.legacy.topicUpdater,
+                        groups.catalog.topicUpdater,
                         sending.creation,
                         state.topics(),
                         state.index(),

@@ -1,6 +1,5 @@
 package io.triadmq.broker.wiring;
 
-import io.triadmq.broker.compat.consumers.RemoteSubscriptions;
 import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.pull.PullSelections;
@@ -69,7 +68,6 @@ final class RolloutServices {
                 state.offsets(),
                 state.catalog(),
                 shared.layouts().membershipState()::isOwner,
-                new RemoteSubscriptions(state.topics(), state.index(), state.legacyCatalog(), state.terms()),
                 tracker::joinedAt,
                 tracker::joinedWithUnknownStartAt);
         recorded = new RecordedStarts(

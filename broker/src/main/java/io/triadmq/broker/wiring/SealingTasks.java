@@ -62,8 +62,6 @@ final class SealingTasks {
     private static void reseal(NodeBase node, ServiceLayer services) {
         if (node.state().catalog().hasOwner()) {
             var unused = services.catalog.writer.reseal();
-        } else if (node.state().legacyCatalog().isStarted()) {
-            services.catalogUpkeep.reseal();
         }
     }
 

@@ -21,8 +21,7 @@ final class SendServices {
     final ProduceService produce;
     final MovedNames movedNames;
 
-    /** @param withoutOwner decides which sends to refuse while no broker group owns the catalog yet */
-    SendServices(NodeBase node, ServiceLayer services, TopicCreation.Cluster cluster, SendFence.Rule withoutOwner) {
+    SendServices(NodeBase node, ServiceLayer services, TopicCreation.Cluster cluster) {
         ReplicaState state = node.state();
         CommandProposer proposer = services.proposer;
         LayoutAssembly.Base layouts = services.layouts;
@@ -31,8 +30,7 @@ final class SendServices {
                 state.catalog(),
                 layouts.store(),
                 new KeyedTopics(state.settings(), proposer),
-                layouts.admission(),
-                withoutOwner);
+                layouts.admission());
         creation = new TopicCreation(services.topicMaker, proposer.outcomes(), services.announcer, cluster);
         restrictions = new SendRestrictions(
                 node.live()::restrictions,

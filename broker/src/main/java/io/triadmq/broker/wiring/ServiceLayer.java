@@ -1,9 +1,5 @@
 package io.triadmq.broker.wiring;
 
-import io.triadmq.broker.compat.catalog.CatalogService;
-import io.triadmq.broker.compat.catalog.CatalogUpkeep;
-import io.triadmq.broker.compat.catalog.EntryCommands;
-import io.triadmq.broker.compat.catalog.Isolation;
 import io.triadmq.broker.config.AccessConfig;
 import io.triadmq.broker.config.ClusterKeyFile;
 import io.triadmq.broker.config.DevelopmentMode;
@@ -84,8 +80,6 @@ final class ServiceLayer {
     final QuotaLimiter limiter;
     final QuotaService quotas;
     final CatalogServices catalog;
-    final CatalogService legacyCatalog;
-    final CatalogUpkeep catalogUpkeep;
     final UserService users;
     /** Creates the configured first user, which is no operator's change. */
     final UserService firstUser;
@@ -235,38 +229,9 @@ final class ServiceLayer {
         groupSettings =
                 new GroupSettingsService(state.groups(), throughOwner, consuming.offsetServices.offsetBuffer::settle);
         catalog = new CatalogServices(node, shared, topics, consuming, accounts.records());
-        Isolation isolation =
-                new Isolation(state.index(), state.halves(), state.timers(), state.settings(), state.terms(), proposer);
-        legacyCatalog = new CatalogService(
-                state.topics(),
-                state.groups(),
-                state.settings(),
-                state.legacyCatalog(),
-                isolation,
-                new EntryCommands(
-                        state.topics(),
-                        state.index(),
-                        state.offsets(),
-                        state.settings(),
-                        state.legacyCatalog(),
-                        accounts.records(),
-                        isolation,
-                        wanted -> topics.putting(wanted, consumers.directory().groupsSharing(wanted.name()))),
-                proposer,
-                node.threads().pools().queries(),
-                Environment.current()::currentTimeMillis);
-        catalogUpkeep = new CatalogUpkeep(
-                state.topics(),
-                state.offsets(),
-                state.settings(),
-                state.legacyCatalog(),
-                legacyCatalog,
-                accounts.records(),
-                consumers.directory());
-        users = new UserService(accounts, legacyCatalog, throughOwner, access.authenticate());
+        users = new UserService(accounts, throughOwner, access.authenticate());
         firstUser = new UserService(accounts, throughOwner(node, /* requested= */ false));
-        acls = new AclService(
-                state.settings(), legacyCatalog, throughOwner, node.identity().cluster());
+        acls = new AclService(state.settings(), throughOwner, node.identity().cluster());
         members = new MembershipService(
                 node.roster(),
                 replica.log(),

@@ -7,6 +7,7 @@ import io.triadmq.broker.cluster.upkeep.groups.GroupReporter;
 import io.triadmq.broker.cluster.upkeep.groups.LeaderSpreading;
 import io.triadmq.broker.cluster.upkeep.groups.ManualTransfers;
 import io.triadmq.broker.cluster.upkeep.groups.NamespaceSwitch;
+import io.triadmq.broker.oldformat.LegacyRules;
 import io.triadmq.broker.service.catalog.copy.Placements;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -74,7 +75,7 @@ final class SeveralGroups {
                 services.consuming.readServices.progress,
                 node.identity(),
                 () -> placements.get().orderEntries());
-        catalog = new CatalogAssembly(node, cluster, services, drain, status, this::reporter);
+        catalog = new CatalogAssembly(node, cluster, services, drain, this::reporter);
         gates = new CatalogGates(node, cluster, services, catalog);
         namespaces = new NamespaceSwitch(
                 node.identity().group(),
@@ -98,7 +99,6 @@ final class SeveralGroups {
                 state.catalog(),
                 state.leadership(),
                 cluster.clusterIdentity::claim,
-                catalog.legacy.settings,
                 spreading,
                 registration);
     }
@@ -112,18 +112,14 @@ final class SeveralGroups {
         @Override
         public boolean isOn() {
             Catalog owned = node.state().catalog();
-            return owned.hasOwner() ? owned.cluster().namespaces() : catalog.legacy.settings.separatesNamespaces();
+            return owned.hasOwner()
+                    ? owned.cluster().namespaces()
+                    : LegacyRules.ofEmptyGroup(node.state()).namespaces();
         }
 
         @Override
         public void change(boolean separate, Consumer<Outcome<?>> done) {
-            var unused = catalog.ticker.started().thenRun(() -> {
-                if (node.state().catalog().hasOwner()) {
-                    catalog.router.separateNamespaces(separate, done);
-                } else {
-                    catalog.legacy.settings.change(separate, done);
-                }
-            });
+            catalog.router.separateNamespaces(separate, done);
         }
     }
 
@@ -148,7 +144,7 @@ final class SeveralGroups {
         every(DisplacementPoll.POLL_MILLIS, catalog.displacements::poll);
 
         every(DRAIN_CHECK_MILLIS, () -> {
-            if (node.leadership().current().leading() && drain.refusesSends()) {
+            if (node.leadership().current().leading() && node.state().catalog().hasOwner() && drain.refusesSends()) {
                 node.threads()
                         .pools()
                         .queries()

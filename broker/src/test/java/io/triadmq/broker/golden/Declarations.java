@@ -80,7 +80,7 @@ final class Declarations {
             int dot = name.lastIndexOf('.');
             // The golden files keep the names that the format was released with.
             Field field = Class.forName(
-                            (name.startsWith("catalog.") ? "io.triadmq.broker.compat." : "io.triadmq.broker.store.")
+                            (name.startsWith("catalog.") ? "io.triadmq.broker.oldformat." : "io.triadmq.broker.store.")
                                     + name.substring(0, dot)
                                             .replaceFirst("^log[.]", "entry.")
                                             .replaceFirst("^catalog[.]", "store.")

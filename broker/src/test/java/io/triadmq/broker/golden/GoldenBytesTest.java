@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.archive.ArchivePlace;
-import io.triadmq.broker.compat.format.CatalogEntry;
-import io.triadmq.broker.compat.format.CatalogEntry.Origin;
+import io.triadmq.broker.oldformat.format.CatalogEntry;
+import io.triadmq.broker.oldformat.format.CatalogEntry.Origin;
 import io.triadmq.broker.service.catalog.setting.AgreedSettings;
 import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.catalog.CatalogCodec;

@@ -1,6 +1,5 @@
 package io.triadmq.broker.testing;
 
-import io.triadmq.broker.compat.consumers.RemoteSubscriptions;
 import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.start.RecordedStarts;
 import io.triadmq.broker.service.messaging.start.SubscriptionStarts;
@@ -35,7 +34,6 @@ public final class TestConsumers {
                 state.offsets(),
                 state.catalog(),
                 () -> true,
-                new RemoteSubscriptions(state.topics(), state.index(), state.legacyCatalog(), state.terms()),
                 (group, topic) -> OptionalLong.empty(),
                 (group, topic) -> OptionalLong.empty());
     }

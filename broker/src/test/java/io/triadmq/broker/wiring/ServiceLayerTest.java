@@ -3,7 +3,6 @@ package io.triadmq.broker.wiring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.triadmq.broker.compat.layout.LegacyFence;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.config.LiveConfig;
 import io.triadmq.broker.service.catalog.layout.QueueChoice;
@@ -78,9 +77,8 @@ final class ServiceLayerTest {
                 config, new LiveConfig(config), replica.replica(), threads, "127.0.0.1:1", HostAddress.of(CLIENT));
         ServiceLayer services = new ServiceLayer(node, new Consumers(node), new SingleNode());
         producing = services.producing;
-        LegacyFence fence =
-                new LegacyFence("broker-a", services.layouts.store(), services.layouts.legacy(), topic -> false);
-        produce = new SendServices(node, services, TopicCreation.Cluster.NONE, fence).produce;
+
+        produce = new SendServices(node, services, TopicCreation.Cluster.NONE).produce;
         consuming = services.consuming;
         services.topics.createDefaults();
         replica.createTopic(TOPIC, 1);

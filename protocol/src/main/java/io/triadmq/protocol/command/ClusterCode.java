@@ -2,8 +2,6 @@ package io.triadmq.protocol.command;
 
 /** TriadMQ's requests about the catalog and the layouts of topics. They share the number range of {@link TriadCode}. */
 public final class ClusterCode {
-    /** Between broker groups whose catalog has no owner yet: merges their copies. Both bodies are encrypted. */
-    public static final int EXCHANGE_CATALOG = 21110;
 
     /**
      * From a follower: the leader answers when it has caught up with the other broker groups. With the field {@code ownerMillis}, it
@@ -51,9 +49,6 @@ public final class ClusterCode {
 
     /** Answer: a {@code TopicList} of the broker group's topics whose key order matters. */
     public static final int LIST_ORDERED_TOPICS = 21122;
-
-    /** Between leaders: one {@code step} of a layout change, {@code SEAL}, {@code COMMIT} or {@code ABORT}. Body: {@code LayoutChange}. */
-    public static final int LAYOUT_STEP = 21123;
 
     /** Lets a consumer {@code group} pass the current barriers of a {@code topic} in this broker group. */
     public static final int RELEASE_BARRIERS = 21124;

@@ -812,16 +812,9 @@ public enum ConditionKind {
             "catalog-import",
             Area.UPGRADE,
             Owner.CLUSTER,
-            "warning; error while the catalog takes no change",
-            "the catalog has no owner yet",
-            "remove the cause that is named"),
-    LOST_LAYOUT_CHANGE(
-            "lost-layout-change",
-            Area.UPGRADE,
-            Owner.CLUSTER,
             Severity.ERROR,
-            "keyed sends wait, because a restore has lost a change of queues",
-            "remove the cause that is named; usually, start a broker group"),
+            "a broker group refuses clients, because it cannot import the data of an older release yet",
+            "start the broker group that is named, or run `triad broker forget`; settle a difference with `triad catalog adopt`"),
     OLD_NAMESERVER(
             "old-nameserver",
             Area.UPGRADE,

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One attempt to move a topic's keys to another layout: the body of LAYOUT_STEP.
+ * One attempt to move a topic's keys to another layout, as older releases stored it until the change had ended.
  *
  * @param id random; distinguishes this attempt from others with the same epoch
  * @param epoch counts the topic's changes, from 1

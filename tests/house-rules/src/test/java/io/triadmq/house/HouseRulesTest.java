@@ -502,13 +502,13 @@ final class HouseRulesTest {
         }
     }
 
-    /** Other code declares an interface for what it needs during an upgrade. Only the log's formats and apply must know old commands. */
+    /** Other code declares an interface for what it needs of the import. Only the log's formats and apply must know old commands. */
     @Test
-    void compat_isKnownOnlyToWiringAndTheLog() {
+    void oldformat_isKnownOnlyToWiringAndTheLog() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.triadmq.broker.compat..",
+                        "io.triadmq.broker.oldformat..",
                         "io.triadmq.broker.wiring..",
                         "io.triadmq.broker.store.apply..",
                         "io.triadmq.broker.store.entry..")
@@ -516,7 +516,7 @@ final class HouseRulesTest {
                 .doNotHaveSimpleName("ReplicaState")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.triadmq.broker.compat..")
+                .resideInAPackage("io.triadmq.broker.oldformat..")
                 .check(production);
     }
 

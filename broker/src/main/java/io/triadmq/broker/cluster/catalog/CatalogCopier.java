@@ -52,12 +52,6 @@ public final class CatalogCopier {
 
         String address();
 
-        /**
-         * Whether this broker group still runs the older catalog of feature level 4, which has no owner and merges all
-         * copies.
-         */
-        boolean runsMergedCatalog();
-
         /** Whether this broker group knows subscriptions that it has not yet reported to the owner. */
         boolean hasUnreported();
 
@@ -142,7 +136,6 @@ public final class CatalogCopier {
                 view.leading() ? node.address() : view.leaderAddress(),
                 featureLevel.current(),
                 head,
-                node.runsMergedCatalog(),
                 lagging);
     }
 

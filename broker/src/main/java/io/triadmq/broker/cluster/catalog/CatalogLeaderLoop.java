@@ -65,6 +65,7 @@ public final class CatalogLeaderLoop {
     public record Parts(
             CatalogWriter writer,
             ClusterJoiner joiner,
+            Importer importer,
             MemberClient memberClient,
             Takeover takeover,
             SyncCheckpoint checkpoint,
@@ -141,7 +142,7 @@ public final class CatalogLeaderLoop {
     /** Whether clients may be waiting for a catalog, a catch-up or an admission. Rounds then run every 100 ms. */
     private boolean isStartingUp() {
         if (!catalog.hasOwner()) {
-            return !parts.joiner().runsMergedCatalog();
+            return parts.importer().obstacle() == null;
         }
         boolean mayBeJoining =
                 !membershipState.isStoreConfirmed() || !catalog.cluster().used();
@@ -157,6 +158,10 @@ public final class CatalogLeaderLoop {
             parts.joiner().createFirstCatalog();
         }
         if (!catalog.hasOwner()) {
+            if (parts.importer().obstacle() != null) {
+                // Releases the held requests, so that their clients learn the cause.
+                parts.catchUp().finished(began);
+            }
             return;
         }
         if (!parts.joiner().reconcileIdentity()) {
@@ -164,10 +169,7 @@ public final class CatalogLeaderLoop {
         }
         obstacle = catalog.cluster().used() ? null : parts.joiner().joinPreferredCluster();
         hasSearched = true;
-        // The search drops the catalog if another broker group still runs the merged catalog.
-        if (!catalog.hasOwner()) {
-            return;
-        }
+
         sync(began);
         // A store that no NameServer has accepted may be a restored copy beside the running owner.
         if (parts.takeover().isNeeded()
@@ -292,9 +294,8 @@ public final class CatalogLeaderLoop {
         return catalog.cluster().used()
                 ? CompletableFuture.allOf()
                 : runSerially(() -> {
-                    String reason = catalog.hasOwner() && !catalog.cluster().used()
-                            ? parts.joiner().joinPreferredCluster()
-                            : null;
+                    String reason =
+                            catalog.cluster().used() ? null : parts.joiner().joinPreferredCluster();
                     if (reason != null) {
                         throw CatalogFailure.retryable(reason);
                     }

@@ -1,8 +1,10 @@
 package io.triadmq.broker.cluster.catalog;
 
+import io.triadmq.broker.service.catalog.copy.CatalogFailure;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.protocol.env.Environment;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * applied the leader's log.
  *
  * <p>The catalog is the cluster-wide metadata, such as topics, consumer groups and users. It <i>has an owner</i> once a
- * single broker group decides its changes; before that, as during an upgrade, the broker groups merge their copies. A
+ * single broker group decides its changes; before that, the broker group is new or is importing old data. A
  * node is <i>behind</i> after a start, a pause or the loss of its leader, when its copy may be stale.
  */
 public final class CatalogTicker {
@@ -35,12 +37,6 @@ public final class CatalogTicker {
          * leader's log up to then.
          */
         CompletableFuture<?> awaitLeader(String address);
-
-        /** Does the periodic work of the merged catalog. The ticker calls this while the catalog has no owner. */
-        void tickWithoutOwner(boolean leading);
-
-        /** Whether the catalog is about to start, or to get its owner. Any thread. */
-        boolean isStarting();
     }
 
     private final Catalog catalog;
@@ -48,6 +44,7 @@ public final class CatalogTicker {
     private final CatchUp catchUp;
     private final CatalogLeaderLoop leaderLoop;
     private final MemberClient memberClient;
+    private final Importer importer;
     private final Node node;
 
     private CompletableFuture<?> following = CompletableFuture.allOf();
@@ -63,12 +60,14 @@ public final class CatalogTicker {
             CatchUp catchUp,
             CatalogLeaderLoop leaderLoop,
             MemberClient memberClient,
+            Importer importer,
             Node node) {
         this.catalog = catalog;
         this.leadership = leadership;
         this.catchUp = catchUp;
         this.leaderLoop = leaderLoop;
         this.memberClient = memberClient;
+        this.importer = importer;
         this.node = node;
     }
 
@@ -80,9 +79,7 @@ public final class CatalogTicker {
     private void tick() {
         catchUp.tick();
         Leadership.View view = leadership.current();
-        if (!catalog.hasOwner()) {
-            node.tickWithoutOwner(view.leading());
-        }
+
         if (view.leading()) {
             wasCurrent = true;
             leaderLoop.tick();
@@ -96,32 +93,37 @@ public final class CatalogTicker {
     }
 
     private boolean isStarting() {
-        return !catalog.hasOwner() && node.isStarting();
+        return !catalog.hasOwner() && importer.obstacle() == null;
     }
 
-    /**
-     * Runs a request on the kind of catalog that this broker group has. An unused cluster may give up its catalog while the request
-     * waits for the owner ({@link ClusterJoiner}). The request has then changed nothing, and starts again. Any thread.
-     */
-    public <T> CompletableFuture<T> dispatch(
-            Supplier<CompletableFuture<T>> withOwner, Supplier<CompletableFuture<T>> withoutOwner) {
+    /** Why this node refuses clients and changes of the catalog; null once the catalog has an owner. Any thread. */
+    public @Nullable String refusal() {
+        if (catalog.hasOwner()) {
+            return null;
+        }
+        if (!importer.isPending()) {
+            return "this broker group is starting, and has no catalog yet; try again, or see triad status";
+        }
+        return "this broker group is importing the data of an older release: "
+                + Objects.requireNonNullElse(importer.obstacle(), "try again, or see triad status");
+    }
+
+    /** Runs work that needs a catalog with an owner. Fails with the {@link #refusal} if there is none soon. Any thread. */
+    public <T> CompletableFuture<T> withOwner(Supplier<CompletableFuture<T>> work) {
         return started().thenCompose(started -> {
-            if (!catalog.hasOwner()) {
-                return withoutOwner.get();
+            String refusal = refusal();
+            if (refusal != null) {
+                throw CatalogFailure.retryable(refusal);
             }
-            return CompletableFuture.allOf()
-                    .thenCompose(none -> withOwner.get())
-                    .exceptionallyCompose(failure -> catalog.hasOwner()
-                            ? CompletableFuture.failedFuture(failure)
-                            : dispatch(withOwner, withoutOwner));
+            return work.get();
         });
     }
 
     /**
-     * Completes at once in the usual case. If the catalog is about to start or to get its owner, waits up to 3 s for
+     * Completes at once in the usual case. If the catalog is about to get its owner, waits up to 3 s for
      * that. Any thread.
      */
-    public CompletableFuture<?> started() {
+    private CompletableFuture<?> started() {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         if (isStarting()) {
             awaitingStart.add(

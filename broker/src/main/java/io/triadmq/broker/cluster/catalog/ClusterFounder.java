@@ -30,9 +30,9 @@ import java.util.function.Supplier;
 public final class ClusterFounder {
 
     /**
-     * The rules that a cluster starts with, besides its users, rights and quotas.
+     * The rules that a cluster starts with.
      *
-     * @param records the entries of ORDER_TOPIC_CONFIG, the topics that take no writes, and the subscriptions
+     * @param records the users, rights, quotas, entries of ORDER_TOPIC_CONFIG, write bans of topics, and subscriptions
      * @param isBanned whether a broker group takes no writes
      * @param namespaces whether the namespaces of gRPC clients are separate, unless a catalog has decided that already
      */
@@ -98,24 +98,22 @@ public final class ClusterFounder {
      * @param level this broker group's feature level, the version of its log formats
      */
     public CatalogCopy alone(boolean used, int level) {
-        if (catalog.hasOwner()) {
-            return catalogOf(
-                    List.of(inventory()),
-                    InitialRules.NONE,
-                    used,
-                    catalog.cluster().foundingLevel());
-        }
-        return catalogOf(List.of(inventory()), inherited.get(), used, level);
+        InitialRules rules = catalog.hasOwner() ? InitialRules.NONE : inherited.get();
+        List<CatalogRecord> records = new ArrayList<>(writer.decryptedRules());
+        records.addAll(rules.records());
+        return catalogOf(
+                List.of(inventory()),
+                new InitialRules(records, rules.isBanned(), rules.namespaces()),
+                used,
+                catalog.hasOwner() ? catalog.cluster().foundingLevel() : level);
     }
 
     /** The catalog of a cluster of these broker groups, which an older release has founded. The first is its owner. */
-    public CatalogCopy catalogOf(List<Inventory> inventories, InitialRules rules, boolean used) {
-        return catalogOf(inventories, rules, used, 0);
+    public CatalogCopy catalogOf(List<Inventory> inventories, InitialRules rules) {
+        return catalogOf(inventories, rules, /* used= */ true, 0);
     }
 
     private CatalogCopy catalogOf(List<Inventory> inventories, InitialRules rules, boolean used, int foundingLevel) {
-        List<CatalogRecord> others = new ArrayList<>(writer.decryptedRules());
-        others.addAll(rules.records());
         List<Inventory> withBans = inventories.stream()
                 .map(each -> rules.isBanned().test(each.group())
                         ? new Inventory(
@@ -123,6 +121,7 @@ public final class ClusterFounder {
                         : each)
                 .toList();
         boolean namespaces = catalog.hasOwner() ? catalog.cluster().namespaces() : rules.namespaces();
-        return Inventory.found(withBans, membershipState.clusterName(), others, used, namespaces, foundingLevel);
+        return Inventory.found(
+                withBans, membershipState.clusterName(), rules.records(), used, namespaces, foundingLevel);
     }
 }

@@ -11,22 +11,17 @@ import io.triadmq.broker.service.catalog.setting.AgreedSettings;
 import io.triadmq.broker.service.catalog.setting.SharedSettings;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.catalog.Catalog;
-import io.triadmq.broker.store.catalog.CatalogRecord;
 import io.triadmq.broker.store.catalog.LocalRecord;
 import io.triadmq.broker.store.catalog.Member;
 import io.triadmq.broker.store.catalog.StoreId;
 import io.triadmq.broker.store.catalog.Version;
-import io.triadmq.broker.store.model.Feature;
-import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.SystemTopic;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +30,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A cluster is a set of broker groups that share one catalog: the metadata of topics, consumer groups and users. The
  * owner is the broker group that decides the catalog's changes. A cluster is <i>unused</i> until its first change.
- * Older releases run a <i>merged catalog</i> without an owner, until their upgrade to feature level 5.
+ * The data of an older release gets its first catalog from the {@link Importer}.
  *
  * <p>A new broker group joins a cluster in these steps, so broker groups can start in any order:
  *
@@ -71,12 +65,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterJoiner {
 
-    /**
-     * A new broker group has its catalog within this time, also on a busy machine, unless one of its nodes is down. Giving up early
-     * has a lasting cost: a cluster that went through the merged catalog keeps the defaults of an upgraded cluster.
-     */
-    private static final Duration FOUNDING_TIMEOUT = Duration.ofSeconds(30);
-
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoiner.class);
 
     /** What the joiner needs from the rest of the node. */
@@ -94,11 +82,6 @@ public final class ClusterJoiner {
         long logEnd();
 
         /**
-         * Whether a rule is the initial user that this node's configuration creates. That user does not count as data.
-         */
-        boolean isFirstUser(CatalogRecord.Rule rule);
-
-        /**
          * Builds the catalog of a cluster whose only member is this broker group, from the broker group's own topics
          * and users.
          */
@@ -113,18 +96,6 @@ public final class ClusterJoiner {
         String previousClusterName();
     }
 
-    /** Upgrades the merged catalog of feature level 4 to a catalog with an owner. */
-    public interface Upgrade {
-
-        /** Starts to run the merged catalog, which broker groups that have not finished their upgrade can share. */
-        void merge();
-
-        boolean runsMergedCatalog();
-
-        /** Gives the merged catalog an owner, if every broker group is ready. Blocks. */
-        void advance(SortedMap<String, PeerStatus> answers, Set<String> registered);
-    }
-
     private final TopicTable topics;
     private final ClusterIdentity clusterIdentity;
     private final Supplier<StoreId> storeId;
@@ -135,13 +106,7 @@ public final class ClusterJoiner {
     private final MemberClient memberClient;
     private final PeerLookup lookup;
     private final Node node;
-    private final Upgrade upgrade;
-
-    /**
-     * Since when a registered broker group has answered without having an owned catalog; null while no broker group
-     * does.
-     */
-    private volatile @Nullable Long startingSince;
+    private final Importer importer;
 
     public ClusterJoiner(
             TopicTable topics,
@@ -154,7 +119,7 @@ public final class ClusterJoiner {
             MemberClient memberClient,
             PeerLookup lookup,
             Node node,
-            Upgrade upgrade) {
+            Importer importer) {
         this.topics = topics;
         this.clusterIdentity = clusterIdentity;
         this.storeId = storeId;
@@ -165,25 +130,21 @@ public final class ClusterJoiner {
         this.memberClient = memberClient;
         this.lookup = lookup;
         this.node = node;
-        this.upgrade = upgrade;
+        this.importer = importer;
     }
 
     /**
      * Gives this broker group its first catalog with an owner. An empty broker group founds a cluster. A broker group
-     * with data from an older release runs the merged catalog until all broker groups can upgrade together. Called at
-     * feature level 5 or higher, while the catalog has no owner.
+     * with data from an older release imports it, together with the other broker groups.
      */
     void createFirstCatalog() {
         if (!isNameAgreed()) {
             return;
         }
-        boolean empty = topics.all().stream().noneMatch(topic -> membershipState.isCatalogTopic(topic.name()))
-                && writer.decryptedRules().stream().allMatch(node::isFirstUser);
-        if (empty && !upgrade.runsMergedCatalog()) {
+        if (!importer.isPending()) {
             foundCluster(/* used= */ false);
             return;
         }
-        upgrade.merge();
         Optional<Set<String>> registered = CatalogFailure.await(memberClient.registered());
         SortedMap<String, PeerStatus> answers =
                 CatalogFailure.await(memberClient.syncAll(registered.orElse(Set.of()), PeerStatus.Depth.COPY));
@@ -193,15 +154,11 @@ public final class ClusterJoiner {
         if (catalog.hasOwner()) {
             return;
         }
-        if (empty && used.isPresent()) {
+        if (used.isPresent() && !importer.hasData()) {
             CatalogFailure.await(copier.join(used.get()));
-        } else if (registered.isPresent() || node.nameServers().isEmpty()) {
-            upgrade.advance(answers, registered.orElse(Set.of()));
+        } else {
+            importer.advance(answers, node.nameServers().isEmpty() ? Optional.of(Set.of()) : registered);
         }
-    }
-
-    boolean runsMergedCatalog() {
-        return upgrade.runsMergedCatalog();
     }
 
     /** Founds a cluster whose owner and only member is this broker group. */
@@ -234,7 +191,7 @@ public final class ClusterJoiner {
                 storeId.get().founded()));
         if (draft.local(LocalRecord.Contact.class) == null) {
             draft.put(new LocalRecord.Contact(
-                    upgrade.runsMergedCatalog() ? 0 : node.logEnd(), /* returnedAt= */ -1, StoreId.NONE));
+                    importer.isPending() ? 0 : node.logEnd(), /* returnedAt= */ -1, StoreId.NONE));
         }
     }
 
@@ -398,7 +355,7 @@ public final class ClusterJoiner {
         Set<String> others = registered.get();
         SortedMap<String, PeerStatus> answers =
                 CatalogFailure.await(memberClient.syncAll(others, PeerStatus.Depth.COPY));
-        if (!catalog.hasOwner() || catalog.cluster().used()) {
+        if (catalog.cluster().used()) {
             return null;
         }
         Comparator<PeerStatus.Head> bestFirst = Comparator.comparing((PeerStatus.Head head) -> !head.used())
@@ -420,22 +377,16 @@ public final class ClusterJoiner {
         Set<String> withoutOwnedCatalog = new TreeSet<>(others);
         withoutOwnedCatalog.removeIf(group -> answers.containsKey(group)
                 && Objects.requireNonNull(answers.get(group)).head() != null);
-        if (mustUseMergedCatalog(withoutOwnedCatalog, answers)) {
-            LOG.info(
-                    "broker group {} is not at feature level 5, so this one shares its catalog until the upgrade is finalized",
-                    withoutOwnedCatalog);
-            upgrade.merge();
-            writeLocal(draft -> {
-                // The first change may have been made since the check above.
-                if (!draft.cluster().used()) {
-                    draft.removeAll(draft.startingWith(""));
-                }
-            });
-            return null;
-        }
-        List<PeerStatus> starting = leadersOf(withoutOwnedCatalog, answers);
-        if (!starting.isEmpty()) {
-            return "broker group " + starting.get(0).group() + " is still starting; try again";
+        for (String group : withoutOwnedCatalog) {
+            if (memberClient.last(group).failure() == PeerLink.Unreached.Kind.FOREIGN) {
+                return "this broker group is new, and cannot join the cluster of " + group
+                        + "; give all broker groups the same"
+                        + " innerClientAuthenticationCredentials, authenticationEnabled and authorizationEnabled";
+            }
+            if (memberClient.last(group).leader() != null) {
+                return "broker group " + group
+                        + " is still starting, or is importing the data of an older release; try again, or see triad status";
+            }
         }
         Set<String> missing = new TreeSet<>(CatalogFailure.await(lookup.expected()));
         missing.removeAll(others);
@@ -448,45 +399,13 @@ public final class ClusterJoiner {
     }
 
     /**
-     * Whether a registered broker group has not finished its upgrade, so that this broker group must share the merged
-     * catalog with it.
-     */
-    private boolean mustUseMergedCatalog(Set<String> withoutOwnedCatalog, Map<String, PeerStatus> answers) {
-        long now = Environment.current().nanoTime();
-        List<PeerStatus> leaders = leadersOf(withoutOwnedCatalog, answers);
-        Long since = leaders.isEmpty() ? null : Objects.requireNonNullElse(startingSince, now);
-        startingSince = since;
-        // A peer counts as not upgraded if it has lacked an owned catalog for too long, has an old feature level, runs
-        // an old release, has other credentials, or reports that it runs the merged catalog.
-        return (since != null && now - since > FOUNDING_TIMEOUT.toNanos())
-                || leaders.stream().anyMatch(ClusterJoiner::hasOldLevel)
-                || withoutOwnedCatalog.stream()
-                        .map(memberClient::last)
-                        .anyMatch(result -> result.failure() == PeerLink.Unreached.Kind.OLD
-                                || result.failure() == PeerLink.Unreached.Kind.FOREIGN
-                                || (result.status() != null && result.status().merging()));
-    }
-
-    private static List<PeerStatus> leadersOf(Set<String> groups, Map<String, PeerStatus> answers) {
-        return groups.stream()
-                .flatMap(group -> Stream.ofNullable(answers.get(group)))
-                .filter(PeerStatus::fromLeader)
-                .toList();
-    }
-
-    /** A new broker group goes from the first level to its highest one in a single step. */
-    private static boolean hasOldLevel(PeerStatus peer) {
-        return peer.level() > FeatureLevel.FIRST && peer.level() < Feature.OWNED_CATALOG.level();
-    }
-
-    /**
      * Handles the owner's invitation after {@code triad broker add}. The {@code Joining} record lets this guest replace
      * its catalog by the inviting cluster's catalog, once that catalog lists the guest. The result lists the guest's
      * topics and consumer groups.
      */
     public CompletableFuture<Inventory> answer(PeerCall.Invite call, Supplier<Inventory> inventory) {
         if (!catalog.hasOwner()) {
-            throw RefusedException.invalid(membershipState.group() + " has not finished its upgrade; see triad status");
+            throw RefusedException.invalid(membershipState.group() + " has no catalog yet; see triad status");
         }
         Set<String> others = catalog.cluster().active();
         if (!call.wasMember() && others.remove(membershipState.group()) && !others.isEmpty()) {

@@ -63,10 +63,6 @@ public final class OwnerClient {
                 .thenCompose(none -> leaderLoop.awaitChangesAllowed())
                 .thenCompose(allowed -> sync())
                 .exceptionallyCompose(failure -> {
-                    if (!catalog.hasOwner()) {
-                        throw CatalogFailure.retryable("broker group " + membershipState.group()
-                                + " has no catalog with an owner yet; try again, or see triad status");
-                    }
                     if (Environment.current().nanoTime() - deadline >= 0) {
                         return CompletableFuture.failedFuture(failure);
                     }
@@ -127,8 +123,9 @@ public final class OwnerClient {
                         || memberClient.silence(named).toMillis() > DEFAULT_MILLIS)) {
             throw ownerIsDown(named);
         }
-        return reach(DEFAULT_MILLIS).thenCompose(owner -> memberClient
-                .ask(owner, new PeerCall.CreateTopic(membershipState.group(), wanted, queuesElsewhere))
-                .thenCompose(decided -> memberClient.sync(owner)));
+        return reach(DEFAULT_MILLIS)
+                .thenCompose(owner -> memberClient
+                        .ask(owner, new PeerCall.CreateTopic(membershipState.group(), wanted, queuesElsewhere))
+                        .thenCompose(decided -> memberClient.sync(owner)));
     }
 }

@@ -55,8 +55,7 @@ public final class PeerLink {
             SILENT,
             /** The node has another key, because its node credentials, cluster name or access settings differ. */
             FOREIGN,
-            /** The node runs an older release, which does not know the request. */
-            OLD,
+
             FOLLOWER
         }
 
@@ -170,11 +169,7 @@ public final class PeerLink {
             return new Unreached(
                     Unreached.Kind.FOREIGN, "broker group " + peer + " has other node credentials or access settings");
         }
-        boolean old = response.code() == ResponseCode.NO_PERMISSION
-                || response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
-        return new Unreached(
-                old ? Unreached.Kind.OLD : Unreached.Kind.SILENT,
-                "broker group " + peer + " answers: " + response.remark());
+        return new Unreached(Unreached.Kind.SILENT, "broker group " + peer + " answers: " + response.remark());
     }
 
     /** Handles a CATALOG_CALL from another broker group. Runs on the pool. */

@@ -39,7 +39,7 @@ public final class PeerLookup {
         this.nameServers = nameServers;
     }
 
-    public boolean isConnected(String address) {
+    boolean isConnected(String address) {
         return rpc.isConnected(address);
     }
 
@@ -47,7 +47,7 @@ public final class PeerLookup {
      * The NameServers to which this node has a connection. A lookup must not open a connection, because a full
      * NameServer closes a connection that does not begin with a registration.
      */
-    public List<String> connectedNameServers() {
+    private List<String> connectedNameServers() {
         return nameServers.get().stream().filter(rpc::isConnected).toList();
     }
 

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param leader the address of the broker group's leader; null if the node knows none
  * @param level the broker group's feature level, the version of the formats that it may write to its log
  * @param head null while the catalog has no owner
- * @param merging whether the broker group still shares the catalog in the older way (feature level 4), in which there
- *     is no owner and the broker groups merge their copies
  * @param lagging the followers that have not confirmed this version; empty unless the caller asked for {@link
  *     Depth#EVERY_NODE}
  */
@@ -30,7 +28,7 @@ public record PeerStatus(
         @Nullable String leader,
         int level,
         @Nullable Head head,
-        boolean merging,
+
         List<String> lagging) {
 
     /**

@@ -1,6 +1,5 @@
 package io.triadmq.broker.grpc.send;
 
-import apache.rocketmq.v2.Code;
 import io.triadmq.broker.grpc.base.CallRefusal;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.protocol.body.OrderedTopicEntry;
@@ -21,36 +20,25 @@ import org.jspecify.annotations.Nullable;
  * Chooses the queue of a gRPC FIFO message by hashing its message group (its sharding key) over the queues in the
  * topic's route. TriadMQ's client and RocketMQ's {@code SelectMessageQueueByHash} choose the same queue, so producers
  * of both protocols keep one order. {@link SendTargets} uses this class only if the brokers' cluster-wide metadata has
- * no queue list for the topic, as during an upgrade.
+ * no queue list for the topic, as before its first send has created it.
  *
  * <p>A broker group that is down disappears from the route, which would move most message groups to other queues. This
- * class therefore remembers its queues, and their sends fail until it returns. A node that never saw those queues
- * refuses to choose, because it could disagree with the other nodes.
+ * class therefore remembers its queues, and their sends fail until it returns.
  *
  * <p>A topic with an entry in ORDER_TOPIC_CONFIG needs no such memory, because that entry lists its queues whether they
- * are up or down. Nor does a broker group that the caller has added back to the route. Thread-safe; never blocks.
+ * are up or down.  Thread-safe; never blocks.
  */
 final class FifoQueues {
     /** Routes are cached, so two of them can contradict each other for a moment while a broker group stops or starts. */
     private static final Duration SETTLE = Duration.ofSeconds(3);
 
     /**
-     * How long the queues of an absent broker group are remembered, as in TriadMQ's client. Applies only while {@link
-     * Groups#expected} is empty.
+     * How long the queues of an absent broker group are remembered, as in TriadMQ's client.
      */
     private static final Duration MAX_ABSENCE = Duration.ofMinutes(10);
 
-    /** Forgetting a topic is safe: it can lead to a refusal, not to another queue. */
+    /** Bounds the memory. Beyond it, all topics are forgotten. */
     private static final int MAX_TOPICS = 20_000;
-
-    /**
-     * The broker groups of the cluster.
-     *
-     * @param expected those that topics live on, also while they are down; empty in a cluster that still runs in the
-     *     format of an older release (below feature level 3)
-     * @param registered those that the NameServers list now
-     */
-    record Groups(Set<String> expected, Set<String> registered) {}
 
     /** What this node last knew of a topic in one broker group. */
     private static final class Known {
@@ -82,16 +70,21 @@ final class FifoQueues {
 
     /**
      * @param local the topic in this node's broker group; null if it is not there
-     * @throws CallRefusal if the topic takes no messages, or its queues are not known
+     * @param registered the broker groups that the NameServers list now
+     * @throws CallRefusal if the topic takes no messages
      */
     SendTarget choose(
-            String topic, @Nullable TopicSettings local, TopicRouteData route, Groups groups, String messageGroup) {
+            String topic,
+            @Nullable TopicSettings local,
+            TopicRouteData route,
+            Set<String> registered,
+            String messageGroup) {
         if (route.queueDatas().isEmpty() && local == null) {
             throw SendExecution.noSuchTopic(topic);
         }
         Map<String, Integer> queues = OrderedTopicEntry.parse(route.orderTopicConf());
         if (queues.isEmpty()) {
-            queues = writeQueues(topic, local, route, groups);
+            queues = writeQueues(topic, local, route, registered);
         } else if (route.queueDatas().stream().noneMatch(GroupChooser::isWritable)) {
             throw GroupChooser.noWritableQueue(topic);
         }
@@ -100,17 +93,6 @@ final class FifoQueues {
             throw GroupChooser.noWritableQueue(topic);
         }
         return new SendTarget(slot.brokerGroup(), slot.queueId());
-    }
-
-    /** Whether this node can tell the topic's queues in each of these broker groups without {@link Groups#registered}. */
-    synchronized boolean knowsAll(String topic, TopicRouteData route, Set<String> expected) {
-        Map<String, Known> known = topics.get(topic);
-        for (String group : expected) {
-            if (!group.equals(ownGroup) && !lists(route, group) && (known == null || !known.containsKey(group))) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /**
@@ -131,7 +113,7 @@ final class FifoQueues {
 
     /** The number of writable queues in each broker group, sorted by name. */
     private synchronized Map<String, Integer> writeQueues(
-            String topic, @Nullable TopicSettings local, TopicRouteData route, Groups groups) {
+            String topic, @Nullable TopicSettings local, TopicRouteData route, Set<String> registered) {
         if (topics.size() >= MAX_TOPICS && !topics.containsKey(topic)) {
             topics.clear();
         }
@@ -147,13 +129,8 @@ final class FifoQueues {
         known.entrySet()
                 .removeIf(entry -> !entry.getKey().equals(ownGroup)
                         && !lists(route, entry.getKey())
-                        && isOutdated(entry.getKey(), entry.getValue(), groups, now));
-        for (String group : groups.expected()) {
-            if (!known.containsKey(group)) {
-                requireRegistered(group, groups, topic);
-                known.put(group, new Known(0, now));
-            }
-        }
+                        && isOutdated(entry.getKey(), entry.getValue(), registered, now));
+
         Map<String, Integer> queues = new LinkedHashMap<>();
         known.forEach((group, last) -> queues.put(group, last.writeQueues));
         return queues;
@@ -169,28 +146,16 @@ final class FifoQueues {
     }
 
     /** Whether to forget the remembered queues of a broker group that the topic's route does not list. */
-    private static boolean isOutdated(String group, Known last, Groups groups, long now) {
+    private static boolean isOutdated(String group, Known last, Set<String> registered, long now) {
         if (last.writeQueues == 0) {
             return false;
         }
-        if (groups.registered().contains(group)) {
+        if (registered.contains(group)) {
             long since = last.deniedNanos == null ? now : last.deniedNanos;
             last.deniedNanos = since;
             return now - since > SETTLE.toNanos();
         }
         last.deniedNanos = null;
-        return groups.expected().isEmpty()
-                ? now - last.seenNanos > MAX_ABSENCE.toNanos()
-                : !groups.expected().contains(group);
-    }
-
-    private static void requireRegistered(String group, Groups groups, String topic) {
-        if (!groups.registered().contains(group)) {
-            throw new CallRefusal(
-                    Code.HA_NOT_AVAILABLE,
-                    "broker group " + group + " is down, and this node does not know whether it has queues of topic "
-                            + topic + ", so a FIFO message could lose its order. Start the broker group, or run:"
-                            + " triad broker forget " + group);
-        }
+        return now - last.seenNanos > MAX_ABSENCE.toNanos();
     }
 }

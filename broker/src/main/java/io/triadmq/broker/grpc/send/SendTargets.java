@@ -1,12 +1,9 @@
 package io.triadmq.broker.grpc.send;
 
-import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.SystemProperties;
 import io.triadmq.broker.grpc.base.Call;
-import io.triadmq.broker.grpc.base.CallRefusal;
 import io.triadmq.broker.grpc.route.Routes;
-import io.triadmq.broker.grpc.route.TopicRoutes;
 import io.triadmq.broker.grpc.session.GrpcSession;
 import io.triadmq.broker.grpc.session.GrpcSessions;
 import io.triadmq.broker.store.catalog.Catalog;
@@ -15,15 +12,11 @@ import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.protocol.body.OrderedTopicEntry;
 import io.triadmq.protocol.body.QueueData;
 import io.triadmq.protocol.body.TopicRouteData;
-import io.triadmq.protocol.cluster.ClusterSetting;
-import io.triadmq.protocol.cluster.ClusterSettings;
 import io.triadmq.protocol.layout.QueueLayout;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,39 +28,29 @@ public final class SendTargets {
     private final Routes routes;
     private final Catalog owned;
     private final Function<String, CompletableFuture<TopicRouteData>> nameServers;
-    private final Supplier<ClusterSettings> settings;
     private final GrpcSessions sessions;
-    private final BiFunction<String, TopicRouteData, TopicRouteData> catalog;
     private final GroupChooser chooser;
     private final FifoQueues fifo;
 
-    private volatile Expected expected = new Expected(ClusterSettings.EMPTY, Set.of());
-
-    private record Expected(ClusterSettings source, Set<String> groups) {}
-
     /** What the queue of a message group is chosen from. */
-    private record View(TopicRouteData route, FifoQueues.Groups groups) {}
+    private record View(TopicRouteData route, Set<String> registered) {}
 
     /**
      * @param owned the cluster-wide metadata. It normally has each topic's layout, the queues that message groups are
      *     hashed over
      * @param nameServers asks for a route without a cache
-     * @param catalog adds the broker groups that a topic's route lacks, from an older release's metadata. It is used
-     *     only for a topic that {@code owned} lacks
      */
     public SendTargets(
             String ownGroup,
             Routes routes,
             Catalog owned,
             Function<String, CompletableFuture<TopicRouteData>> nameServers,
-            Supplier<ClusterSettings> settings,
-            GrpcSessions sessions,
-            BiFunction<String, TopicRouteData, TopicRouteData> catalog) {
-        this.catalog = catalog;
+            GrpcSessions sessions) {
+
         this.routes = routes;
         this.owned = owned;
         this.nameServers = nameServers;
-        this.settings = settings;
+
         this.sessions = sessions;
         this.chooser = new GroupChooser(ownGroup, System::nanoTime);
         this.fifo = new FifoQueues(ownGroup, System::nanoTime);
@@ -93,13 +76,9 @@ public final class SendTargets {
                 return new SendTarget(slot.brokerGroup(), slot.queueId());
             });
         }
-        return found.thenCompose(route -> view(topic, route)).thenApply(view -> {
-            if (local != null && TopicRoutes.isFallback(view.route())) {
-                requireNoOrderEntry(topic);
-            }
-            return fifo.choose(
-                    topic, local, catalog.apply(topic, view.route()), view.groups(), fields.getMessageGroup());
-        });
+        return found.thenCompose(route -> view(topic, route))
+                .thenApply(
+                        view -> fifo.choose(topic, local, view.route(), view.registered(), fields.getMessageGroup()));
     }
 
     private boolean hasOneEndpoint(Call call) {
@@ -116,29 +95,25 @@ public final class SendTargets {
      * queues that this node remembers.
      */
     private CompletableFuture<View> view(String topic, TopicRouteData cached) {
-        Set<String> all = expectedGroups();
+
         if (!OrderedTopicEntry.parse(cached.orderTopicConf()).isEmpty()) {
-            return CompletableFuture.completedFuture(new View(cached, new FifoQueues.Groups(all, Set.of())));
+            return CompletableFuture.completedFuture(new View(cached, Set.of()));
         }
-        if (!fifo.knowsAll(topic, cached, all)) {
-            return currentView(topic, cached, all);
-        }
+
         return registered(routes.data(SystemTopic.TEMPLATE))
                 .thenCompose(registered -> fifo.deniesKnownQueues(topic, cached, registered)
-                        ? currentView(topic, cached, all)
-                        : CompletableFuture.completedFuture(new View(cached, new FifoQueues.Groups(all, registered))));
+                        ? currentView(topic, cached)
+                        : CompletableFuture.completedFuture(new View(cached, registered)));
     }
 
     /**
      * Asks for the topic's route last: an older route would lack a broker group that has just registered, which would then seem not to
      * have the topic. For the same reason, no broker group counts as registered if that question fails.
      */
-    private CompletableFuture<View> currentView(String topic, TopicRouteData cached, Set<String> all) {
+    private CompletableFuture<View> currentView(String topic, TopicRouteData cached) {
         return registered(nameServers.apply(SystemTopic.TEMPLATE))
-                .thenCompose(registered -> nameServers
-                        .apply(topic)
-                        .thenApply(route -> new View(route, new FifoQueues.Groups(all, registered))))
-                .exceptionally(failure -> new View(cached, new FifoQueues.Groups(all, Set.of())));
+                .thenCompose(registered -> nameServers.apply(topic).thenApply(route -> new View(route, registered)))
+                .exceptionally(failure -> new View(cached, Set.of()));
     }
 
     /** Every broker group has the template topic, so its route lists all that are registered. */
@@ -146,26 +121,5 @@ public final class SendTargets {
         return template.handle((listed, failure) -> listed == null
                 ? Set.of()
                 : listed.queueDatas().stream().map(QueueData::brokerName).collect(Collectors.toSet()));
-    }
-
-    private void requireNoOrderEntry(String topic) {
-        if (settings.get().value(ClusterSetting.Kind.ORDERED_TOPIC, topic) != null) {
-            throw new CallRefusal(
-                    Code.HA_NOT_AVAILABLE,
-                    "no NameServer has given this node the route of ordered topic " + topic
-                            + ", so a FIFO message could lose its order. Check the NameServers, and send again");
-        }
-    }
-
-    @SuppressWarnings("ReferenceEquality") // The supplier returns one object until the settings change.
-    private Set<String> expectedGroups() {
-        Expected known = expected;
-        ClusterSettings current = settings.get();
-        if (known.source() != current) {
-            known = new Expected(
-                    current, current.values(ClusterSetting.Kind.EXPECTED_GROUP).keySet());
-            expected = known;
-        }
-        return known.groups();
     }
 }

@@ -18,6 +18,7 @@ import static io.triadmq.broker.service.access.Need.Action.UPDATE;
 
 import io.triadmq.broker.cluster.catalog.CatchUpGate;
 import io.triadmq.broker.cluster.catalog.ClusterJoiner;
+import io.triadmq.broker.cluster.catalog.Importer;
 import io.triadmq.broker.cluster.catalog.OwnerClient;
 import io.triadmq.broker.cluster.catalog.PeerLink;
 import io.triadmq.broker.cluster.messaging.nameserver.TopicConfigs;
@@ -32,10 +33,11 @@ import io.triadmq.broker.service.access.Resources;
 import io.triadmq.broker.service.catalog.copy.CatalogFailure;
 import io.triadmq.broker.service.catalog.copy.MembershipState;
 import io.triadmq.broker.service.catalog.copy.Placements;
+import io.triadmq.broker.service.outcome.Cause;
+import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Cluster;
 import io.triadmq.broker.store.catalog.LocalRecord;
-import io.triadmq.broker.store.model.Feature;
 import io.triadmq.protocol.audit.Audit;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
@@ -55,24 +57,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Declares and handles the requests about the catalog, the cluster-wide metadata on broker groups, topics, consumer
  * groups and users.
  *
- * <p>Normally one broker group, the "owner", decides all changes, and {@link OwnerRouter} intercepts the requests for
- * them. The handlers of those requests here run only while there is no owner. That is so until a cluster has finalized
- * its upgrade from an older release, whose broker groups merge their copies instead.
+ * <p>One broker group, the "owner", decides all changes, and {@link OwnerRouter} intercepts the requests for them. A
+ * change reaches its handler here only if it names a topic that the catalog does not list, or concerns the import of an
+ * older release's data.
  */
 public final class CatalogHandlers {
     public static final List<RequestType<CatalogHandlers>> TYPES = List.of(
             // The encrypted body proves the sender.
-            traffic(ClusterCode.EXCHANGE_CATALOG)
-                    .requires(AccessRule.of(AccessRule.Senders.ANYBODY, Rights.NONE))
-                    .retry(IDEMPOTENT)
-                    .runs(QUERY_POOL)
-                    .handledBy(it -> it.legacy::exchange),
+
             traffic(ClusterCode.CATALOG_CALL)
                     .requires(AccessRule.of(AccessRule.Senders.ANYBODY, Rights.NONE))
                     .retry(IDEMPOTENT)
@@ -82,17 +79,17 @@ public final class CatalogHandlers {
                     .requires(Rights.topic("topic", CREATE))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
-                    .handledBy(it -> CatalogHandlers::needsOwner),
+                    .handledBy(it -> CatalogHandlers::notInCatalog),
             change(Audits.change("broker.add", Audit.named("BrokerGroup", "brokerName")), ClusterCode.ADD_MEMBER)
                     .requires(AccessRule.of(AccessRule.Senders.SUPER_USERS, Rights.NONE))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
-                    .handledBy(it -> CatalogHandlers::needsOwner),
+                    .handledBy(it -> CatalogHandlers::notInCatalog),
             change(Audits.ofBrokerGroup("catalog.own"), ClusterCode.MOVE_OWNER)
                     .requires(Rights.cluster(UPDATE))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
-                    .handledBy(it -> CatalogHandlers::needsOwner),
+                    .handledBy(it -> CatalogHandlers::notInCatalog),
             change(Audits.ofBrokerGroup("broker.promote"), ClusterCode.PROMOTE_COPY)
                     .requires(AccessRule.of(AccessRule.Senders.SUPER_USERS, Rights.NONE))
                     .retry(UNSAFE_WHEN_LATE)
@@ -107,17 +104,17 @@ public final class CatalogHandlers {
                     .requires(Rights.topic("topic", CREATE))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
-                    .handledBy(it -> it.legacy::place),
+                    .handledBy(it -> CatalogHandlers::notPlaceable),
             change(Audits.topic("topic.delete"), ClusterCode.DELETE_CLUSTER_TOPIC)
                     .requires(Rights.topic("topic", DELETE))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
-                    .handledBy(it -> it.legacy::deleteTopic),
+                    .handledBy(it -> CatalogHandlers::notInCatalog),
             change(Audits.DELETE_GROUP, ClusterCode.DELETE_CLUSTER_GROUP)
                     .requires(Rights.group("groupName", DELETE))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
-                    .handledBy(it -> it.legacy::deleteGroup),
+                    .handledBy(it -> CatalogHandlers::notInCatalog),
             read(ClusterCode.GET_CATALOG_TOPICS)
                     .requires(AccessRule.users(CatalogHandlers::readRights)
                             .orPart(new PermittedPart(Rights.NONE, CatalogHandlers::permittedTopics)))
@@ -135,14 +132,14 @@ public final class CatalogHandlers {
                     .requires(AccessRule.of(AccessRule.Senders.SUPER_USERS, Rights.NONE))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
-                    .handledBy(it -> it.legacy::adopt),
+                    .handledBy(it -> it::adopt),
             change(
                             Audits.change("broker-group.forget", Audit.named("BrokerGroup", "brokerName")),
                             ClusterCode.FORGET_CATALOG_MEMBER)
                     .requires(Rights.cluster(UPDATE))
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
-                    .handledBy(it -> it.legacy::forget));
+                    .handledBy(it -> it::forget));
 
     /**
      * Field of AWAIT_CATALOG: how long the leader may try to reach the owner. Without the field, the leader does not
@@ -152,28 +149,6 @@ public final class CatalogHandlers {
 
     private static final int TOPICS_PER_PAGE = 2_000;
 
-    /** The handlers of a catalog without an owner. */
-    public interface Legacy {
-
-        void exchange(Connection connection, Command request, Responder responder);
-
-        void place(Connection connection, Command request, Responder responder);
-
-        void deleteTopic(Connection connection, Command request, Responder responder);
-
-        void deleteGroup(Connection connection, Command request, Responder responder);
-
-        void adopt(Connection connection, Command request, Responder responder);
-
-        void forget(Connection connection, Command request, Responder responder);
-
-        /** The status of the merged catalog; null if that is not started either. Reads all entries. */
-        @Nullable
-        CatalogStatus status();
-
-        boolean isStarted();
-    }
-
     private final Catalog catalog;
     private final MembershipState membershipState;
     private final Supplier<Placements> placements;
@@ -181,7 +156,7 @@ public final class CatalogHandlers {
     private final OwnerClient owner;
     private final CatchUpGate gate;
     private final ClusterJoiner joiner;
-    private final Legacy legacy;
+    private final Importer importer;
 
     public CatalogHandlers(
             Catalog catalog,
@@ -191,7 +166,7 @@ public final class CatalogHandlers {
             OwnerClient owner,
             CatchUpGate gate,
             ClusterJoiner joiner,
-            Legacy legacy) {
+            Importer importer) {
         this.joiner = joiner;
         this.catalog = catalog;
         this.membershipState = membershipState;
@@ -199,7 +174,7 @@ public final class CatalogHandlers {
         this.link = link;
         this.owner = owner;
         this.gate = gate;
-        this.legacy = legacy;
+        this.importer = importer;
     }
 
     private static Requirement readRights(Command request, String cluster) {
@@ -227,19 +202,18 @@ public final class CatalogHandlers {
         return new CatalogStatus(0, 0, all.members(), List.of(), all.ownership(), all.takingOver());
     }
 
-    private static void needsOwner(Connection connection, Command request, Responder responder) {
-        responder.respond(
-                Command.response(
-                        request,
-                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                        "this needs a catalog with an owner (triad upgrade finalize), and concerns no system, retry or dead-letter topic"));
-    }
-
-    public static Command noCatalog(Command request) {
-        return Command.response(
+    private static void notInCatalog(Connection connection, Command request, Responder responder) {
+        responder.respond(Command.response(
                 request,
                 ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                "the catalog needs feature level " + Feature.CATALOG.level() + "; run triad upgrade finalize");
+                "each broker group has its own system, retry and dead-letter topics; change them there"));
+    }
+
+    private static void notPlaceable(Connection connection, Command request, Responder responder) {
+        responder.respond(Responses.refusal(
+                request,
+                Cause.INVALID_REQUEST,
+                "each broker group has its own topic " + request.fields().required("topic") + "; change it there"));
     }
 
     public void await(Connection connection, Command request, Responder responder) {
@@ -247,32 +221,40 @@ public final class CatalogHandlers {
         var unused = gate.passed()
                 .thenCompose(passed -> ownerMillis < 0 || !catalog.hasOwner()
                         ? CompletableFuture.completedFuture("")
-                        : reachOwner(ownerMillis))
+                        : owner.reach(ownerMillis))
                 .whenComplete((reached, failure) ->
                         responder.respond(Responses.of(request, CatalogFailure.outcomeOf(failure))));
     }
 
-    /** Also succeeds if this broker group gives up its unused catalog meanwhile, because there is then no owner to wait for. */
-    private CompletableFuture<String> reachOwner(long millis) {
-        return owner.reach(millis)
-                .exceptionallyCompose(failure -> catalog.hasOwner()
-                        ? CompletableFuture.failedFuture(failure)
-                        : CompletableFuture.completedFuture(""));
+    private void promote(Connection connection, Command request, Responder responder) {
+        respond(request, responder, joiner::promote);
     }
 
-    private void promote(Connection connection, Command request, Responder responder) {
-        var unused = CompletableFuture.allOf()
-                .thenCompose(none -> joiner.promote())
-                .whenComplete((promoted, failure) ->
-                        responder.respond(Responses.of(request, CatalogFailure.outcomeOf(failure))));
+    private void adopt(Connection connection, Command request, Responder responder) {
+        String key = request.fields().required("key");
+        respond(request, responder, () -> {
+            if (catalog.hasOwner()) {
+                throw RefusedException.invalid("the catalog has an owner, so its copies cannot differ");
+            }
+            return importer.adopt(key);
+        });
+    }
+
+    private void forget(Connection connection, Command request, Responder responder) {
+        String group = request.fields().required("brokerName");
+        respond(request, responder, () -> importer.forget(group));
+    }
+
+    private static void respond(Command request, Responder responder, Supplier<CompletableFuture<?>> change) {
+        var _ = CompletableFuture.allOf()
+                .thenCompose(none -> change.get())
+                .whenComplete(
+                        (done, failure) -> responder.respond(Responses.of(request, CatalogFailure.outcomeOf(failure))));
     }
 
     private void status(Connection connection, Command request, Responder responder) {
-        CatalogStatus status = catalog.hasOwner() ? statusOf(catalog.cluster()) : legacy.status();
-        responder.respond(
-                status == null
-                        ? noCatalog(request)
-                        : Command.response(request, ResponseCode.SUCCESS).withBody(status.toJson()));
+        CatalogStatus status = catalog.hasOwner() ? statusOf(catalog.cluster()) : importer.status();
+        responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(status.toJson()));
     }
 
     private CatalogStatus statusOf(Cluster cluster) {
@@ -288,10 +270,7 @@ public final class CatalogHandlers {
     }
 
     private void topics(Connection connection, Command request, Responder responder) {
-        if (!catalog.hasOwner() && !legacy.isStarted()) {
-            responder.respond(noCatalog(request));
-            return;
-        }
+
         Placements known = placements.get();
         String only = request.fields().get("topic");
         Stream<String> names = only != null

@@ -2,6 +2,7 @@ package io.triadmq.broker.remoting.catalog;
 
 import io.triadmq.broker.cluster.catalog.CatalogLeaderLoop;
 import io.triadmq.broker.cluster.catalog.CatalogTicker;
+import io.triadmq.broker.cluster.catalog.Importer;
 import io.triadmq.broker.cluster.catalog.MemberClient;
 import io.triadmq.broker.cluster.catalog.OwnerClient;
 import io.triadmq.broker.cluster.catalog.PeerLink;
@@ -32,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -56,16 +56,10 @@ public final class OwnerRouter {
      */
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(9);
 
-    /** How requests are handled while the catalog has no owner. */
-    public interface WithoutOwner {
-
-        /** Returns the handler itself if the codes change nothing that broker groups share. */
-        RequestHandler around(List<Integer> codes, RequestHandler handler);
-    }
-
     /** The objects that lead to the owner. */
     public record Parts(
             CatalogTicker ticker,
+            Importer importer,
             OwnerClient access,
             MemberClient memberClient,
             CatalogLeaderLoop leaderLoop,
@@ -76,44 +70,38 @@ public final class OwnerRouter {
     private final Parts parts;
 
     private final TopicUpdater updater;
-    private final WithoutOwner withoutOwner;
 
-    public OwnerRouter(
-            Catalog catalog,
-            MembershipState membershipState,
-            Parts parts,
-            TopicUpdater updater,
-            WithoutOwner withoutOwner) {
+    public OwnerRouter(Catalog catalog, MembershipState membershipState, Parts parts, TopicUpdater updater) {
         this.catalog = catalog;
         this.membershipState = membershipState;
         this.parts = parts;
 
         this.updater = updater;
-        this.withoutOwner = withoutOwner;
     }
 
     /** Wraps the leader's handler of these request codes, so that a change of the catalog goes to the owner. */
     public RequestHandler around(List<Integer> codes, RequestHandler handler) {
-        RequestHandler legacy = withoutOwner.around(codes, handler);
+
         if (codes.stream()
                 .noneMatch(code ->
                         parts.requests().executes(code) || isReported(code) || code == ClusterCode.CATALOG_STATUS)) {
-            return legacy.equals(handler)
-                    ? handler
-                    : (connection, request, responder) ->
-                            (catalog.hasOwner() ? handler : legacy).handle(connection, request, responder);
+            return handler;
         }
         codes.forEach(code -> parts.requests().register(code, handler));
         return (connection, request, responder) -> {
-            Function<RequestHandler, CompletableFuture<Command>> here = chosen -> {
+            Supplier<CompletableFuture<Command>> here = () -> {
                 CompletableFuture<Command> response = new CompletableFuture<>();
-                chosen.handle(connection, request, response::complete);
+                handler.handle(connection, request, response::complete);
                 return response;
             };
+            // An operator needs these two requests to finish an import.
+            boolean concernsImport = parts.importer().isPending()
+                    && (request.code() == ClusterCode.CATALOG_STATUS
+                            || request.code() == ClusterCode.FORGET_CATALOG_MEMBER);
             respond(
                     request,
                     responder,
-                    parts.ticker().dispatch(() -> route(request, () -> here.apply(handler)), () -> here.apply(legacy)));
+                    concernsImport ? here.get() : parts.ticker().withOwner(() -> route(request, here)));
         };
     }
 
@@ -275,7 +263,7 @@ public final class OwnerRouter {
         return (connection, request, responder) -> {
             if (request.code() == ClusterCode.CHANGE_ROUTE_RULE
                     && !OwnerRequests.NAMESPACES.equals(request.fields().get("kind"))) {
-                respond(request, responder, forward(request));
+                respond(request, responder, parts.ticker().withOwner(() -> forward(request)));
             } else {
                 next.handle(connection, request, responder);
             }
@@ -288,7 +276,8 @@ public final class OwnerRouter {
                 .with("kind", OwnerRequests.NAMESPACES)
                 .with("name", "")
                 .with("value", Boolean.toString(separate));
-        var unused = forward(request)
+        var unused = parts.ticker()
+                .withOwner(() -> forward(request))
                 .whenComplete((response, failure) -> done.accept(
                         failure != null || response.code() == ResponseCode.SUCCESS
                                 ? CatalogFailure.outcomeOf(failure)

@@ -4,12 +4,10 @@ import static io.triadmq.broker.cluster.messaging.forward.RetrySafety.IDEMPOTENT
 import static io.triadmq.broker.cluster.messaging.forward.RetrySafety.UNSAFE_WHEN_LATE;
 import static io.triadmq.broker.remoting.base.Placement.LEADER_LINEARIZABLE;
 import static io.triadmq.broker.remoting.base.RequestType.read;
-import static io.triadmq.broker.remoting.base.RequestType.traffic;
 import static io.triadmq.broker.service.access.Need.Action.CREATE;
 import static io.triadmq.broker.service.access.Need.Action.GET;
 import static io.triadmq.broker.service.access.Need.Action.UPDATE;
 
-import io.triadmq.broker.remoting.access.AccessRule;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
 import io.triadmq.broker.remoting.base.RequestType;
@@ -53,53 +51,35 @@ public final class LayoutHandlers {
                     .retry(IDEMPOTENT)
                     .runs(LEADER_LINEARIZABLE)
                     .handledBy(it -> it::orderedTopics),
-            traffic(ClusterCode.LAYOUT_STEP)
-                    .requires(AccessRule.of(AccessRule.Senders.NODES, Rights.cluster(UPDATE)))
-                    .retry(IDEMPOTENT)
-                    .runs(LEADER_LINEARIZABLE)
-                    .handledBy(it -> it::step),
             RequestType.change(Audits.RELEASE_BARRIERS, ClusterCode.RELEASE_BARRIERS)
                     .requires(Rights.groupAndTopic("group", UPDATE))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER_LINEARIZABLE)
                     .handledBy(it -> it::release));
 
-    /**
-     * The older two-phase commit that changes a layout. It serves only until an upgrade makes one broker group the
-     * "owner" of the cluster's metadata; {@code OwnerRouter} then intercepts the changes.
-     */
-    public interface WithoutOwner {
-        /** Coordinates a whole change. */
-        CompletableFuture<Boolean> change(Command request);
-
-        /** Takes one step of another broker group's change. */
-        CompletableFuture<Boolean> step(Command request);
-    }
-
     private final String ownGroup;
-    private final WithoutOwner withoutOwner;
 
     private final LayoutReports reports;
     private final BarrierReleases releases;
     private final UncommittedReaders uncommitted;
 
     public LayoutHandlers(
-            String ownGroup,
-            WithoutOwner withoutOwner,
-            LayoutReports reports,
-            BarrierReleases releases,
-            UncommittedReaders uncommitted) {
+            String ownGroup, LayoutReports reports, BarrierReleases releases, UncommittedReaders uncommitted) {
+
         this.ownGroup = ownGroup;
-        this.withoutOwner = withoutOwner;
 
         this.reports = reports;
         this.releases = releases;
         this.uncommitted = uncommitted;
     }
 
+    /** {@code OwnerRouter} intercepts the change of any topic that the catalog can list. */
     private void change(Connection connection, Command request, Responder responder) {
-
-        respond(request, responder, withoutOwner.change(request));
+        responder.respond(Responses.refusal(
+                request,
+                Cause.ILLEGAL_OPERATION,
+                request.fields().required("topic")
+                        + " is a system, retry or dead-letter topic, which has no key order"));
     }
 
     private void status(Connection connection, Command request, Responder responder) {
@@ -116,12 +96,6 @@ public final class LayoutHandlers {
     private void orderedTopics(Connection connection, Command request, Responder responder) {
         responder.respond(Command.response(request, ResponseCode.SUCCESS)
                 .withBody(new TopicList(reports.orderedTopics()).toJson()));
-    }
-
-    private void step(Connection connection, Command request, Responder responder) {
-        requireOwnGroup(request);
-
-        respond(request, responder, withoutOwner.step(request));
     }
 
     private void release(Connection connection, Command request, Responder responder) {

@@ -27,11 +27,8 @@ final class PutTopicHandler implements RequestHandler {
         TopicConfig config = TopicConfigs.requested(fields);
         String groups = fields.get(TopicField.AWAITED_BY);
         List<String> awaitedBy = groups == null ? List.of() : List.of(groups.split(";"));
-        topics.put(
-                config,
-                awaitedBy,
-                fields.booleanOr(TopicField.KEEP_ORDER, true),
-                outcome -> responder.respond(Responses.of(request, outcome)));
+        topics.put(config, awaitedBy, outcome -> responder.respond(Responses.of(request, outcome)));
+
         SettingWarnings.TOPICS.log(config.toJson());
     }
 }

@@ -3,7 +3,6 @@ package io.triadmq.broker.service.access;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
-import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.state.Settings;
 import io.triadmq.protocol.body.AclInfo;
@@ -12,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,21 +21,16 @@ public final class AclService {
     private final Settings settings;
     private final Accounts accounts;
     private final CommandProposer proposer;
-    private final AccountCopies copies;
     private final @Nullable String cluster;
 
     public AclService(Settings settings, CommandProposer proposer) {
-        this(settings, AccountCopies.NONE, proposer);
-    }
-
-    public AclService(Settings settings, AccountCopies copies, CommandProposer proposer) {
-        this(settings, copies, proposer, null);
+        this(settings, proposer, null);
     }
 
     /** @param cluster the name that a rule for the cluster must match; null to accept any */
-    public AclService(Settings settings, AccountCopies copies, CommandProposer proposer, @Nullable String cluster) {
+    public AclService(Settings settings, CommandProposer proposer, @Nullable String cluster) {
         this.cluster = cluster;
-        this.copies = copies;
+
         this.settings = settings;
         this.accounts = new Accounts(settings);
         this.proposer = proposer;
@@ -80,18 +73,8 @@ public final class AclService {
 
     private void change(String subject, Consumer<AclTable> change, Consumer<Outcome<?>> done) {
         String setting = Accounts.aclSetting(subject);
-        UnaryOperator<String> changed = json -> {
-            AclTable table = AclTable.parse(json);
-            change.accept(table);
-            return table.json(subject);
-        };
-        String text = changed.apply(Objects.requireNonNullElse(settings.get(setting), ""));
-        try {
-            copies.requireSameResult(setting, text, changed);
-        } catch (RefusedException refusal) {
-            done.accept(refusal.outcome());
-            return;
-        }
-        proposer.propose(new MetadataCommand.PutSetting(setting, text), done);
+        AclTable table = AclTable.parse(Objects.requireNonNullElse(settings.get(setting), ""));
+        change.accept(table);
+        proposer.propose(new MetadataCommand.PutSetting(setting, table.json(subject)), done);
     }
 }

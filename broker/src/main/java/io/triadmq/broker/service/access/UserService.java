@@ -12,7 +12,6 @@ import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.protocol.body.UserInfo;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,25 +27,20 @@ public final class UserService {
     private final Accounts accounts;
     private final UserRecords records;
     private final CommandProposer proposer;
-    private final AccountCopies copies;
     private final boolean authenticates;
 
     /** The super users whose disabling, demotion or deletion is in flight, once for each change. Guarded by this. */
     private final List<String> leavingSuperUsers = new ArrayList<>();
 
     public UserService(Accounts accounts, CommandProposer proposer) {
-        this(accounts, AccountCopies.NONE, proposer);
-    }
-
-    public UserService(Accounts accounts, AccountCopies copies, CommandProposer proposer) {
-        this(accounts, copies, proposer, /* authenticates= */ false);
+        this(accounts, proposer, /* authenticates= */ false);
     }
 
     /** @param authenticates whether the brokers require users. The last enabled super user must then stay */
-    public UserService(Accounts accounts, AccountCopies copies, CommandProposer proposer, boolean authenticates) {
+    public UserService(Accounts accounts, CommandProposer proposer, boolean authenticates) {
         this.authenticates = authenticates;
         this.accounts = accounts;
-        this.copies = copies;
+
         this.records = accounts.records();
         this.proposer = proposer;
     }
@@ -77,10 +71,7 @@ public final class UserService {
             if (known != null && !known.equals(user)) {
                 throw RefusedException.invalid("user " + name + " already exists; update it instead");
             }
-            copies.requireSameResult(
-                    Accounts.userSetting(name),
-                    user,
-                    copy -> StoredUser.parse(copy).user());
+
             store(user, previousPasswordOf(name), done);
         } catch (RefusedException refusal) {
             done.accept(refusal.outcome());
@@ -95,10 +86,7 @@ public final class UserService {
                 done.accept(missing(name));
             } else {
                 UserInfo user = changed(known, given);
-                copies.requireSameResult(
-                        Accounts.userSetting(name),
-                        user,
-                        copy -> changed(StoredUser.parse(copy).user(), given));
+
                 boolean setsPassword = or(given.password(), null) != null;
                 String previousPassword = setsPassword ? null : previousPasswordOf(name);
                 if (isEnabledSuper(user)) {
@@ -210,17 +198,11 @@ public final class UserService {
     }
 
     /**
-     * @param previousPassword null for a user with one password. Always null while the cluster uses an older release's
-     *     metadata format, which records a change time instead
+     * @param previousPassword null for a user with one password
      * @throws RefusedException if the user must be sealed and cannot be; {@code done} is not called then
      */
     void store(UserInfo user, @Nullable String previousPassword, Consumer<Outcome<?>> done) {
-        OptionalLong time = copies.changeTime();
-        proposer.propose(
-                time.isPresent() && previousPassword == null
-                        ? records.store(user, time.getAsLong())
-                        : records.store(user, previousPassword),
-                done);
+        proposer.propose(records.store(user, previousPassword), done);
     }
 
     /** @throws RefusedException if the user exists and this node cannot open its record */

@@ -18,7 +18,6 @@
  *   <dt>takeover<dd>A member makes itself the owner under a higher epoch, which the other members must accept first.
  *   <dt>local record<dd>A fact that one broker group stores about its own copy, and never shares.
  *   <dt>layout<dd>The list of queues over which a topic's sharding keys are hashed.
- *   <dt>merged catalog<dd>The catalog of feature level 4, which has no owner. Its code is in {@code compat}.
  * </dl>
  *
  * <p>Read {@code store.catalog} for the records, {@code copy} for how a leader writes them, {@code owner} for the

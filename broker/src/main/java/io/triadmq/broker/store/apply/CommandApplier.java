@@ -1,6 +1,6 @@
 package io.triadmq.broker.store.apply;
 
-import io.triadmq.broker.compat.store.LegacyApplier;
+import io.triadmq.broker.oldformat.store.LegacyApplier;
 import io.triadmq.broker.store.archived.ArchivedSegments;
 import io.triadmq.broker.store.audit.AuditTable;
 import io.triadmq.broker.store.catalog.Catalog;

@@ -1,6 +1,6 @@
 package io.triadmq.broker.store.apply;
 
-import io.triadmq.broker.compat.store.LegacyApplier;
+import io.triadmq.broker.oldformat.store.LegacyApplier;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreBatch;

@@ -198,9 +198,9 @@ public enum CommandType {
                     },
                     row -> new DeleteGroup(row.name, row.withOffsets, row.position))),
 
-    START_CATALOG(38, needs(Feature.CATALOG), CommandType::sendsWait, LegacyCatalogCodec.START),
+    START_CATALOG(38, needs(Feature.CATALOG), CommandType::sendsWait, LegacyCatalogCommands.START),
 
-    PUT_CATALOG_ENTRY(39, needs(Feature.CATALOG), CommandType::sendsWait, LegacyCatalogCodec.PUT),
+    PUT_CATALOG_ENTRY(39, needs(Feature.CATALOG), CommandType::sendsWait, LegacyCatalogCommands.PUT),
 
     SAVE_OFFSETS(
             6,

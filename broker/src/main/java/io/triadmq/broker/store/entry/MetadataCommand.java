@@ -1,6 +1,6 @@
 package io.triadmq.broker.store.entry;
 
-import io.triadmq.broker.compat.format.CatalogEntry;
+import io.triadmq.broker.oldformat.format.CatalogEntry;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.model.TrashEntry;

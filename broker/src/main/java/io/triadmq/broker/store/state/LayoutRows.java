@@ -18,7 +18,7 @@ public final class LayoutRows {
     /** Followed by the topic, a slash and the consumer group. */
     public static final String RELEASE = "layout-release/";
 
-    /** Followed by the topic. The text is a {@link LateQueue}. Only a catalog without an owner uses it. */
+    /** Followed by the topic. The text is a {@link LateQueue}. Only a change that an older release began uses it. */
     public static final String LATE = "layout-late/";
 
     private LayoutRows() {}

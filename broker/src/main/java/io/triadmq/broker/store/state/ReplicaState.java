@@ -1,6 +1,6 @@
 package io.triadmq.broker.store.state;
 
-import io.triadmq.broker.compat.store.LegacyCatalog;
+import io.triadmq.broker.oldformat.store.LegacyCatalog;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.StoreId;

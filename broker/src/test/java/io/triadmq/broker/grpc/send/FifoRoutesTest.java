@@ -1,13 +1,9 @@
 package io.triadmq.broker.grpc.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.SystemProperties;
 import io.triadmq.broker.cluster.messaging.nameserver.UnknownTopicException;
-import io.triadmq.broker.grpc.base.CallRefusal;
 import io.triadmq.broker.grpc.route.Routes;
 import io.triadmq.broker.grpc.route.TopicRoutes;
 import io.triadmq.broker.store.catalog.Catalog;
@@ -16,9 +12,6 @@ import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.body.BrokerData;
 import io.triadmq.protocol.body.QueueData;
 import io.triadmq.protocol.body.TopicRouteData;
-import io.triadmq.protocol.cluster.ClusterSetting;
-import io.triadmq.protocol.cluster.ClusterSetting.Kind;
-import io.triadmq.protocol.cluster.ClusterSettings;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -52,7 +44,6 @@ final class FifoRoutesTest {
     private final Map<String, TopicRouteData> current = new HashMap<>();
     private final List<String> loads = new ArrayList<>();
     private final List<String> questions = new ArrayList<>();
-    private ClusterSettings settings = ClusterSettings.EMPTY;
 
     private final SendTargets targets = new SendTargets(
             "a",
@@ -63,46 +54,20 @@ final class FifoRoutesTest {
                     null),
             new Catalog(),
             topic -> answer(current, questions, topic),
-            () -> settings,
-            null,
-            (topic, route) -> route);
+            null);
 
     @Test
-    void brokerGroupThatHasJustRegistered_getsItsMessageGroupsDespiteTheCachedRoute() {
-        set(Kind.EXPECTED_GROUP, "b", "T");
-        cached.put("T", route(null, "a"));
-        register("a");
-        assertRefused();
-
-        register("a", "b");
-        assertEquals(IN_B, target());
-        assertEquals(IN_B, target());
-    }
-
-    @Test
-    void brokerGroupIsNotTakenForEmpty_untilTheTopicsCurrentRouteSaysSo() {
-        set(Kind.EXPECTED_GROUP, "b", "U");
-        cached.put("T", route(null, "a"));
-        current.put(SystemTopic.TEMPLATE, route(null, "a", "b"));
-        assertRefused();
-
-        current.put("T", route(null, "a"));
-        assertEquals(IN_A, target());
-        questions.clear();
-        assertEquals(IN_A, target());
-        assertEquals(List.of(), questions);
-    }
-
-    @Test
-    void cachedRoutesThatDenyKnownQueues_areCheckedAtTheNameServers() {
-        set(Kind.EXPECTED_GROUP, "b", "T");
-        cached.put("T", route(null, "a"));
+    void cachedRoutesThatDenyKnownQueues_areCheckedAtTheNameServers() throws InterruptedException {
+        cached.put("T", route(null, "a", "b"));
         cached.put(SystemTopic.TEMPLATE, route(null, "a", "b"));
         register("a", "b");
         assertEquals(IN_B, target());
 
-        questions.clear();
-        assertEquals(IN_B, target());
+        cached.put("T", route(null, "a"));
+        while (questions.isEmpty()) {
+            Thread.sleep(50);
+            assertEquals(IN_B, target());
+        }
         assertEquals(List.of(SystemTopic.TEMPLATE, "T"), questions);
     }
 
@@ -121,27 +86,14 @@ final class FifoRoutesTest {
     }
 
     @Test
-    void withoutARoute_onlyATopicWithNoOrderEntryUsesTheLocalQueues() {
+    void withoutARoute_theLocalQueuesAreUsed() {
         assertEquals(IN_A, target());
-        set(Kind.ORDERED_TOPIC, "T", ENTRY);
-        assertRefused();
     }
 
     private SendTarget target() {
         SystemProperties fields =
                 SystemProperties.newBuilder().setMessageGroup("g").build();
         return targets.of(null, "T", TOPIC, fields).join();
-    }
-
-    private void assertRefused() {
-        Throwable cause = assertThrows(CompletionException.class, this::target).getCause();
-        assertEquals(
-                Code.HA_NOT_AVAILABLE,
-                assertInstanceOf(CallRefusal.class, cause).code());
-    }
-
-    private void set(Kind kind, String name, String value) {
-        settings = settings.merge(List.of(new ClusterSetting(kind.key(name), 1, value)));
     }
 
     private void register(String... groups) {

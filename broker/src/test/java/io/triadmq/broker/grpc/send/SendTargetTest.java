@@ -1,12 +1,8 @@
 package io.triadmq.broker.grpc.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import apache.rocketmq.v2.Code;
-import io.triadmq.broker.grpc.base.CallRefusal;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.protocol.attribute.TopicAttributes;
 import io.triadmq.protocol.body.BrokerData;
@@ -44,8 +40,8 @@ final class SendTargetTest {
                 Stream.of(groups).map(group -> new QueueData(group, 2, 2, 6, 0)).toList());
     }
 
-    private SendTarget target(TopicRouteData route, Set<String> expected, Set<String> registered) {
-        return fifo.choose("T", TOPIC, route, new FifoQueues.Groups(expected, registered), "g");
+    private SendTarget target(TopicRouteData route, Set<String> registered) {
+        return fifo.choose("T", TOPIC, route, registered, "g");
     }
 
     private void pass(long seconds) {
@@ -53,42 +49,23 @@ final class SendTargetTest {
     }
 
     @Test
-    void brokerGroupThatIsDown_keepsItsMessageGroupsUntilItIsForgotten() {
-        assertEquals(IN_B, target(route("b", "a"), BOTH, BOTH));
-        pass(86_400);
-        assertEquals(IN_B, target(route("a"), BOTH, A));
-        assertEquals(IN_A, target(route("a"), A, A));
-    }
-
-    @Test
-    void withoutExpectedGroups_aBrokerGroupIsKeptForTenMinutes() {
-        target(route("a", "b"), Set.of(), BOTH);
+    void brokerGroupThatIsDown_isKeptForTenMinutes() {
+        target(route("a", "b"), BOTH);
         pass(600);
-        assertEquals(IN_B, target(route("a"), Set.of(), A));
+        assertEquals(IN_B, target(route("a"), A));
         pass(1);
-        assertEquals(IN_A, target(route("a"), Set.of(), A));
+        assertEquals(IN_A, target(route("a"), A));
     }
 
     @Test
     void registeredBrokerGroup_losesItsMessageGroupsOnlyWhenTheRoutesHaveSettled() {
-        target(route("a", "b"), BOTH, BOTH);
-        assertEquals(IN_B, target(route("a"), BOTH, BOTH));
-        assertEquals(IN_B, target(route("a"), BOTH, A));
+        target(route("a", "b"), BOTH);
+        assertEquals(IN_B, target(route("a"), BOTH));
+        assertEquals(IN_B, target(route("a"), A));
         pass(60);
-        assertEquals(IN_B, target(route("a"), BOTH, BOTH));
+        assertEquals(IN_B, target(route("a"), BOTH));
         pass(4);
-        assertEquals(IN_A, target(route("a"), BOTH, BOTH));
-    }
-
-    @Test
-    void brokerGroupThatWasNeverSeen_blocksMessageGroupsUntilItHasRegistered() {
-        CallRefusal refusal = assertThrows(CallRefusal.class, () -> target(route("a"), BOTH, A));
-        assertEquals(Code.HA_NOT_AVAILABLE, refusal.code());
-        assertFalse(fifo.knowsAll("T", route("a"), BOTH));
-
-        assertEquals(IN_A, target(route("a"), BOTH, BOTH));
-        assertTrue(fifo.knowsAll("T", route("a"), BOTH));
-        assertEquals(IN_A, target(route("a"), BOTH, A));
+        assertEquals(IN_A, target(route("a"), BOTH));
     }
 
     private List<String> groupsOfIds(TopicRouteData route) {

@@ -83,7 +83,7 @@ final class RequestRightsTest {
             CONTROLLER_GET_METADATA_INFO CONTROLLER_GET_SYNC_STATE_DATA = C.Get | C.Update
             DRAIN_STATUS = C.Get | C.Update
             DRAIN_GROUP AWAIT_CATALOG FORGET_CATALOG_MEMBER = C.Update
-            EXCHANGE_CATALOG ADOPT_CATALOG_ENTRY CATALOG_CALL ADD_MEMBER PROMOTE_COPY = none
+            ADOPT_CATALOG_ENTRY CATALOG_CALL ADD_MEMBER PROMOTE_COPY = none
             PLACE_TOPIC = T.Create
             DELETE_CLUSTER_TOPIC = T.Delete
             DELETE_CLUSTER_GROUP DROP_SUBSCRIPTION FORGET_SUBSCRIPTION = G.Delete
@@ -94,7 +94,6 @@ final class RequestRightsTest {
             PURGE_TRASH = T.Delete
             CHANGE_TOPIC = T.Create
             MOVE_OWNER = C.Update
-            LAYOUT_STEP = C.Update
             CHANGE_LAYOUT = T.Create | C.Update
             GET_LAYOUT = T.Get | C.Update
             LIST_ORDERED_TOPICS = C.Get | C.Update

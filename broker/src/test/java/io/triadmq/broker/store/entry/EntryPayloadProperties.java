@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.compat.format.CatalogEntry;
-import io.triadmq.broker.compat.format.CatalogEntry.Origin;
+import io.triadmq.broker.oldformat.format.CatalogEntry;
+import io.triadmq.broker.oldformat.format.CatalogEntry.Origin;
 import io.triadmq.broker.store.archived.ArchivedSegment;
 import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.model.FailureKind;

@@ -97,8 +97,9 @@ public final class CatalogCommand {
                                     "Take over without a handover by the present owner. All members must run and agree.")
                     boolean force) {
         try (Admin admin = nameServers.admin()) {
-            dryRun.run("made " + group + " the owner of the catalog", () -> admin.catalog()
-                    .moveOwner(group, force));
+            dryRun.run(
+                    "made " + group + " the owner of the catalog",
+                    () -> admin.catalog().moveOwner(group, force));
         }
         return ExitCode.OK;
     }
@@ -108,7 +109,7 @@ public final class CatalogCommand {
             description = {
                 "Use one broker group's copy of an entry everywhere.",
                 "If that broker group has no copy, the entry is deleted everywhere.",
-                "Copies can differ only below feature level 5."
+                "Copies can differ only until the data of an older release is imported."
             },
             footer = "triad catalog adopt user/alice --from broker-a",
             mixinStandardHelpOptions = true)

@@ -8,7 +8,6 @@ import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputOption;
-import io.triadmq.ops.cluster.CatalogUpgrade;
 import io.triadmq.ops.cluster.Finalizer;
 import io.triadmq.ops.cluster.Member;
 import io.triadmq.ops.cluster.Overview;
@@ -17,9 +16,7 @@ import io.triadmq.protocol.transport.RpcClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +37,6 @@ public final class UpgradeCommand {
                 "Every member of a broker group must run the new version.",
                 "Afterwards, nodes cannot roll back to the old version. It is safe to run this again.",
                 "It first lists the consumer groups whose order or retry limit changes. --dry-run shows that list, and raises nothing.",
-                "It refuses while copies of the catalog differ. After the last broker group, it waits until the catalog has an owner.",
                 "Exit code 1 when a broker group is not ready; the others are raised."
             },
             footer = "triad upgrade finalize --dry-run",
@@ -59,15 +55,9 @@ public final class UpgradeCommand {
             SortedMap<String, List<Member>> all =
                     Overview.of(rpc, nameServers.addresses()).groups();
             Map<String, List<Member>> groups = chosen(all, only);
-            List<String> differences = CatalogUpgrade.differences(admin);
-            if (!differences.isEmpty()) {
-                throw new CommandFailure("no feature level is raised, because copies of the catalog differ: "
-                        + String.join("; ", differences) + "; settle each with triad catalog adopt KEY --from GROUP");
-            }
+
             listOrderChanges(admin, rpc, groups, output);
-            Set<String> behind = new TreeSet<>(all.keySet());
-            behind.removeIf(group -> CatalogUpgrade.isAt(
-                    Finalizer.run(rpc, all.getOrDefault(group, List.of()), true).before()));
+
             for (Map.Entry<String, List<Member>> group : groups.entrySet()) {
                 Finalizer.Result result = Finalizer.run(rpc, group.getValue(), dryRun.isGiven());
                 listing.row(
@@ -77,12 +67,7 @@ public final class UpgradeCommand {
                         result.outcome().words());
                 if (result.problem() != null) {
                     problems.add(group.getKey() + ": " + result.problem());
-                } else {
-                    behind.remove(group.getKey());
                 }
-            }
-            if (behind.isEmpty() && !dryRun.isGiven()) {
-                CatalogUpgrade.await(admin, rpc, nameServers.addresses()).ifPresent(problems::add);
             }
         }
         output.show(listing);

@@ -47,8 +47,7 @@ record RemedyLink(String link, String label) {
             case OPEN_TRANSACTIONS, PARKED_TRANSACTIONS ->
                 new RemedyLink("/transactions?group=" + Links.encoded(subject), "showTransactions");
             case HELD_KEYS, HALF_MESSAGE_LIMIT -> new RemedyLink("/transactions", "showTransactions");
-            case UNREADABLE_QUEUES, TOPIC_NEVER_READ, LAYOUT_CHANGE, KEYS_NOT_MOVED, ORDER_ENTRY, LOST_LAYOUT_CHANGE ->
-                topic(subject);
+            case UNREADABLE_QUEUES, TOPIC_NEVER_READ, LAYOUT_CHANGE, KEYS_NOT_MOVED, ORDER_ENTRY -> topic(subject);
             case TOPIC_LIMIT -> topic("");
             case SETTING_IGNORED -> ownerOfSetting(subject);
             case ACKNOWLEDGED_AFTER_DELETION -> new RemedyLink("/trash", "trash");

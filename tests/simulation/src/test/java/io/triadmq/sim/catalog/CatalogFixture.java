@@ -101,7 +101,8 @@ abstract class CatalogFixture extends ClusterFixture {
                     .toList();
             return copies.size() == groups.length
                     && copies.stream()
-                            .allMatch(copy -> copy.members().equals(List.of(groups))
+                            .allMatch(copy -> copy.ownership() != null
+                                    && copy.members().equals(List.of(groups))
                                     && copy.digest() == copies.get(0).digest());
         });
     }

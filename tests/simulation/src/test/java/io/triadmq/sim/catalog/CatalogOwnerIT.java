@@ -9,13 +9,10 @@ import io.triadmq.client.SendException;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.SendResult;
 import io.triadmq.client.admin.Admin;
-import io.triadmq.client.admin.KeyValues;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.output.ExitCode;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -113,47 +110,6 @@ final class CatalogOwnerIT extends CatalogFixture {
                 assertFalse(output().contains("is gone"), this::output);
             }
             assertContains(output(), "b is running");
-        });
-    }
-
-    @Test
-    void finalize_refusesCopiesThatDiffer_andEndsWhenTheCatalogHasAnOwner() {
-        run(() -> {
-            addAtLevel(4, "a", "b");
-            awaitOneCatalog("a", "b");
-            succeed("triad topic create Orders --queues 1 --ordered");
-            succeed("triad topic create Scrap --queues 1 --ordered");
-            admin.deleteTopic("Scrap");
-            assertEquals(
-                    Set.of("Orders"),
-                    admin.keyValues()
-                            .list(KeyValues.ORDERED_TOPICS)
-                            .get(cluster.nameServerAddresses().get(0))
-                            .keySet());
-            assertPrints("triad catalog own b", ExitCode.FAILED, "triad upgrade finalize");
-
-            crashAndAwaitRoutes("b");
-            succeed("triad group create torn --retries 1");
-            crashAndAwaitRoutes("a");
-            group("b").start();
-            awaitRegistered("b");
-            awaitOutput("triad group create torn --retries 2", ExitCode.OK, "Broker group a has yet");
-            group("a").start();
-            awaitOneCatalog("a", "b");
-            awaitOutput("triad doctor", ExitCode.FAILED, "triad catalog adopt group/torn --from GROUP");
-
-            assertPrints("triad upgrade finalize", ExitCode.FAILED, "triad catalog adopt");
-            assertEquals(4, group("a").nodes.get(0).status().featureLevel());
-            assertPrints("triad catalog adopt group/tron --from a", ExitCode.FAILED, "no copies of group/tron differ");
-            succeed("triad catalog adopt group/torn --from b");
-            awaitOutput("triad doctor", ExitCode.OK, "no copies differ");
-
-            succeed("triad upgrade finalize a");
-            assertEquals(Optional.empty(), admin.catalog().ownership());
-            succeed("triad upgrade finalize");
-            assertEquals("a", owner());
-            assertEquals(2, admin.consumerGroups().settings("a").get("torn").retryMaxTimes());
-            assertEquals("a:1;b:1", admin.orderEntry("Orders").toString());
         });
     }
 }

@@ -3,7 +3,6 @@ package io.triadmq.broker.cluster.messaging.nameserver;
 import io.triadmq.protocol.cluster.ClusterClaim;
 import io.triadmq.protocol.command.Command;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Admissions {
 
     /** @param claimed what the accepted claim said about the cluster */
-    private record Answer(
-            boolean accepted,
-            @Nullable ClusterClaim claimed,
-            @Nullable String outsider) {}
+    private record Answer(boolean accepted, @Nullable ClusterClaim claimed) {}
 
     private final Map<String, Answer> answers = new ConcurrentSkipListMap<>();
 
@@ -26,12 +22,7 @@ public final class Admissions {
         if (answer == null) {
             answers.remove(nameServer);
         } else {
-            answers.put(
-                    nameServer,
-                    new Answer(
-                            claim != null,
-                            claim == null ? null : ClusterClaim.of(claim.fields()),
-                            answer.fields().get(ClusterClaim.OUTSIDER)));
+            answers.put(nameServer, new Answer(claim != null, claim == null ? null : ClusterClaim.of(claim.fields())));
         }
     }
 
@@ -44,17 +35,5 @@ public final class Admissions {
             return answers.values().stream().anyMatch(Answer::accepted);
         }
         return !answers.isEmpty() && answers.values().stream().allMatch(answer -> claim.equals(answer.claimed()));
-    }
-
-    /**
-     * Returns a NameServer's notice that this broker group is outside the cluster that it serves ({@link
-     * ClusterClaim#OUTSIDER}); null if no answer has one.
-     */
-    public @Nullable String outsider() {
-        return answers.values().stream()
-                .map(Answer::outsider)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
     }
 }

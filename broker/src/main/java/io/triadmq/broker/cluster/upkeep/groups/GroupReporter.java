@@ -64,20 +64,6 @@ public final class GroupReporter {
     private static final long FLUSH_MILLIS = 500;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /**
-     * The older way to share the rules, in which NameServers and broker groups merge their copies. It applies until one
-     * broker group owns the catalog, and decides all changes.
-     */
-    public interface WithoutOwner {
-
-        long digest();
-
-        /** Stores what this broker group says about itself. */
-        void correct(Runnable changed);
-
-        CompletableFuture<?> exchange(String nameServer, Runnable changed);
-    }
-
     /** The NameServer answered with another code than success. */
     private static final class Refused extends RuntimeException {
 
@@ -101,7 +87,6 @@ public final class GroupReporter {
      */
     private final Supplier<@Nullable ClusterClaim> claim;
 
-    private final WithoutOwner legacy;
     private final LeaderSpreading spreading;
     private final Executor timer;
     private final Map<String, Link> links = new TreeMap<>();
@@ -118,20 +103,19 @@ public final class GroupReporter {
             Catalog catalog,
             Leadership leadership,
             Supplier<@Nullable ClusterClaim> claim,
-            WithoutOwner legacy,
             LeaderSpreading spreading,
             Executor timer) {
         this.rpc = rpc;
         this.catalog = catalog;
         this.leadership = leadership;
         this.claim = claim;
-        this.legacy = legacy;
+
         this.spreading = spreading;
         this.timer = timer;
     }
 
     /** Fails unless the answer is success. Completes on the registration thread. */
-    public static CompletableFuture<Command> call(RpcClient rpc, String address, Command request, Executor timer) {
+    private static CompletableFuture<Command> call(RpcClient rpc, String address, Command request, Executor timer) {
         return rpc.invoke(address, request, TIMEOUT)
                 .thenApplyAsync(
                         answer -> {
@@ -156,19 +140,15 @@ public final class GroupReporter {
         Link link = links.computeIfAbsent(address, Link::new);
         link.claimedNanos = now;
         link.tooOld &= !hasNoTopics;
-        boolean owned = catalog.hasOwner();
-        if (!owned) {
-            legacy.correct(this::changed);
-        }
+
         if (hasNoTopics || now - link.reportedNanos >= PERIOD_NANOS) {
             link.report();
         }
-        if (!hasNoTopics || (!owned && legacy.digest() == 0)) {
+        if (!hasNoTopics || !catalog.hasOwner()) {
             return CompletableFuture.completedFuture(true);
         }
         link.held = null;
-        return CatalogFailure.succeedsWithin(
-                RESTORE_TIMEOUT_MILLIS, owned ? link.push() : legacy.exchange(address, this::changed));
+        return CatalogFailure.succeedsWithin(RESTORE_TIMEOUT_MILLIS, link.push());
     }
 
     /** The settings of a NameServer or of this broker group have changed: report now. Any thread. */
@@ -255,7 +235,11 @@ public final class GroupReporter {
 
         void report() {
             Leadership.View view = leadership.current();
-            if (tooOld || !view.leading() || Environment.current().nanoTime() - claimedNanos > ABSENT_NANOS) {
+            ClusterClaim own = claim.get();
+            if (own == null
+                    || tooOld
+                    || !view.leading()
+                    || Environment.current().nanoTime() - claimedNanos > ABSENT_NANOS) {
                 return;
             }
             again = busy;
@@ -264,23 +248,16 @@ public final class GroupReporter {
             }
             busy = true;
             reportedNanos = Environment.current().nanoTime();
-            ClusterClaim own = claim.get();
             Command request = Command.request(TriadCode.GROUP_REPORT)
-                    .withBody(spreading
-                            .report(view.term(), own == null ? legacy.digest() : 0)
-                            .toJson());
-            var unused = call(rpc, address, own == null ? request : own.addTo(request), timer)
-                    .thenCompose(answer -> answered(answer, own != null))
+                    .withBody(spreading.report(view.term(), 0).toJson());
+            var unused = call(rpc, address, own.addTo(request), timer)
+                    .thenCompose(this::answered)
                     .whenComplete((done, failure) -> execute(() -> finished(failure)));
         }
 
-        private CompletableFuture<Boolean> answered(Command answer, boolean owned) {
+        private CompletableFuture<Boolean> answered(Command answer) {
             spreading.advised(address, answer.fields().get(GroupReport.MOVE_TO));
-            if (!owned) {
-                return answer.fields().requiredLong(GroupReport.DIGEST) == legacy.digest()
-                        ? CompletableFuture.completedFuture(true)
-                        : legacy.exchange(address, GroupReporter.this::changed).thenApply(done -> true);
-            }
+
             if (answer.fields().get(RouteRules.DIGEST) == null) {
                 old.add(address);
                 return CompletableFuture.completedFuture(true);

@@ -100,22 +100,6 @@ public final class UserRecords {
                                 .json()));
     }
 
-    /** As {@link #store}, and records when the password changed. Only for a broker group with a catalog. */
-    public MetadataCommand.PutSetting store(UserInfo user, long nowMillis) {
-        String setting = settingOf(String.valueOf(user.username()));
-        String text = settings.get(setting);
-        String json = text == null ? null : keys.open(setting, text);
-        StoredUser before = json == null ? null : StoredUser.parse(json);
-        long since = before == null ? 0 : Objects.requireNonNullElse(before.passwordSince(), 0L);
-        boolean kept = before != null && Objects.equals(before.password(), user.password());
-        return new MetadataCommand.PutSetting(
-                setting,
-                seal(
-                        setting,
-                        StoredUser.of(user, kept ? since : Math.max(since + 1, nowMillis))
-                                .json()));
-    }
-
     /** The id of the key that seals new records; null while they are stored unencrypted. */
     public @Nullable String adoptedKey() {
         return settings.get(ADOPTED_KEY);

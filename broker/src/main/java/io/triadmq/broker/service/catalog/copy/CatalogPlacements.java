@@ -23,8 +23,6 @@ import java.util.stream.Stream;
  * Answers which broker groups ("members") the cluster has and where each topic's queues are. It reads the local copy of
  * the catalog, the cluster-wide metadata. A topic's "part" is its settings in one member.
  *
- * <p>This is the normal implementation of {@link Placements}. A cluster from an older release uses another one until
- * its upgrade is finalized.
  */
 public final class CatalogPlacements implements Placements {
 
@@ -39,7 +37,7 @@ public final class CatalogPlacements implements Placements {
 
     @Override
     public SortedSet<String> members() {
-        return catalog.cluster().active();
+        return catalog.hasOwner() ? catalog.cluster().active() : new TreeSet<>();
     }
 
     @Override

@@ -225,7 +225,8 @@ public final class LocalEffects {
         return contact == null ? 0 : contact.position();
     }
 
-    private boolean hasMessagesSince(TopicSettings topic, long position) {
+    /** Whether a topic has, or may have, a message from this log position on. */
+    public boolean hasMessagesSince(TopicSettings topic, long position) {
         for (int number = 0; number < index.usedQueues(topic.id()); number++) {
             QueueId queue = new QueueId(topic.id(), number);
             QueueRange range = index.range(queue);

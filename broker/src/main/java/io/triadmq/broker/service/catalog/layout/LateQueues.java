@@ -44,8 +44,7 @@ public final class LateQueues {
         }
     }
 
-    /** Any thread. */
-    public CompletableFuture<Boolean> closeIfOpen(String topic) {
+    private CompletableFuture<Boolean> closeIfOpen(String topic) {
         return store.get(topic).openQueue() < 0 ? LayoutStore.DONE : close(topic);
     }
 

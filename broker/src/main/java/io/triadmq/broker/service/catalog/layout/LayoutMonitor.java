@@ -9,7 +9,6 @@ import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.internal.ShellWords;
-import io.triadmq.protocol.layout.LayoutChange;
 import io.triadmq.protocol.layout.QueueLayout;
 import io.triadmq.protocol.text.internal.Plurals;
 import java.util.ArrayList;
@@ -279,11 +278,9 @@ public final class LayoutMonitor {
         List<NodeCondition> conditions = new ArrayList<>();
         watches.forEach((topic, watch) -> {
             LayoutState now = store.get(topic);
-            LayoutChange legacy = now.pending();
+
             if (age(watch.pending, reports.pendingId(topic, now)) >= STUCK_CHANGE_MILLIS) {
-                String decider = legacy != null
-                        ? legacy.coordinator()
-                        : catalog.cluster().owner();
+                String decider = catalog.cluster().owner();
                 conditions.add(ConditionKind.LAYOUT_CHANGE.of(
                         topic,
                         Severity.ERROR,

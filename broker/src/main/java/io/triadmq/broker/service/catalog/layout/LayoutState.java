@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A broker group's record of the order-preserving changes of a topic's layout, the queues that its sharding keys are
  * hashed over. Stored as JSON in a replicated setting.
  *
- * <p>{@code drainedQueues}, {@code pending} and {@code committed} serve only the older two-phase protocol in the {@code
- * compat} packages.
+ * <p>{@code drainedQueues}, {@code pending} and {@code committed} were written by the two-phase protocol of older
+ * releases, and only the import reads them.
  *
  * @param epoch the number of the last change; 0 before the first has ended
  * @param layout empty while the epoch is 0

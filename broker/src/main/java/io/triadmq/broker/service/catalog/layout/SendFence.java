@@ -28,35 +28,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SendFence {
 
-    /** Returns the refusal of a send; null if the send may proceed. */
-    public interface Rule {
-        <T> @Nullable Outcome<T> refusalOf(String topic, int queueId, QueueChoice choice);
-    }
-
     private final MembershipState membershipState;
     private final Catalog catalog;
     private final LayoutStore store;
     private final KeyedTopics keyed;
-    private final Rule withoutOwner;
     private final Lock admission;
 
-    /**
-     * @param withoutOwner decides instead while the cluster has no catalog owner yet, the broker group that decides all
-     *     layouts; for example during an upgrade
-     */
     public SendFence(
             MembershipState membershipState,
             Catalog catalog,
             LayoutStore store,
             KeyedTopics keyed,
-            SendAdmission admission,
-            Rule withoutOwner) {
+            SendAdmission admission) {
         this.keyed = keyed;
         this.admission = admission.sendLock();
         this.membershipState = membershipState;
         this.catalog = catalog;
         this.store = store;
-        this.withoutOwner = withoutOwner;
     }
 
     /**
@@ -99,9 +87,7 @@ public final class SendFence {
 
     /** As {@link #admit}, for a send that will not be proposed. */
     public <T> @Nullable Outcome<T> refusalOf(String name, int queueId, QueueChoice choice) {
-        if (!catalog.hasOwner()) {
-            return withoutOwner.refusalOf(name, queueId, choice);
-        }
+
         Topic topic = catalog.topic(name);
         if (topic == null || choice == QueueChoice.Plain.ANY) {
             return null;

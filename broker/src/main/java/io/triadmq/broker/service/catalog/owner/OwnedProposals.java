@@ -22,9 +22,7 @@ import java.util.function.Supplier;
  * All other commands go directly to this broker group's log.
  *
  * <p>That data belongs to the catalog, the cluster-wide metadata, which one broker group (the "owner") changes through
- * {@link CatalogWriter#decide}. A cluster that has just started, or has not finalized its upgrade from an older
- * release, has no owner yet. These commands then go directly to the log too. The services that validate the changes
- * need not know which case applies. Thread-safe; never blocks.
+ * {@link CatalogWriter#decide}. Requests for such changes are refused until the catalog has an owner. Thread-safe; never blocks.
  */
 public final class OwnedProposals implements Proposals {
 

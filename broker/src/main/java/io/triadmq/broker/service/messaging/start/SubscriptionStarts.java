@@ -41,13 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubscriptionStarts {
 
-    /** Answers the same questions while the catalog has no owner. */
-    public interface WithoutOwner {
-        Set<String> topicsOf(String group);
-
-        OptionalLong start(String group, QueueId queue);
-    }
-
     private record Cached(long sequence, Map<String, Set<String>> topicsByGroup) {}
 
     private final TopicTable topics;
@@ -56,7 +49,6 @@ public final class SubscriptionStarts {
     private final ConsumerOffsets offsets;
     private final Catalog catalog;
     private final BooleanSupplier ownsCatalog;
-    private final WithoutOwner withoutOwner;
     private final BiFunction<String, String, OptionalLong> joinedAt;
     private final BiFunction<String, String, OptionalLong> joinedWithUnknownStartAt;
     private volatile Cached cached = new Cached(-1, Map.of());
@@ -72,7 +64,6 @@ public final class SubscriptionStarts {
             ConsumerOffsets offsets,
             Catalog catalog,
             BooleanSupplier ownsCatalog,
-            WithoutOwner withoutOwner,
             BiFunction<String, String, OptionalLong> joinedAt,
             BiFunction<String, String, OptionalLong> joinedWithUnknownStartAt) {
         this.topics = topics;
@@ -81,7 +72,7 @@ public final class SubscriptionStarts {
         this.offsets = offsets;
         this.catalog = catalog;
         this.ownsCatalog = ownsCatalog;
-        this.withoutOwner = withoutOwner;
+
         this.joinedAt = joinedAt;
         this.joinedWithUnknownStartAt = joinedWithUnknownStartAt;
     }
@@ -89,7 +80,7 @@ public final class SubscriptionStarts {
     /** Never touches the disk. */
     public Set<String> topicsOf(String group) {
         if (!catalog.hasOwner()) {
-            return withoutOwner.topicsOf(group);
+            return Set.of();
         }
         Cached known = cached;
         long sequence = catalog.cluster().sequence();
@@ -157,7 +148,7 @@ public final class SubscriptionStarts {
 
     private OptionalLong startElsewhere(String group, @Nullable TopicSettings topic, QueueId queue) {
         if (topic == null || !catalog.hasOwner()) {
-            return withoutOwner.start(group, queue);
+            return OptionalLong.empty();
         }
         LocalRecord.Start start = localStart(group, topic.name());
         if (start != null) {

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.compat.layout.LegacyFence;
-import io.triadmq.broker.compat.layout.LegacyLayouts;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.service.access.quota.QuotaLimiter;
 import io.triadmq.broker.service.catalog.copy.KeyedTopics;
@@ -52,7 +50,6 @@ import io.triadmq.broker.threads.PullPool;
 import io.triadmq.protocol.attribute.TopicAttributes;
 import io.triadmq.protocol.body.Quota;
 import io.triadmq.protocol.body.TopicConfig;
-import io.triadmq.protocol.cluster.ClusterSettings;
 import io.triadmq.protocol.message.HostAddress;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.OffsetMessageId;
@@ -137,12 +134,7 @@ final class ProduceServiceTest {
                         state.catalog(),
                         new LayoutStore(state.settings(), proposer, pool),
                         new KeyedTopics(state.settings(), proposer),
-                        new SendAdmission(),
-                        new LegacyFence(
-                                "broker-a",
-                                new LayoutStore(state.settings(), proposer, pool),
-                                new LegacyLayouts(state.legacyCatalog(), () -> ClusterSettings.EMPTY),
-                                topic -> false)),
+                        new SendAdmission()),
                 new TimerDeletions(
                         state.keys(),
                         state.timers(),
@@ -352,8 +344,7 @@ final class ProduceServiceTest {
                 new TopicConfig("Valid", 1, 1, 6, TopicConfig.SINGLE_TAG, 0, false, Map.of()),
                 new TopicConfig("NoQueues", 0, 0, 6, TopicConfig.SINGLE_TAG, 0, false, Map.of()));
 
-        Outcome<?> outcome = ProduceServiceTest.<Outcome<?>>call(
-                done -> new TopicUpdater(topics, CompletableFuture::completedFuture).putAll(wanted, done));
+        Outcome<?> outcome = ProduceServiceTest.<Outcome<?>>call(done -> new TopicUpdater(topics).putAll(wanted, done));
         replica.createTopic("Other", 1); // applied after anything that the list proposed
 
         assertEquals(Cause.INVALID_REQUEST, causeOf(outcome));

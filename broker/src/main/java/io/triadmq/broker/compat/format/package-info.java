@@ -1,5 +1,0 @@
-/** The entries of the merged catalog of feature level 4, which stored logs hold. */
-@NullMarked
-package io.triadmq.broker.compat.format;
-
-import org.jspecify.annotations.NullMarked;

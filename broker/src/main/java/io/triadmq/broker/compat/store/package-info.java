@@ -1,5 +1,0 @@
-/** Applies the commands of the merged catalog of feature level 4. Begin at {@link LegacyApplier}. */
-@NullMarked
-package io.triadmq.broker.compat.store;
-
-import org.jspecify.annotations.NullMarked;
