@@ -79,7 +79,10 @@ record Sample(String name) {
         }
     }
 
-    /** Leaves out RocksDB's diagnostic log, which describes the machine. */
+    /**
+     * Leaves out RocksDB's diagnostic log, which describes the machine. Replaces the boot id in the file {@code clock}, because a
+     * broker on the same boot would take its time from the uptime.
+     */
     void save(Path directory, Facts facts) throws IOException {
         try (ZipOutputStream zip = new ZipOutputStream(new ZstdOutputStream(Files.newOutputStream(zip()), ZSTD_LEVEL));
                 Stream<Path> files = Files.walk(directory)) {
@@ -87,6 +90,9 @@ record Sample(String name) {
             for (Path file : files.skip(1).sorted().toList()) {
                 if (Files.isDirectory(file)) {
                     zip.putNextEntry(new ZipEntry(directory.relativize(file) + "/"));
+                } else if (file.endsWith("commitlog/clock")) {
+                    zip.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
+                    zip.write(Files.readString(file).replaceFirst("\\S+", "1").getBytes(US_ASCII));
                 } else if (!file.getFileName().toString().startsWith("LOG")) {
                     zip.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
                     Files.copy(file, zip);
