@@ -76,12 +76,9 @@ public record BrokerConfig(
      * Returns all configuration errors, where {@link #load} throws only the first. It removes each refused key and
      * reads the rest again. After the first error it reports only invalid single values, because a removed key may
      * cause the other errors.
+     *
+     * @param overrides keys that win over the file
      */
-    public static List<String> refusals(Path file, Map<String, String> environment, Path home) {
-        return refusals(file, Map.of(), environment, home);
-    }
-
-    /** @param overrides keys that win over the file */
     public static List<String> refusals(
             Path file, Map<String, String> overrides, Map<String, String> environment, Path home) {
         List<String> refusals = new ArrayList<>();

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Pins which fields a record always writes and which only when they are set. Release 0.8.0 writes the same JSON. */
+/** Pins which fields a record always writes and which only when they are set. Peers of 0.8.0 read and write this JSON. */
 final class OptionalFieldsTest {
     static List<Arguments> records() {
         return List.of(
