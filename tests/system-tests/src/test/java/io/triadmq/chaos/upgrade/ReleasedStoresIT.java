@@ -104,8 +104,10 @@ final class ReleasedStoresIT {
     private static SampleUse assertOpensWhole(Sample sample, SampleCluster cluster) throws IOException {
         Facts facts = sample.facts();
         cluster.start();
+        SampleReader reader = new SampleReader(cluster.admin(), facts);
+        cluster.eventually(reader::assertSameContents);
         cluster.finalizeUpgrade();
-        cluster.eventually(new SampleReader(cluster.admin(), facts)::assertSameContents);
+        cluster.eventually(reader::assertSameContents);
         facts.fields("setting").forEach(setting -> assertEquals(setting.get(1), cluster.setting(setting.get(0))));
         SampleUse use = new SampleUse(cluster, facts);
         use.findByKey();

@@ -140,7 +140,10 @@ final class SampleCluster implements AutoCloseable {
         List.copyOf(brokers.keySet()).forEach(this::stop);
     }
 
-    /** Returns when every broker group is at the newest level, and all share a catalog with an owner. */
+    /**
+     * Returns when every broker group is at the newest level, and all share a catalog with an owner. A broker group rightly stays at
+     * its level once its sample's backlog is older than the longest retention.
+     */
     void finalizeUpgrade() {
         try (RpcClient rpc = RpcClients.create(ADMIN)) {
             for (Broker broker : brokers.values()) {
@@ -148,7 +151,9 @@ final class SampleCluster implements AutoCloseable {
                     Command answer = rpc.invoke(
                                     broker.clientAddress(), Command.request(TriadCode.FINALIZE_UPGRADE), TIMEOUT)
                             .join();
-                    assertEquals(FeatureLevel.KNOWN, broker.status().featureLevel(), answer::remark);
+                    if (!String.valueOf(answer.remark()).startsWith("backlogs hold expired messages")) {
+                        assertEquals(FeatureLevel.KNOWN, broker.status().featureLevel(), answer::remark);
+                    }
                 });
             }
         }

@@ -46,7 +46,7 @@ final class SampleReader {
                 .forEach(pending -> found.add("transaction", pending.topic(), pending.transactionId()));
         admin.trash().list().forEach(item -> found.add("trash", item.kind(), item.name()));
         List<String> actual = found.lines(KINDS);
-        assertEquals(without(expected, actual), List.of(), "missing; unexpected: " + without(actual, expected));
+        assertEquals(List.of(), without(expected, actual), () -> "missing; unexpected: " + without(actual, expected));
         assertEquals(expected, actual);
     }
 
