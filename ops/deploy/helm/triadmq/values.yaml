@@ -123,7 +123,7 @@ namesrv:
 rollout:
   # false: the chart creates no Job and no Role, and you delete the outdated pods yourself.
   enabled: true
-  # An image of 0.3.0 or newer. Default: image.tag, or the chart's appVersion if image.tag names an older release.
+  # The image of the Jobs. Default: image.tag.
   imageTag: ""
   # More environment variables, such as TRIAD_TLS_CERT.
   env: {}

@@ -212,21 +212,14 @@ spec:
 Ends a StatefulSet's metadata and starts its spec. Takes a dict: root, name.
 
 Kubernetes' rolling update stops a pod while another one is down, so the Job of rollout.yaml deletes the pods.
-A StatefulSet from the 0.2.0 chart gets OnDelete from the prepare Job and never from Helm. Helm would remove the field
-again in a rollback to that chart, and Kubernetes would then roll the pods without a check.
+The chart of 0.8.0 keeps the strategy only if it finds the annotation.
 */}}
-{{- define "triadmq.specWithStrategy" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name }}
-{{- $hasJobs := dig "enabled" true (.root.Values.rollout | default dict) }}
-{{- if and $hasJobs $live (not (dig "metadata" "annotations" "triadmq/update-strategy" "" $live)) }}
-spec:
-{{- else }}
+{{- define "triadmq.specWithStrategy" }}
   annotations:
     triadmq/update-strategy: set-by-chart
 spec:
   updateStrategy:
     type: OnDelete
-{{- end }}
 {{- end -}}
 
 {{/* Services drop a pod while it stops, and not before. It keeps accepting connections until they have done so. */}}

@@ -8,9 +8,8 @@
 {{- range $g := until (int .Values.broker.groups) }}
 {{- $_ := set $sizes (printf "%s-%s" $prefix (include "triadmq.group" (dict "root" $ "index" $g))) $.Values.broker.nodes }}
 {{- end }}
-{{- /* Images before 0.3.0 lack the command. */}}
 {{- $image := deepCopy .Values.image }}
-{{- if or $values.imageTag (regexMatch "^v?0\\.[12]\\.0" (toString $image.tag)) }}
+{{- if $values.imageTag }}
 {{- $_ := set $image "tag" $values.imageTag }}
 {{- end }}
 {{- $certified := ternary "namesrv" "broker" (empty .Values.broker.securitySecret) }}

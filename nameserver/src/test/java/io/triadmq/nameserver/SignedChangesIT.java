@@ -160,10 +160,10 @@ final class SignedChangesIT {
 
     @Test
     void whenTheLeaderCannotTell_aFollowerIsAsked() {
-        // The NameServer itself stands in for a leader that is too old to know the question.
+        // The NameServer itself stands in for a leader that does not know the question.
         asNode(claim(0, "L", server.port()));
         Command unverified = ask(RequestSignature.sign(put(), "root", "first"));
-        assertTrue(String.valueOf(unverified.remark()).contains("upgrade it"), unverified.toString());
+        assertTrue(String.valueOf(unverified.remark()).contains("no broker verified the user"), unverified.toString());
         assertFalse(isPut());
 
         asNode(claim(1, "F", broker.ports().get(0)));

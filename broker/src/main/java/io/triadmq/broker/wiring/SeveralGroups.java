@@ -131,7 +131,6 @@ final class SeveralGroups {
 
     void start() {
         catalog.ticker.start(node.threads().timer());
-        services.conditions.watch(reporter::conditions);
         services.conditions.watch(() -> drains.conditions(node.identity().group()));
         // The check shares its state with the reports to the NameServers, and reads no topic or consumer group.
         var unused = node.threads()

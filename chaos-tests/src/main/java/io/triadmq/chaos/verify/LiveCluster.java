@@ -27,8 +27,6 @@ import java.util.stream.Collectors;
 
 /** Finds the brokers of a running cluster, and asks them for their state. It only reads. Thread-safe. */
 public final class LiveCluster implements AutoCloseable {
-    /** Brokers that know this feature level serve pulls from their own copy on request. */
-    private static final int REPLICA_READS = 4;
     /** A follower learns the commit index with the next entry or heartbeat. */
     private static final long CATCH_UP_MILLIS = 500;
 
@@ -62,10 +60,6 @@ public final class LiveCluster implements AutoCloseable {
                     throw refusal(member.name() + " of " + group.getKey() + ": "
                             + member.answer().problem()
                             + ". Every broker must answer at an address of its own; see triad status");
-                }
-                if (status.knownLevel() < REPLICA_READS) {
-                    throw refusal(member.name() + " runs version " + status.version()
-                            + ", and reading its copy needs 0.3.0 or newer");
                 }
                 latest.put(group.getKey(), new GroupView(group.getKey(), new TreeMap<>(status.peers()), Map.of()));
             }

@@ -99,7 +99,7 @@ public final class StoredRun {
                 name.equals(TERMS) || name.equals(Judgement.CLUSTER) ? withBegins(history) : history);
         append("namesrv-0/namesrv.log", "event=leader group=broker-a term=3 node=n0 address=a");
         append("broker-a-n0/broker.log", "INFO fine");
-        append("broker-a-n0/broker.log", "WARN store/commitlog/vote is damaged or gone; this node asks the other ones");
+        append("broker-a-n0/broker.log", "WARN store/commitlog/vote is corrupt or gone; this node asks the other ones");
     }
 
     /** Inserts 2 delivery attempts before each message is read as a dead letter. */

@@ -233,7 +233,7 @@ public final class Admin implements AutoCloseable {
 
     /**
      * Creates a topic in every running broker group, and waits for its route. An existing topic stays as it is, even if its broker
-     * groups are down. Brokers before 0.6.0 apply {@code spec} to a topic that another client creates during this call.
+     * groups are down.
      *
      * @return the topic's actual settings by broker group
      */
@@ -448,8 +448,10 @@ public final class Admin implements AutoCloseable {
     public Set<String> members(String consumerGroup) {
         Set<String> members = new TreeSet<>();
         for (GroupMembers group : groups()) {
-            Command answer = calls.ask(group.brokerName(), () -> Command.request(RequestCode.GET_CONSUMER_LIST_BY_GROUP)
-                    .with("consumerGroup", consumerGroup));
+            Command answer = calls.ask(
+                    group.brokerName(),
+                    () -> Command.request(RequestCode.GET_CONSUMER_LIST_BY_GROUP)
+                            .with("consumerGroup", consumerGroup));
             if (answer.code() == ResponseCode.SUCCESS) {
                 members.addAll(
                         BodyCodec.decode(answer.body(), ConsumerList.class).consumerIdList());
@@ -499,9 +501,11 @@ public final class Admin implements AutoCloseable {
     public Traffic traffic(String topic, @Nullable String consumerGroup) {
         Traffic sum = Traffic.NONE;
         for (GroupMembers group : groups()) {
-            Command answer = calls.ask(group.brokerName(), () -> calls.listing(RequestCode.VIEW_BROKER_STATS_DATA)
-                    .with("statsName", consumerGroup == null ? "TOPIC_PUT_NUMS" : "GROUP_GET_NUMS")
-                    .with("statsKey", consumerGroup == null ? topic : topic + "@" + consumerGroup));
+            Command answer = calls.ask(
+                    group.brokerName(),
+                    () -> calls.listing(RequestCode.VIEW_BROKER_STATS_DATA)
+                            .with("statsName", consumerGroup == null ? "TOPIC_PUT_NUMS" : "GROUP_GET_NUMS")
+                            .with("statsKey", consumerGroup == null ? topic : topic + "@" + consumerGroup));
             if (answer.code() == ResponseCode.SUCCESS) {
                 BrokerStats stats = BodyCodec.decode(answer.body(), BrokerStats.class);
                 sum = sum.and(

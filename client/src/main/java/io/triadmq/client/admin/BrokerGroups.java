@@ -75,29 +75,9 @@ public final class BrokerGroups {
      */
     public void drain(
             String brokerName, Duration grace, Collection<String> ignoredTopics, KeyOrder keyOrder, Duration pause) {
-        requireCurrentNameServers();
         // Move the keys first. The drain alone would reroute them without making consumers finish their older messages.
         new Layouts(calls).leave(brokerName, keyOrder, pause);
         order(brokerName, new DrainOrder(false, Math.toIntExact(grace.toSeconds()), List.copyOf(ignoredTopics)));
-    }
-
-    /** An older NameServer would keep the broker group in the producers' routes, and their sends would fail. */
-    private void requireCurrentNameServers() {
-        for (String address : calls.runtime().nameServers().addresses()) {
-            int code;
-            try {
-                code = calls.nodeAnswer(address, Command.request(TriadCode.EXPECTED_GROUPS), address)
-                        .code();
-            } catch (RequestFailedException unreachable) {
-                continue; // it serves no routes either
-            }
-            if (code == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                throw new RequestFailedException(
-                        code,
-                        "NameServer " + address + " is of an older version and would keep sending producers to a"
-                                + " drained broker group; upgrade it first");
-            }
-        }
     }
 
     /** Ends a drain, so that producers use the broker group again. */
@@ -126,19 +106,12 @@ public final class BrokerGroups {
     }
 
     private Command call(String brokerName, Supplier<Command> request) {
-        Command answer = calls.ask(brokerName, request);
-        if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            throw new RequestFailedException(
-                    answer.code(),
-                    "broker group " + brokerName + " is of an older version and cannot be drained;"
-                            + " upgrade its nodes and run triad upgrade finalize");
-        }
-        return AdminCalls.require(answer, "the drain of " + brokerName);
+        return AdminCalls.require(calls.ask(brokerName, request), "the drain of " + brokerName);
     }
 
     /**
      * The broker groups that topics live on, whether they run or not, each with the names of some of its topics. Drained broker
-     * groups are left out. Empty if the NameServer is of an older version.
+     * groups are left out. Empty if the NameServer is RocketMQ's.
      */
     public SortedMap<String, String> expected() {
         String what = "the expected broker groups";
@@ -215,8 +188,7 @@ public final class BrokerGroups {
     }
 
     /**
-     * Removes a broker group that does not run from the cluster. If it starts again, it is a guest; below feature level 5 it adds itself
-     * again. If the catalog's owner is down, a running member takes over when all other members have agreed or are forgotten too.
+     * Removes a broker group that does not run from the cluster. If it starts again, it is a guest. If the catalog's owner is down, a running member takes over when all other members have agreed or are forgotten too.
      *
      * @return the members that the removal still waits for; empty if it is complete
      */

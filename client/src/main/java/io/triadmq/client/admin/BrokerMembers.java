@@ -42,15 +42,18 @@ public final class BrokerMembers {
 
     /** Makes learners that are caught up voters, all in one change. */
     public GroupRoster promote(String brokerName, Collection<String> learnerIds) {
-        return call(brokerName, () -> Command.request(TriadCode.PROMOTE_LEARNERS)
-                .with(MemberField.IDS, String.join(",", learnerIds)));
+        return call(
+                brokerName,
+                () -> Command.request(TriadCode.PROMOTE_LEARNERS).with(MemberField.IDS, String.join(",", learnerIds)));
     }
 
     /** Makes a learner that is caught up a voter and removes another member, in one change. */
     public GroupRoster replace(String brokerName, String oldId, String learnerId) {
-        return call(brokerName, () -> Command.request(TriadCode.PROMOTE_LEARNERS)
-                .with(MemberField.IDS, learnerId)
-                .with(MemberField.REPLACES, oldId));
+        return call(
+                brokerName,
+                () -> Command.request(TriadCode.PROMOTE_LEARNERS)
+                        .with(MemberField.IDS, learnerId)
+                        .with(MemberField.REPLACES, oldId));
     }
 
     /** Removes a voter or a learner. A leader transfers its leadership first. */
@@ -60,12 +63,6 @@ public final class BrokerMembers {
 
     private GroupRoster call(String brokerName, Supplier<Command> request) {
         Command answer = calls.ask(brokerName, request);
-        if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            throw new RequestFailedException(
-                    answer.code(),
-                    brokerName + " has a node whose version cannot change members; upgrade all its nodes, then run"
-                            + " triad upgrade finalize");
-        }
         if (answer.code() != ResponseCode.SUCCESS) {
             throw new RequestFailedException(
                     answer.code(),

@@ -89,13 +89,16 @@ final class BrokerSearch {
         if (before == 0) {
             return CompletableFuture.completedFuture(null);
         }
-        return call(calls, brokerName, () -> Command.request(ExplainCode.SEARCH_KEY)
-                        .with("key", key)
-                        .with("topic", topic)
-                        .with("source", source.name())
-                        .with("queueId", queueId)
-                        .with("before", before)
-                        .with("max", wanted))
+        return call(
+                        calls,
+                        brokerName,
+                        () -> Command.request(ExplainCode.SEARCH_KEY)
+                                .with("key", key)
+                                .with("topic", topic)
+                                .with("source", source.name())
+                                .with("queueId", queueId)
+                                .with("before", before)
+                                .with("max", wanted))
                 .thenCompose(answer -> {
                     SearchStep step = BodyCodec.decode(
                             AdminCalls.require(answer, "the search in " + brokerName)
@@ -166,8 +169,10 @@ final class BrokerSearch {
     }
 
     static CompletableFuture<Optional<MessageStory>> explain(AdminCalls calls, String brokerName, long position) {
-        return call(calls, brokerName, () -> Command.request(ExplainCode.EXPLAIN_MESSAGE)
-                        .with("position", position))
+        return call(
+                        calls,
+                        brokerName,
+                        () -> Command.request(ExplainCode.EXPLAIN_MESSAGE).with("position", position))
                 .thenApply(answer -> answer.code() == ResponseCode.QUERY_NOT_FOUND
                         ? Optional.empty()
                         : Optional.of(BodyCodec.decode(
@@ -176,13 +181,13 @@ final class BrokerSearch {
                                 MessageStory.class)));
     }
 
-    /** Fails with REQUEST_CODE_NOT_SUPPORTED if the broker is too old. */
+    /** Fails with REQUEST_CODE_NOT_SUPPORTED if the broker is RocketMQ's. */
     private static CompletableFuture<Command> call(AdminCalls calls, String brokerName, Supplier<Command> request) {
         ClientRuntime runtime = calls.runtime();
         return runtime.calls()
                 .call(runtime.routes().group(brokerName), request, calls.timeout())
                 .thenApply(answer -> {
-                    if (DeadLetters.isTooOld(answer)) {
+                    if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                         throw new RequestFailedException(
                                 ResponseCode.REQUEST_CODE_NOT_SUPPORTED, brokerName + " cannot explain messages");
                     }

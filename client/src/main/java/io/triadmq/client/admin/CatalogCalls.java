@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Sends admin requests about the catalog: the topics, consumer groups and users that all broker groups of a cluster
  * share. Any broker group can take such a change, and its response says which others have stored it.
  *
- * <p>Broker groups without a catalog, such as RocketMQ's and those of an unfinalized upgrade, are asked one by one.
+ * <p>Broker groups without a catalog, such as RocketMQ's, are asked one by one.
  * Thread-safe; blocks.
  */
 final class CatalogCalls {
@@ -271,7 +271,7 @@ final class CatalogCalls {
                         RequestFailedException.NO_ANSWER, what + ": the NameServers know no broker group"));
     }
 
-    /** Empty if the user lacks the right. An older broker says so about any request that it does not know. */
+    /** Empty if the user lacks the right. */
     static <T> Optional<T> ifPermitted(Supplier<Optional<T>> lookup) {
         try {
             return lookup.get();

@@ -25,12 +25,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The cluster's catalog of topics, consumer groups, users, rights and quotas. Every broker group stores it from feature
- * level 4 on, so it also describes the broker groups that are down. From level 5 on, one broker group owns it and
+ * The cluster's catalog of topics, consumer groups, users, rights and quotas. Every broker group stores it,
+ * so it also describes the broker groups that are down. One broker group owns it and
  * orders all changes. Calls block and throw {@link RequestFailedException} when they fail. Thread-safe.
  *
- * <p>That <i>owner</i> normally names its successor in a handover. If it is lost, another broker group takes over. The
- * feature level says which formats a broker group may write; {@code triad upgrade finalize} raises it.
+ * <p>That <i>owner</i> normally names its successor in a handover. If it is lost, another broker group takes over.
  */
 public final class ClusterCatalog {
     /** Learns of the broker groups that a successful change has not reached. */
@@ -200,8 +199,7 @@ public final class ClusterCatalog {
                         "adopting " + key)
                 .orElseThrow(() -> new RequestFailedException(
                         ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                        "broker group " + brokerName
-                                + " has no catalog yet; upgrade its nodes, then run triad upgrade finalize")));
+                        "broker group " + brokerName + " has no catalog yet; see triad status")));
     }
 
     /**
@@ -235,8 +233,7 @@ public final class ClusterCatalog {
 
     static RequestFailedException noOwner() {
         return new RequestFailedException(
-                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                "the catalog has no owner yet; upgrade all nodes, then run triad upgrade finalize");
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "the catalog has no owner yet; see triad status");
     }
 
     /** The owner according to the newest copy that a broker group shows; empty while the catalog has none. */

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists, undeletes and purges the deleted topics and consumer groups of a cluster. Each broker group keeps its part of
- * them in its trash until retention ends. That needs feature level 5, the format version that {@code triad upgrade
- * finalize} raises. Calls block and throw {@link RequestFailedException} when they fail. Thread-safe.
+ * them in its trash until retention ends. Calls block and throw {@link RequestFailedException} when they fail. Thread-safe.
  */
 public final class ClusterTrash {
     private final AdminCalls calls;
@@ -123,7 +122,7 @@ public final class ClusterTrash {
                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                     answers.isEmpty()
                             ? "cannot read the trash: no broker group is running"
-                            : "no running broker group has a trash; it needs feature level 5, see triad upgrade finalize");
+                            : "no running broker group has a trash");
         }
         List<TrashParts.Part> parts = answers.values().stream()
                 .flatMap(Optional::stream)

@@ -481,7 +481,7 @@ public final class ConsumerGroups {
 
     /**
      * As {@link #dismissPassedOver}, but spares later messages. The call fails at the first broker group that has passed over a message
-     * since {@code before}, or whose leader is too old to tell. That broker group dismisses nothing.
+     * since {@code before}. That broker group dismisses nothing.
      *
      * @return the number of messages that were passed over
      */
@@ -506,7 +506,7 @@ public final class ConsumerGroups {
         for (String brokerName : brokerGroupsOf(topic)) {
             Command answer = calls.ask(
                     brokerName, () -> Command.request(code).with("group", group).with("topic", topic));
-            // A leader of an older release counts nothing.
+            // RocketMQ's brokers count nothing.
             if (answer.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 messages += AdminCalls.require(answer, what).fields().requiredLong("messages");
             }
@@ -523,7 +523,7 @@ public final class ConsumerGroups {
 
     /**
      * The messages that have blocked a queue or a key of the consumer group for 15 s or more. The list leaves out the broker groups
-     * that do not answer, or whose leader is too old to tell.
+     * that do not answer, and RocketMQ's.
      */
     public List<BlockingMessage> blockingMessages(String group) {
         return calls
@@ -534,7 +534,7 @@ public final class ConsumerGroups {
                                 .with("group", group)))
                 .values()
                 .stream()
-                .filter(answer -> !DeadLetters.isTooOld(answer))
+                .filter(answer -> answer.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
                 .map(answer -> AdminCalls.require(answer, "the blocking messages of " + group))
                 .flatMap(answer -> BodyCodec.decodeList(answer.body(), BlockingMessage.class).stream())
                 .toList();
@@ -554,12 +554,6 @@ public final class ConsumerGroups {
                         .with("topic", queue.topic())
                         .with("queueId", queue.queueId())
                         .with("queueOffset", offset));
-        if (DeadLetters.isTooOld(answer)) {
-            throw new RequestFailedException(
-                    answer.code(),
-                    "nothing was skipped: the leader of " + queue.brokerName()
-                            + " runs a release that cannot skip; upgrade it");
-        }
         if (answer.code() == ResponseCode.ILLEGAL_OPERATION) {
             throw new RequestFailedException(answer.code(), "nothing was skipped: " + answer.remark());
         }

@@ -35,7 +35,7 @@ public final class DeadLetterQueue {
         return content.endOffset();
     }
 
-    /** Whether the broker group stores states. It does not before its upgrade is finalized, and then every dead letter is open. */
+    /** Whether the broker group stores states. RocketMQ's brokers do not, and all their dead letters are open. */
     public boolean isTracked() {
         return tracked;
     }

@@ -72,10 +72,12 @@ public final class DeadLetters {
 
     private DeadLetterQueue withStates(QueueContent content) {
         MessageQueue queue = content.queue();
-        Command answer = calls.ask(queue.brokerName(), () -> Command.request(DeadLetterCode.GET_DEAD_LETTER_STATES)
-                .with("topic", queue.topic())
-                .with("queueId", queue.queueId()));
-        if (isTooOld(answer)) {
+        Command answer = calls.ask(
+                queue.brokerName(),
+                () -> Command.request(DeadLetterCode.GET_DEAD_LETTER_STATES)
+                        .with("topic", queue.topic())
+                        .with("queueId", queue.queueId()));
+        if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
             return new DeadLetterQueue(content, DeadLetterStates.ALL_OPEN, /* tracked= */ false);
         }
         AdminCalls.require(answer, "the states of " + queue.describe());
@@ -94,32 +96,18 @@ public final class DeadLetters {
      */
     public void discard(MessageQueue queue, long beginOffset, long endOffset) {
         Command answer = mark(queue, beginOffset, endOffset, DeadLetterState.DISCARDED);
-        if (isTooOld(answer)) {
-            throw new RequestFailedException(
-                    answer.code(),
-                    queue.brokerName() + " does not store the states of dead letters yet; upgrade all its nodes and run"
-                            + " triad upgrade finalize");
-        }
         AdminCalls.require(answer, "discarding dead letters in " + queue.brokerName());
     }
 
-    /**
-     * Whether the broker group does not serve a {@link DeadLetterCode} yet. A broker demands Update on the cluster for a request that
-     * it does not know, and none of these requests needs that right.
-     */
-    static boolean isTooOld(Command answer) {
-        return answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
-                || (answer.code() == ResponseCode.NO_PERMISSION
-                        && String.valueOf(answer.remark()).contains("UPDATE on Cluster:"));
-    }
-
     private Command mark(MessageQueue queue, long beginOffset, long endOffset, DeadLetterState state) {
-        return calls.ask(queue.brokerName(), () -> Command.request(DeadLetterCode.MARK_DEAD_LETTERS)
-                .with("topic", queue.topic())
-                .with("queueId", queue.queueId())
-                .with("beginOffset", beginOffset)
-                .with("endOffset", endOffset)
-                .with("state", state.name()));
+        return calls.ask(
+                queue.brokerName(),
+                () -> Command.request(DeadLetterCode.MARK_DEAD_LETTERS)
+                        .with("topic", queue.topic())
+                        .with("queueId", queue.queueId())
+                        .with("beginOffset", beginOffset)
+                        .with("endOffset", endOffset)
+                        .with("state", state.name()));
     }
 
     /**
@@ -195,13 +183,13 @@ public final class DeadLetters {
         return new ResendRun(this, group, dryRun);
     }
 
-    /** A broker group that stores no states yet still takes resends. */
+    /** RocketMQ's brokers store no states, but still take resends. */
     void markResent(String group, ReceivedMessage letter) {
         if (!letter.queue().topic().equals(SystemTopic.deadLetterTopic(group))) {
             return; // The caller has sent another consumer group's dead letter, or a message that is none.
         }
         Command answer = mark(letter.queue(), letter.queueOffset(), letter.queueOffset() + 1, DeadLetterState.RESENT);
-        if (!isTooOld(answer)) {
+        if (answer.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
             AdminCalls.require(answer, letter.msgId() + " was resent, but is not marked as resent");
         }
     }
@@ -242,9 +230,9 @@ public final class DeadLetters {
      * The check passes if no member runs, or if the user may not list the members.
      */
     public void checkResend(String group, ReceivedMessage letter) {
-        Command answer =
-                calls.ask(letter.queue().brokerName(), () -> Command.request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
-                        .with("consumerGroup", group));
+        Command answer = calls.ask(
+                letter.queue().brokerName(),
+                () -> Command.request(RequestCode.GET_CONSUMER_CONNECTION_LIST).with("consumerGroup", group));
         if (answer.code() != ResponseCode.SUCCESS) {
             return;
         }

@@ -29,7 +29,7 @@ public record KeyStory(
         ARCHIVED,
         /** The user may not read all topics. */
         RESTRICTED,
-        /** The broker group's release finds only keys and ids, and knows no causes. */
+        /** The broker group cannot explain messages, because it is RocketMQ's. */
         OLD_BROKER,
         /** The broker group is down, has no leader, or has failed to search. */
         UNAVAILABLE

@@ -16,7 +16,6 @@ import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.layout.LayoutStatus;
 import io.triadmq.protocol.layout.QueueLayout;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +27,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +58,7 @@ public final class Layouts {
         Map<String, LayoutStatus> statuses = status(topic);
         LayoutStatus newest = statuses.values().stream()
                 .max(Comparator.comparingLong(LayoutStatus::epoch))
-                .orElseThrow(() -> tooOld(topic));
+                .orElseThrow(() -> unsupported(topic));
         Map<String, Integer> queues =
                 new LinkedHashMap<>(QueueLayout.parse(newest.layout()).queues());
         boolean hasEntry = route(topic).orderTopicConf() != null;
@@ -74,13 +72,14 @@ public final class Layouts {
         return queues;
     }
 
-    /** False while one of the topic's broker groups is below feature level 4, unless the topic was changed by {@link #change} before. */
+    /** False if one of the topic's broker groups is RocketMQ's, unless the topic was changed by {@link #change} before. */
     public boolean isSupported(String topic) {
         List<Optional<LayoutStatus>> answers = route(topic).queueDatas().stream()
                 .map(queues -> statusIn(queues.brokerName(), topic))
                 .toList();
-        return answers.stream().allMatch(answer -> answer.filter(LayoutStatus::supported)
-                        .isPresent())
+        return answers.stream()
+                        .allMatch(
+                                answer -> answer.filter(LayoutStatus::supported).isPresent())
                 || answers.stream().flatMap(Optional::stream).anyMatch(status -> status.epoch() > 0);
     }
 
@@ -92,7 +91,7 @@ public final class Layouts {
         return status(topic).values().stream().anyMatch(LayoutStatus::ordered) && isSupported(topic);
     }
 
-    /** Returns the layout's status in each broker group of the topic's route, except those of older versions. */
+    /** Returns the layout's status in each broker group of the topic's route, except RocketMQ's. */
     public SortedMap<String, LayoutStatus> status(String topic) {
         SortedMap<String, LayoutStatus> statuses = new TreeMap<>();
         for (QueueData queues : route(topic).queueDatas()) {
@@ -103,8 +102,7 @@ public final class Layouts {
 
     /**
      * The consumer groups that pull from the topic and have never committed their progress. They stop at a barrier until
-     * they commit or are {@linkplain #release released}. Each broker group names at most 50, and one of an older
-     * version names none.
+     * they commit or are {@linkplain #release released}. Each broker group names at most 50.
      */
     public SortedSet<String> uncommittedReaders(String topic) {
         SortedSet<String> groups = new TreeSet<>();
@@ -151,27 +149,6 @@ public final class Layouts {
         change(topic, queues, pause, /* drain= */ false);
     }
 
-    /**
-     * Gives some broker groups a number of write queues by {@link #change}, if the topic {@linkplain #isOrdered is ordered} and that
-     * moves keys. {@link Admin#planTopic} does the same, and can change other settings too.
-     *
-     * @param queues null: as many as now, or {@link TopicSpec#DEFAULT_QUEUES} in a broker group that lacks the topic
-     * @return whether keys were moved
-     */
-    public boolean resizeIfOrdered(String topic, Collection<String> brokerNames, @Nullable Integer queues) {
-        if (new TopicSettings(calls).route(topic).isEmpty() || !isOrdered(topic)) {
-            return false;
-        }
-        Map<String, Integer> before = of(topic);
-        Map<String, Integer> after = new LinkedHashMap<>(before);
-        brokerNames.forEach(group ->
-                after.put(group, queues != null ? queues : before.getOrDefault(group, TopicSpec.DEFAULT_QUEUES)));
-        if (!after.equals(before)) {
-            change(topic, after, DEFAULT_PAUSE);
-        }
-        return !after.equals(before);
-    }
-
     private void change(String topic, Map<String, Integer> queues, Duration pause, boolean drain) {
         QueueLayout layout = new QueueLayout(queues).withoutEmptyGroups();
         requireRunning(topic, layout.queues().keySet());
@@ -181,14 +158,13 @@ public final class Layouts {
                 .orElseThrow();
         long deadline = ClientRuntime.monotonicMillis() + calls.timeout().toMillis();
         while (true) {
-            Command answer = calls.ask(coordinator, () -> Command.request(ClusterCode.CHANGE_LAYOUT)
-                    .with("topic", topic)
-                    .with("layout", layout.toString())
-                    .with("pauseMillis", pause.toMillis())
-                    .with("drain", Boolean.toString(drain)));
-            if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                throw tooOld(topic);
-            }
+            Command answer = calls.ask(
+                    coordinator,
+                    () -> Command.request(ClusterCode.CHANGE_LAYOUT)
+                            .with("topic", topic)
+                            .with("layout", layout.toString())
+                            .with("pauseMillis", pause.toMillis())
+                            .with("drain", Boolean.toString(drain)));
             if (answer.code() != ResponseCode.SYSTEM_ERROR
                     || ClientRuntime.monotonicMillis() + RETRY_MILLIS >= deadline) {
                 AdminCalls.require(answer, "changing the queues of " + topic);
@@ -277,7 +253,7 @@ public final class Layouts {
         for (String topic : topics) {
             Optional<LayoutStatus> here = statusIn(group, topic);
             if (here.isEmpty() && order == BrokerGroups.KeyOrder.ALL_TOPICS) {
-                throw tooOld(topic);
+                throw unsupported(topic);
             }
             // The brokers enforce the layout of a topic that was changed before, so its keys cannot leave in any other
             // way.
@@ -285,7 +261,9 @@ public final class Layouts {
                             status.writeQueues() > 0 && (order != BrokerGroups.KeyOrder.NONE || status.epoch() > 0))
                     .isPresent()) {
                 if (order != BrokerGroups.KeyOrder.ALL_TOPICS && !isSupported(topic)) {
-                    LOG.warn("the drain does not keep the key order of {}; that needs triad upgrade finalize", topic);
+                    LOG.warn(
+                            "the drain does not keep the key order of {}, because RocketMQ's brokers have it too",
+                            topic);
                     continue;
                 }
                 Map<String, Integer> queues = of(topic);
@@ -329,11 +307,9 @@ public final class Layouts {
                         ResponseCode.TOPIC_NOT_EXIST, "no running broker group has topic " + topic));
     }
 
-    private static RequestFailedException tooOld(String topic) {
+    private static RequestFailedException unsupported(String topic) {
         return new RequestFailedException(
-                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                "the brokers of " + topic
-                        + " are of an older version and cannot keep key order; upgrade them and run triad upgrade finalize");
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "the brokers of " + topic + " cannot keep key order");
     }
 
     private static void sleep(long millis) {

@@ -152,9 +152,11 @@ public final class Messages {
         // group may have a different message at this position. Do not compare positions: a message that became visible
         // later has a new one.
         return firstOf(calls.groups().stream().map(brokers -> () -> {
-            Command answer = calls.ask(brokers.brokerName(), () -> Command.request(RequestCode.VIEW_MESSAGE_BY_ID)
-                    .with(MessageField.AS_STORED, "true")
-                    .with("offset", place.position()));
+            Command answer = calls.ask(
+                    brokers.brokerName(),
+                    () -> Command.request(RequestCode.VIEW_MESSAGE_BY_ID)
+                            .with(MessageField.AS_STORED, "true")
+                            .with("offset", place.position()));
             for (ReceivedMessage found : found(answer, "message " + id, brokers.brokerName())) {
                 if (found.storeHost().equals(place.host().toSocketAddress())) {
                     return Optional.of(found);
@@ -195,9 +197,11 @@ public final class Messages {
     public List<Named> byName(String topic, String name) {
         List<Named> found = new ArrayList<>();
         for (GroupMembers brokers : calls.groups()) {
-            Command answer = calls.ask(brokers.brokerName(), () -> Command.request(TriadCode.GET_NAMED_MESSAGE)
-                    .with("topic", topic)
-                    .with("name", name));
+            Command answer = calls.ask(
+                    brokers.brokerName(),
+                    () -> Command.request(TriadCode.GET_NAMED_MESSAGE)
+                            .with("topic", topic)
+                            .with("name", name));
             // A broker that does not know the request holds no names.
             if (answer.code() == ResponseCode.TOPIC_NOT_EXIST
                     || answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
@@ -249,7 +253,7 @@ public final class Messages {
     /**
      * The size and send rate of a topic.
      *
-     * @param bytes of the stored records on one replica, estimated from a sample; -1 if a broker is older than 0.4.0
+     * @param bytes of the stored records on one replica, estimated from a sample; -1 if a broker is RocketMQ's
      */
     public record Volume(long messages, long bytes, double sentPerSecond) {}
 
@@ -352,14 +356,16 @@ public final class Messages {
         return spans.ofGroup(topic, brokerName, fromMillis, untilMillis, /* allowStale= */ true);
     }
 
-    /** A message's delivery state in a consumer group, from the leader. Brokers before 0.3.0 report none. */
+    /** A message's delivery state in a consumer group, from the leader. RocketMQ's brokers report none. */
     public DeliveryState deliveryState(ReceivedMessage message, String group) {
         MessageQueue queue = message.queue();
-        Command answer = calls.ask(queue.brokerName(), () -> Command.request(TriadCode.GET_DELIVERY_STATE)
-                .with("group", group)
-                .with("topic", queue.topic())
-                .with("queueId", queue.queueId())
-                .with("queueOffset", message.queueOffset()));
+        Command answer = calls.ask(
+                queue.brokerName(),
+                () -> Command.request(TriadCode.GET_DELIVERY_STATE)
+                        .with("group", group)
+                        .with("topic", queue.topic())
+                        .with("queueId", queue.queueId())
+                        .with("queueOffset", message.queueOffset()));
         return answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
                 ? DeliveryState.UNKNOWN
                 : BodyCodec.decode(

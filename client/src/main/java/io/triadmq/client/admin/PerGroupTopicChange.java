@@ -33,8 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies a topic change in one broker group after the other. This is the fallback when no broker group owns the
- * cluster's shared metadata (the catalog) and could apply the change everywhere: with RocketMQ's brokers, or before an
- * upgrade is finalized. It also serves topics that are local to a broker group.
+ * cluster's shared metadata (the catalog) and could apply the change everywhere: with RocketMQ's brokers. It also serves topics that are local to a broker group.
  *
  * <p>In a broker group that gets the topic, its consumer groups must exist and start with the first message. So this
  * class copies them between broker groups that share no catalog. Owned by one thread; blocks.

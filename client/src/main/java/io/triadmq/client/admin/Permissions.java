@@ -58,7 +58,7 @@ public final class Permissions {
                 .toList();
     }
 
-    /** Whether the user lacks Get on a topic, which need not exist. False if the brokers are too old to tell. */
+    /** Whether the user lacks Get on a topic, which need not exist. False if the brokers cannot tell. */
     public boolean lacksGetOnTopic(String topic) {
         return lacks(/* groups= */ false, GET, topic);
     }

@@ -4,7 +4,6 @@ import io.triadmq.client.RequestFailedException;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.Quota;
 import io.triadmq.protocol.command.Command;
-import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import java.util.List;
 import java.util.SortedMap;
@@ -30,7 +29,7 @@ public final class Quotas {
                         Quota.class));
     }
 
-    /** Creates a quota, or changes the limits that {@code quota} sets. The broker groups need feature level 3. */
+    /** Creates a quota, or changes the limits that {@code quota} sets. */
     public void put(Quota quota) {
         everywhere(
                 () -> Command.request(TriadCode.PUT_QUOTA).withBody(quota.toJson()),
@@ -53,13 +52,6 @@ public final class Quotas {
     }
 
     private Command call(String group, Supplier<Command> request, String what) {
-        Command answer = calls.ask(group, request);
-        if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            throw new RequestFailedException(
-                    answer.code(),
-                    what + ": broker group " + group
-                            + " has no quotas yet; upgrade its nodes, then run triad upgrade finalize");
-        }
-        return AdminCalls.require(answer, what + " in group " + group);
+        return AdminCalls.require(calls.ask(group, request), what + " in group " + group);
     }
 }

@@ -258,15 +258,11 @@ public final class ScheduledMessages {
 
     private Command ask(String group, Command request) {
         Command answer = calls.ask(group, request::copy);
-        if (DeadLetters.isTooOld(answer)) {
-            throw unsupported(group);
-        }
         return AdminCalls.require(answer, "the scheduled messages of broker group " + group);
     }
 
     private static RequestFailedException unsupported(String group) {
         return new RequestFailedException(
-                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                "broker group " + group + " cannot list scheduled messages; upgrade its nodes");
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "broker group " + group + " cannot list scheduled messages");
     }
 }

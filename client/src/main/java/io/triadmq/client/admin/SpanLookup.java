@@ -35,12 +35,14 @@ final class SpanLookup {
     }
 
     List<QueueSpan> ofGroup(String topic, String brokerName, long fromMillis, long untilMillis, boolean allowStale) {
-        Command answer = calls.ask(brokerName, () -> Command.request(TriadCode.GET_QUEUE_SPANS)
-                .with("topic", topic)
-                .with("fromMillis", fromMillis)
-                .with("untilMillis", untilMillis)
-                .with("allowStale", Boolean.toString(allowStale)));
-        // An older broker with access control refuses an unknown code for lack of rights.
+        Command answer = calls.ask(
+                brokerName,
+                () -> Command.request(TriadCode.GET_QUEUE_SPANS)
+                        .with("topic", topic)
+                        .with("fromMillis", fromMillis)
+                        .with("untilMillis", untilMillis)
+                        .with("allowStale", Boolean.toString(allowStale)));
+        // RocketMQ does not know the code. With access control, it refuses an unknown code for lack of rights.
         if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED || answer.code() == ResponseCode.NO_PERMISSION) {
             return ofReadQueues(topic, brokerName, fromMillis, untilMillis);
         }

@@ -30,12 +30,10 @@ public final class Stories {
 
     private final Admin admin;
     private final AdminCalls calls;
-    private final OlderBrokerStories older;
 
     Stories(Admin admin, AdminCalls calls) {
         this.admin = admin;
         this.calls = calls;
-        this.older = new OlderBrokerStories(admin);
     }
 
     /**
@@ -99,7 +97,7 @@ public final class Stories {
             return switch (e.code()) {
                 case ResponseCode.NO_PERMISSION -> throw e;
                 case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
-                    partial(brokerName, older.ofKey(key, topic, brokerName), KeyStory.Gap.OLD_BROKER, null);
+                    partial(brokerName, List.of(), KeyStory.Gap.OLD_BROKER, null);
                 default -> partial(brokerName, List.of(), KeyStory.Gap.UNAVAILABLE, e.getMessage());
             };
         }
@@ -149,16 +147,9 @@ public final class Stories {
     private Optional<MessageStory> byPosition(ReceivedMessage message) {
         String brokerName = message.queue().brokerName();
         calls.requireKnown(List.of(brokerName));
-        try {
-            return RetryingCalls.await(
-                    BrokerSearch.explain(calls, brokerName, message.commitLogOffset()),
-                    Settings.bounded(calls.timeout()).plusSeconds(1));
-        } catch (RequestFailedException e) {
-            if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                throw e;
-            }
-            return Optional.of(older.of(message));
-        }
+        return RetryingCalls.await(
+                BrokerSearch.explain(calls, brokerName, message.commitLogOffset()),
+                Settings.bounded(calls.timeout()).plusSeconds(1));
     }
 
     /** As {@link #of}, for the message at an offset of a queue. */

@@ -98,16 +98,14 @@ public final class Transactions {
         List<PendingMessage> found = new ArrayList<>();
         for (long next = 0; next >= 0 && found.size() <= limit; ) {
             long from = next;
-            Command answer = calls.ask(group, () -> calls.listing(TriadCode.LIST_TRANSACTIONS)
-                    .with("fromPosition", from)
-                    .with("id", filter.id())
-                    .with("topic", filter.topic())
-                    .with("producerGroup", filter.producerGroup())
-                    .with("state", filter.state()));
-            if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                throw new RequestFailedException(
-                        answer.code(), "broker group " + group + " cannot list transactions; upgrade its nodes");
-            }
+            Command answer = calls.ask(
+                    group,
+                    () -> calls.listing(TriadCode.LIST_TRANSACTIONS)
+                            .with("fromPosition", from)
+                            .with("id", filter.id())
+                            .with("topic", filter.topic())
+                            .with("producerGroup", filter.producerGroup())
+                            .with("state", filter.state()));
             TransactionPage page = BodyCodec.decode(
                     AdminCalls.require(answer, "the transactions of broker group " + group)
                             .body(),
@@ -183,7 +181,7 @@ public final class Transactions {
         }
     }
 
-    /** Starts the checks of these messages again. A message keeps the time of its first check. Needs feature level 4. */
+    /** Starts the checks of these messages again. A message keeps the time of its first check. */
     public void recheck(List<PendingMessage> messages) {
         messages.forEach(message -> call(message, "recheck"));
     }

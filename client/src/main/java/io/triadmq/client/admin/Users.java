@@ -8,7 +8,6 @@ import io.triadmq.protocol.body.TopicList;
 import io.triadmq.protocol.body.UserInfo;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
-import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import java.util.List;
 import java.util.Objects;
@@ -46,20 +45,10 @@ public final class Users {
 
     /**
      * Sets a user's password, and keeps the current one valid until {@link #dropPreviousPassword}. Refused while the user has another
-     * previous password, or a broker group's upgrade is not finalized.
+     * previous password.
      */
     public void rotatePassword(String name, String password) {
-        try {
-            put(TriadCode.ROTATE_PASSWORD, new UserInfo(name, password, null, null));
-        } catch (RequestFailedException e) {
-            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                throw new RequestFailedException(
-                        e.code(),
-                        "user " + name
-                                + ": a previous password needs feature level 6; upgrade all nodes and run triad upgrade finalize");
-            }
-            throw e;
-        }
+        put(TriadCode.ROTATE_PASSWORD, new UserInfo(name, password, null, null));
     }
 
     /** Makes the brokers refuse a user's previous password, even if an application still uses it. Succeeds also if there is none. */

@@ -344,7 +344,7 @@ public final class HalfProducer implements AutoCloseable {
 
     /**
      * Counts the responses that have not come from the {@linkplain #requireCluster required cluster}. Roll a transaction back if the
-     * count has grown during its sends, because an older broker stores a half message for any cluster.
+     * count has grown during its sends, because RocketMQ's broker stores a half message for any cluster.
      */
     public long foreignResponses() {
         return producer.requiredCluster().foreignResponses();

@@ -98,9 +98,9 @@ class TransactionProducerTest {
         }
     }
 
-    /** The fake knows the requests of release 0.3.0, which would ignore the delay. */
+    /** The fake does not know the request, and a plain send would lose the delay. */
     @Test
-    void delayedMessage_isRefusedByAnOlderBroker_beforeTheTransactionRuns() throws Exception {
+    void delayedMessage_isRefusedByABrokerWithoutDelays_beforeTheTransactionRuns() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);
                 TransactionProducer producer = producerAt(cluster)) {
             cluster.createTopic("orders", 1);
@@ -108,7 +108,7 @@ class TransactionProducerTest {
             SendRefusedException refusal = assertThrows(
                     SendRefusedException.class,
                     () -> producer.send(message, (half, id) -> fail("the local transaction ran")));
-            assertTrue(refusal.getMessage().contains("upgrade the brokers"), refusal.getMessage());
+            assertEquals(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, refusal.code());
             assertEquals(List.of(), cluster.messages("orders", 0));
         }
     }

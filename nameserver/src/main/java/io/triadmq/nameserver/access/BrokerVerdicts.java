@@ -116,8 +116,6 @@ public final class BrokerVerdicts implements AutoCloseable {
         String problem;
         if (answer == null) {
             problem = "does not answer the NameServer";
-        } else if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            problem = "is too old for that; upgrade it";
         } else {
             problem = "answers " + answer.remark();
         }

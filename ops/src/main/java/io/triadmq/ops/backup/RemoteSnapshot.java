@@ -118,8 +118,6 @@ public final class RemoteSnapshot implements SnapshotSource, AutoCloseable {
         return switch (answer.code()) {
             case ResponseCode.SUCCESS -> answer;
             case ResponseCode.NO_PERMISSION -> throw new BackupException(address + " refuses the backup: " + remark);
-            case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
-                throw new SourceException("its release does not support backups; upgrade it", true);
             default -> throw new SourceException(remark, answer.code() != TriadCode.SNAPSHOT_GONE);
         };
     }

@@ -43,8 +43,6 @@ public final class GroupConditions {
                             status.nodeId() + " has no archiveUrl, so nothing is archived while it leads"))
                     .forEach(condition -> merged.put(List.of(condition.kind(), condition.subject()), condition));
         }
-        ArchiveHealth.foundByFollowers(statuses)
-                .forEach(condition -> merged.put(List.of(condition.kind(), condition.subject()), condition));
         return Stream.concat(IdentityConflicts.among(statuses).stream(), merged.values().stream())
                 .toList();
     }

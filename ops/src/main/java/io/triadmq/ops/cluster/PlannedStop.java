@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * and every client has had time to read a route with that leader. Until then the node forwards the sends that it still gets.
  *
  * <p>The node is told to decline leadership. The check is still repeated throughout: the node can win an election that no other node
- * can, and a node of an older release does not decline. One instance prepares one stop. Not thread-safe.
+ * can. One instance prepares one stop. Not thread-safe.
  */
 public final class PlannedStop {
     /** Checks the node that is to stop. */
@@ -111,11 +111,7 @@ public final class PlannedStop {
         if (response == null) {
             return String.valueOf(answer.problem());
         }
-        return switch (response.code()) {
-            case ResponseCode.SUCCESS -> null;
-            case ResponseCode.REQUEST_CODE_NOT_SUPPORTED -> "it runs an older release";
-            default -> String.valueOf(response.remark());
-        };
+        return response.code() == ResponseCode.SUCCESS ? null : String.valueOf(response.remark());
     }
 
     private StopSafety awaitReady(Check check, Duration waitForSafety) throws InterruptedException {

@@ -69,9 +69,11 @@ public record Registrations(
             Map<String, BrokerData> own =
                     BodyCodec.decode(answer.body(), ClusterInfo.class).brokerAddrTable();
             known.put(address, own.keySet());
-            own.forEach((name, nodes) ->
-                    groups.merge(name, nodes, BinaryOperator.maxBy(Comparator.comparingInt(data -> data.brokerAddrs()
-                            .size()))));
+            own.forEach((name, nodes) -> groups.merge(
+                    name,
+                    nodes,
+                    BinaryOperator.maxBy(
+                            Comparator.comparingInt(data -> data.brokerAddrs().size()))));
             views.addAll(own.values());
             own.values().stream()
                     .flatMap(view -> view.brokerAddrs().values().stream())
@@ -86,11 +88,6 @@ public record Registrations(
                     .forEach(words -> waiting.add(new Waiting(words[0], words[1], words[2])));
         });
         views.removeAll(groups.values());
-        // A NameServer of an older release sends only the lines.
-        refused.stream()
-                .map(Registrations::addressIn)
-                .filter(address -> !address.isEmpty())
-                .forEach(refusedAddresses::add);
         List<String> incomplete = new ArrayList<>();
         known.forEach((address, names) -> {
             List<String> lacking = groups.keySet().stream()

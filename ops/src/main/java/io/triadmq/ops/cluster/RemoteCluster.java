@@ -126,7 +126,7 @@ public final class RemoteCluster {
     }
 
     /**
-     * The broker groups that topics live on and that are not registered. NameServers of an older version know none.
+     * The broker groups that topics live on and that are not registered. RocketMQ's NameServers know none.
      *
      * @param registered the names in {@link #registrations}
      */

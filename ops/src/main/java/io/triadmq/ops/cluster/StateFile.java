@@ -52,9 +52,6 @@ final class StateFile {
         Properties values = new Properties();
         values.setProperty("format", FORMAT);
         JvmSpec jvm = content.jvm();
-        // Only older releases read these two keys. Writing them keeps a downgrade possible.
-        values.setProperty("jvm.home", jvm.javaHome().toString());
-        values.setProperty("jvm.classPath", jvm.classPath());
         values.setProperty("jvm.brokerHeapMiB", Integer.toString(jvm.brokerHeapMiB()));
         values.setProperty("jvm.nameServerHeapMiB", Integer.toString(jvm.nameServerHeapMiB()));
         values.setProperty("jvm.arguments", String.join("\n", jvm.arguments()));

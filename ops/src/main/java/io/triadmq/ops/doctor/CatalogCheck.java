@@ -74,7 +74,7 @@ final class CatalogCheck {
                 findings.add(Finding.warn(
                         CHECK + " of " + name,
                         "there is none, so the broker group misses changes while it is down",
-                        "upgrade its nodes, then run triad upgrade finalize"));
+                        "see triad status"));
             }
         }
         Set<String> behind = behind(copies);

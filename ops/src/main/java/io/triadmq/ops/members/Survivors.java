@@ -48,10 +48,7 @@ public record Survivors(String group, List<Survivor> members) {
         static Survivor of(NodeStatus status, String raftAddress, boolean voter) {
             boolean takesPart = List.of("LEADER", "FOLLOWER", "CANDIDATE").contains(status.role());
             State state = status.serving() ? State.LEADS : takesPart || !voter ? State.RUNS : State.RUNS_WITHOUT_VOTE;
-            // An older version does not tell the term of its last entry, which is at most the newest term that it has
-            // seen.
-            long lastTerm = status.lastTerm() == 0 && status.lastIndex() > 0 ? status.term() : status.lastTerm();
-            return new Survivor(status.nodeId(), raftAddress, voter, state, lastTerm, status.lastIndex());
+            return new Survivor(status.nodeId(), raftAddress, voter, state, status.lastTerm(), status.lastIndex());
         }
 
         private boolean votes() {

@@ -26,8 +26,8 @@ final class Journal {
     Migration at(String group) {
         Command answer = triad.calls().ask(group, Command.request(TriadCode.GET_MIGRATION));
         if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            throw new ClusterException("broker group " + group + " cannot take part in a migration. Either -n names"
-                    + " RocketMQ's NameServers instead of TriadMQ's, or the broker group needs an upgrade");
+            throw new ClusterException("broker group " + group + " cannot take part in a migration. Check that -n names"
+                    + " TriadMQ's NameServers, and not RocketMQ's");
         }
         return triad.calls().decode(triad.calls().require(answer, "the migration in " + group), Migration.class);
     }

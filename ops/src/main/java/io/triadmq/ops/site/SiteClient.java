@@ -58,9 +58,7 @@ final class SiteClient {
     }
 
     private static String refusal(Command response) {
-        return response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
-                ? "runs a release without site takeovers; upgrade it, or use triad node recover"
-                : "refuses: " + response.remark();
+        return "refuses: " + response.remark();
     }
 
     CompletableFuture<Optional<SiteNode>> ask(String address, Command request, Duration timeout) {

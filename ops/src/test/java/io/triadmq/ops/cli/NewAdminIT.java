@@ -476,7 +476,6 @@ final class NewAdminIT {
         call("Layouts.uncommittedReaders", admin -> admin.layouts().uncommittedReaders(TOPIC));
         call("Layouts.isSupported", admin -> admin.layouts().isSupported(TOPIC));
         call("Layouts.isOrdered", admin -> admin.layouts().isOrdered(TOPIC));
-        call("Layouts.resizeIfOrdered", admin -> admin.layouts().resizeIfOrdered(TOPIC, BROKERS, 1));
         call("Layouts.change", admin -> admin.layouts().change(TOPIC, Map.of(BROKER, 2), Duration.ZERO));
         call("Layouts.release", admin -> admin.layouts().release(TOPIC, GROUP));
     }

@@ -2,7 +2,7 @@ package io.triadmq.protocol.audit;
 
 /** The requests of the audit trail. They share the number range of TriadMQ's other requests. */
 public final class AuditCode {
-    /** From a node or a NameServer: stores the JSON list of {@link AuditRecord}s in the body. Needs feature level 5. */
+    /** From a node or a NameServer: stores the JSON list of {@link AuditRecord}s in the body. */
     public static final int APPEND_AUDIT = 21190;
 
     /** Fields: those of {@link AuditQuery}. Answer: a JSON list of the newest matching records, oldest first, and whether there are {@code more}. */

@@ -40,7 +40,7 @@ public final class ClusterCode {
     /**
      * Tool to leader: moves the keys of a {@code topic} to another {@code layout}, in key order. Producers that name no layout are
      * refused for {@code pauseMillis}. With {@code drain}, a broker group that loses all keys remembers its number of queues. Asking
-     * again is safe. Needs feature level 4.
+     * again is safe.
      */
     public static final int CHANGE_LAYOUT = 21120;
 
@@ -55,7 +55,7 @@ public final class ClusterCode {
 
     /**
      * Asks for the {@code TrashParts} of one broker group: all, or those of a {@code kind} and {@code name}. The field {@code as} asks
-     * where that name is in use. This and all later codes need feature level 5.
+     * where that name is in use.
      */
     public static final int LIST_TRASH = 21150;
 
@@ -73,7 +73,7 @@ public final class ClusterCode {
 
     /**
      * Creates or changes a topic in several broker groups at once. Body: {@code TopicUpdate}. Field {@code topic}. With the field
-     * {@code ifAbsent=true}, an existing topic stays as it is; brokers before 0.6.0 ignore that field.
+     * {@code ifAbsent=true}, an existing topic stays as it is.
      */
     public static final int CHANGE_TOPIC = 21161;
 

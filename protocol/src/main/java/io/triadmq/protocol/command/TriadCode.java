@@ -164,7 +164,7 @@ public final class TriadCode {
     /** Asks a broker group for the progress of a migration from RocketMQ. Answer: {@code Migration}. */
     public static final int GET_MIGRATION = 21090;
 
-    /** Begins or changes a migration. Body: {@code Migration}. Needs feature level 3. */
+    /** Begins or changes a migration. Body: {@code Migration}. */
     public static final int PUT_MIGRATION = 21091;
 
     /** Removes a part of a migration. The sender retries it until {@link #GET_MIGRATION} shows nothing. */
@@ -172,8 +172,7 @@ public final class TriadCode {
 
     /**
      * Producer to leader: half messages for one queue. Fields, body and answer as of SEND_MESSAGE_V2, or of SEND_BATCH_MESSAGE if
-     * {@code m} is true. Only this request honours the properties {@code __TRIAD_TX…}. Below feature level 4 the answer is
-     * REQUEST_CODE_NOT_SUPPORTED.
+     * {@code m} is true. Only this request honours the properties {@code __TRIAD_TX…}.
      */
     public static final int SEND_HALF_MESSAGES = 21093;
 
@@ -226,8 +225,7 @@ public final class TriadCode {
     public static final int RESOLVE_TRANSACTION = 21096;
 
     /**
-     * Producer to leader: as {@link #SEND_HALF_MESSAGES} with one message, whose delay is honoured. Below feature level 5 the answer
-     * is REQUEST_CODE_NOT_SUPPORTED.
+     * Producer to leader: as {@link #SEND_HALF_MESSAGES} with one message, whose delay is honoured.
      */
     public static final int SEND_DELAYED_HALF_MESSAGE = 21097;
 
@@ -239,8 +237,7 @@ public final class TriadCode {
 
     /**
      * Producer to leader: as SEND_MESSAGE_V2 with one delayed message or half message, which has the property {@code
-     * __TRIAD_NAME}. Only this request honours the name. The answer also has {@code holders}. Below feature level
-     * 6 the answer is REQUEST_CODE_NOT_SUPPORTED.
+     * __TRIAD_NAME}. Only this request honours the name. The answer also has {@code holders}.
      */
     public static final int SEND_NAMED_MESSAGE = 21341;
 
@@ -281,7 +278,7 @@ public final class TriadCode {
      */
     public static final int GET_CLUSTER_KEY_ID = 21071;
 
-    /** Creates a quota or changes the limits that it names. Body: {@code Quota}. Needs feature level 3. */
+    /** Creates a quota or changes the limits that it names. Body: {@code Quota}. */
     public static final int PUT_QUOTA = 21072;
 
     /** Deletes a quota. Fields {@code kind} and {@code name}. Succeeds if there is none. */

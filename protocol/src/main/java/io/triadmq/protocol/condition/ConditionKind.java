@@ -815,13 +815,6 @@ public enum ConditionKind {
             Severity.ERROR,
             "a broker group refuses clients, because it cannot import the data of an older release yet",
             "start the broker group that is named, or run `triad broker forget`; settle a difference with `triad catalog adopt`"),
-    OLD_NAMESERVER(
-            "old-nameserver",
-            Area.UPGRADE,
-            Owner.CLUSTER,
-            Severity.ERROR,
-            "a NameServer of an older release serves no write bans and order entries, and admits any broker group",
-            "upgrade it"),
     IDENTITY_CONFLICT(
             "identity-conflict",
             Area.UPGRADE,

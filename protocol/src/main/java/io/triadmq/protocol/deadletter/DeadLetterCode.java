@@ -16,7 +16,7 @@ public final class DeadLetterCode {
 
     /**
      * Tool to leader: sets the {@code state} of the dead letters from {@code beginOffset} to {@code endOffset}, exclusive. Further
-     * fields: {@code topic} and {@code queueId}. Below feature level 6 the answer is REQUEST_CODE_NOT_SUPPORTED.
+     * fields: {@code topic} and {@code queueId}.
      */
     public static final int MARK_DEAD_LETTERS = 21233;
 
@@ -29,7 +29,7 @@ public final class DeadLetterCode {
     /** The name of a {@link SkipAnswer}. */
     public static final String ANSWER = "answer";
 
-    /** Whether the broker group's feature level lets it store states. */
+    /** Always true. Clients of 0.8.0 need it. */
     public static final String TRACKED = "tracked";
 
     private DeadLetterCode() {}

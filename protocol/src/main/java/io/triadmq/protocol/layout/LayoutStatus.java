@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param drainedQueues the number of queues that a drain has taken out of the layout; else 0
  * @param ordered whether the topic has had orderly consumers or a change in key order, or is of type FIFO
  * @param hasMessages whether this broker group has ever had a message in a queue of the topic
- * @param supported whether this broker group's feature level allows changes in key order
+ * @param supported always true; clients of 0.8.0 need it
  * @param obstacle why this broker group cannot take part in a change now; null if it can
  * @param consumerGroups those that this broker group knows to read the topic
  * @param newcomer the progress of any other consumer group

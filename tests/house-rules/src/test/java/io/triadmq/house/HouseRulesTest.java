@@ -21,11 +21,16 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
@@ -517,6 +522,29 @@ final class HouseRulesTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.triadmq.broker.oldformat..")
+                .check(production);
+    }
+
+    /** Every serving broker group has the floor. Only the log's formats and the readers of old data can meet a lower level. */
+    @Test
+    void featuresUpToTheFloor_areCheckedOnlyWhereOldDataIsRead() throws ReflectiveOperationException {
+        Set<String> old = new TreeSet<>();
+        for (Field field : Feature.class.getFields()) {
+            if (((Feature) field.get(null)).level() <= FeatureLevel.FLOOR) {
+                old.add(field.getName());
+            }
+        }
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.triadmq.broker.oldformat..",
+                        "io.triadmq.broker.store.apply..",
+                        "io.triadmq.broker.store.entry..")
+                .should()
+                .getFieldWhere(DescribedPredicate.describe(
+                        "a feature up to the floor",
+                        access -> access.getTargetOwner().isEquivalentTo(Feature.class)
+                                && old.contains(access.getName())))
                 .check(production);
     }
 

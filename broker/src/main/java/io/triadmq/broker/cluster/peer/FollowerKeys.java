@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * GET_CLUSTER_KEY_ID: the leader asks which cluster keys each follower has. Thread-safe; never blocks.
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
 public final class FollowerKeys {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final String NODE = "node";
-    private static final String KEY = "key";
     private static final String KEYS = "keys";
 
     private final GroupMembership membership;
@@ -44,7 +42,6 @@ public final class FollowerKeys {
             if (request.code() == TriadCode.GET_CLUSTER_KEY_ID) {
                 responder.respond(Command.response(request, ResponseCode.SUCCESS)
                         .with(NODE, nodeId)
-                        .with(KEY, keyIds.isEmpty() ? null : keyIds.get(0))
                         .with(KEYS, keyIds.isEmpty() ? null : String.join(",", keyIds)));
             } else {
                 next.handle(connection, request, responder);
@@ -54,11 +51,12 @@ public final class FollowerKeys {
 
     /** The ids of the other members that do not answer, or whose first key is another one. */
     public CompletableFuture<List<String>> membersWithout(String keyId) {
-        return ask(membership).thenApply(keys -> members.get().stream()
-                .filter(id ->
-                        !id.equals(nodeId) && keys.getOrDefault(id, List.of()).indexOf(keyId) != 0)
-                .sorted()
-                .toList());
+        return ask(membership)
+                .thenApply(keys -> members.get().stream()
+                        .filter(id -> !id.equals(nodeId)
+                                && keys.getOrDefault(id, List.of()).indexOf(keyId) != 0)
+                        .sorted()
+                        .toList());
     }
 
     /** By node id, the key ids of each follower that answers, in the order of its file. */
@@ -72,9 +70,8 @@ public final class FollowerKeys {
         return CompletableFuture.allOf(answers).handle((all, someFailed) -> Ordered.copyOf(keys));
     }
 
-    /** Release 0.2.0 names only its first key. */
     private static List<String> keyIds(Command answer) {
         String all = answer.fields().get(KEYS);
-        return all == null ? Stream.ofNullable(answer.fields().get(KEY)).toList() : List.of(all.split(",", -1));
+        return all == null ? List.of() : List.of(all.split(",", -1));
     }
 }

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -22,15 +21,10 @@ final class CallBatcher {
     /** Further calls wait for an answer, unless they fill a batch. */
     private static final int MAX_IN_FLIGHT = 2;
 
-    /** A leader that does not know batches may have been upgraded after this time. */
-    private static final long UNSUPPORTED_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private final PeerChannels channels;
 
     /** Guarded by this. Has only the queues with a call that waits or is in flight. */
     private final Map<Key, Queue> queues = new HashMap<>();
-
-    private volatile long unsupportedUntilNanos = System.nanoTime();
 
     private record Key(NextHop.Node node, String method) {}
 
@@ -48,11 +42,6 @@ final class CallBatcher {
 
     CallBatcher(PeerChannels channels) {
         this.channels = channels;
-    }
-
-    /** False for a while after a leader of an older version has refused a batch. */
-    boolean isSupported() {
-        return System.nanoTime() - unsupportedUntilNanos >= 0;
     }
 
     void add(NextHop.Node node, Rpc<?, ?> rpc, BatchedAttempt<?, ?> attempt) {
@@ -128,10 +117,7 @@ final class CallBatcher {
                 new CallBatch(key.method(), Status.getDefaultInstance(), entries));
         var unused = allCancelled.thenRun(batch::cancel);
         return batch.start().whenComplete((outcome, refusal) -> {
-            if (batch.isUnimplemented()) {
-                unsupportedUntilNanos = System.nanoTime() + UNSUPPORTED_NANOS;
-            }
-            if (batch.isUnimplemented() || refusal != null || outcome instanceof Outcome.Refused<CallBatch>) {
+            if (refusal != null || outcome instanceof Outcome.Refused<CallBatch>) {
                 // Nothing was executed, and the reason need not hold for each call.
                 for (BatchedAttempt<?, ?> attempt : sent) {
                     var unusedAlone = attempt.sendAlone();

@@ -155,7 +155,7 @@ public final class LeaderForwarder implements Forwarder {
         }
 
         private void send(NextHop.Node node) {
-            ForwardAttempt<A> attempt = node.hop() == Hop.LEADER && rpc.isBatchable(request) && batcher.isSupported()
+            ForwardAttempt<A> attempt = node.hop() == Hop.LEADER && rpc.isBatchable(request)
                     ? new BatchedAttempt<>(batcher, channels, node, rpc, call, request)
                     : new RemoteAttempt<>(channels, node, rpc, call, request);
             boolean first = current == null;

@@ -49,7 +49,7 @@ public final class LeaderLocator {
             return contact == null
                     ? new NextHop.Nowhere("no node of broker group " + brokerGroup
                             + " that serves gRPC answers; start its nodes, or set their grpcPort. With authentication on,"
-                            + " they also need release 0.3.0 and this node's innerClientAuthenticationCredentials")
+                            + " they also need this node's innerClientAuthenticationCredentials")
                     : node(brokerGroup, contact.host(), contact, Hop.GROUP);
         });
     }

@@ -73,11 +73,6 @@ final class RemoteAttempt<Q, A> extends ClientCall.Listener<Object> implements F
         return connectProblem;
     }
 
-    /** Whether the other node does not know the method. */
-    boolean isUnimplemented() {
-        return unimplemented;
-    }
-
     @Override
     public void onMessage(Object response) {
         responses.add(response);

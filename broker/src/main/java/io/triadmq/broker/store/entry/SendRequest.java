@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * The messages of one send request, all for one queue.
  *
  * @param stamp identity for recognising retries; null for stock clients
- * @param half null unless the messages wait for their resolutions; several need a stamp and feature level 4
+ * @param half null unless the messages wait for their resolutions; several need a stamp
  * @param later null unless there is one message, which waits for its time. The sequences of messages that wait are
- *     counted apart from those of others. Together with {@code half} it needs feature level 5
+ *     counted apart from those of others.
  * @param keyOrder whether a message with a key waits behind the pending half messages of that key; only without {@code half} and
- *     {@code later}, and needs feature level 5
+ *     {@code later}
  */
 public record SendRequest(
         QueueId queue,
@@ -49,7 +49,7 @@ public record SendRequest(
      * @param producerGroup receives the transaction checks
      * @param firstCheckMillis the minimum delay before the first check
      * @param orderKeys empty for RocketMQ's kind of transaction. Otherwise the messages are checked until they are
-     *     resolved, and this has the order key of each; needs feature level 4
+     *     resolved, and this has the order key of each
      */
     public record Half(String producerGroup, long firstCheckMillis, List<Long> orderKeys) {
         public Half(String producerGroup, long firstCheckMillis) {
@@ -68,7 +68,7 @@ public record SendRequest(
      * @param instead for a copy of a pending message, the id of the timer that it replaces; the copy is dropped if that
      *     timer is gone. {@link Timer#NONE} for a new message
      * @param waits false if the time has passed by the leader's clock, so that the message is visible at once
-     * @param named null for a message without a name; needs feature level 6
+     * @param named null for a message without a name
      */
     public record Later(
             long dueMillis,

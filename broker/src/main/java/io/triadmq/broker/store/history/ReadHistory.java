@@ -33,7 +33,7 @@ public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads re
         RESET_PAST(2),
         READ(3),
 
-        /** Passed by a pull consumer's first commit after a seek. It may have read any part of the range. Needs feature level 8. */
+        /** Passed by a pull consumer's first commit after a seek. It may have read any part of the range. */
         SOUGHT(6);
 
         /** The number in a row. */
@@ -163,10 +163,11 @@ public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads re
                 .putVarint(restart.formerOffset())
                 .putVarint(restart.position())
                 .putLong(restart.millis()));
-        rereads.spans().forEach(span -> row.putVarint(span.from())
-                .putByte(REREAD)
-                .putVarint(span.until())
-                .putByte(span.otherFilter() ? 1 : 0));
+        rereads.spans()
+                .forEach(span -> row.putVarint(span.from())
+                        .putByte(REREAD)
+                        .putVarint(span.until())
+                        .putByte(span.otherFilter() ? 1 : 0));
         return row.toArray();
     }
 

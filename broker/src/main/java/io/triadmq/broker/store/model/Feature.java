@@ -7,6 +7,7 @@ package io.triadmq.broker.store.model;
  * <p>Every member of a broker group understands everything up to the group's level, so a node may write only what that
  * level allows. Every serving broker group has {@link FeatureLevel#FLOOR}. So only apply, which replays old logs, and the codec, which writes each
  * command's level, use the constants up to that level.
+ *
  * <p>A new entry kind, flag, field, row or behaviour of apply gets a constant here, at a level that is not
  * released yet, and its writer asks {@link FeatureLevel#allows} first. A command declares its level in {@code
  * CommandType}. {@code docs/reference/commitlog-format.md} has the table of levels.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own this node's clock
  * @param heard by node id, the clocks of the voters that have answered lately, with this node's if it votes
- * @param voters the number of Raft voters, except those that run an older release, which does not report its clock
+ * @param voters the number of Raft voters
  * @param witnesses the clocks of NameServers and of other broker groups' leaders, which confirm or contradict a jump
  */
 public record ClockComparison(long own, SortedMap<String, Long> heard, int voters, Witnesses witnesses) {

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,7 +73,6 @@ public final class GroupClock extends Clock implements ClockExchange {
     private final LongSupplier monotonicNanos;
     private final ElapsedTime elapsed;
     private final Map<String, Reading> readings = new ConcurrentHashMap<>();
-    private final Set<String> olderReleases = ConcurrentHashMap.newKeySet();
     private final String self;
     private final Path file;
     private final long bootId;
@@ -333,7 +331,6 @@ public final class GroupClock extends Clock implements ClockExchange {
         try {
             return Objects.requireNonNull(log).roster().voters().stream()
                     .map(Roster.Member::id)
-                    .filter(id -> !olderReleases.contains(id))
                     .toList();
         } catch (UnsupportedOperationException noRoster) {
             return List.of(self);
@@ -378,10 +375,7 @@ public final class GroupClock extends Clock implements ClockExchange {
 
     @Override
     public void heard(String nodeId, @Nullable List<Long> reading, long roundTripNanos) {
-        if (reading == null) {
-            olderReleases.add(nodeId);
-        } else if (reading.size() >= 5 && roundTripNanos <= MAX_ROUND_TRIP_NANOS) {
-            olderReleases.remove(nodeId);
+        if (reading != null && reading.size() >= 5 && roundTripNanos <= MAX_ROUND_TRIP_NANOS) {
             long at = monotonicMillis() - TimeUnit.NANOSECONDS.toMillis(roundTripNanos / 2);
             long time = reading.get(1);
             readings.put(

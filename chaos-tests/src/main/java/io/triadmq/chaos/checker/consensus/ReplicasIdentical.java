@@ -22,9 +22,6 @@ public final class ReplicasIdentical implements Checker {
     /** Extra: a map from the name of a part, such as {@code "log from 4096"}, to its digest. */
     public static final String DIGESTS = "digests";
 
-    /** Older releases put a file's length into the part's name. Such a name need not exist on every node. */
-    private static final String WITH_LENGTH = "log bytes ";
-
     private final Findings findings = new Findings(this);
     /** By broker group, part and node. */
     private final Map<String, Map<String, Map<String, String>>> digests = new TreeMap<>();
@@ -89,7 +86,7 @@ public final class ReplicasIdentical implements Checker {
             Set<String> missing = new TreeSet<>(nodes.getOrDefault(group, Set.of()));
             findings.judged(missing.size() > 1 ? 1 : 0);
             missing.removeAll(byNode.keySet());
-            if (!missing.isEmpty() && !name.startsWith(WITH_LENGTH)) {
+            if (!missing.isEmpty()) {
                 findings.violation("missing", group + ": " + name + " is missing on " + String.join(", ", missing));
             }
             if (byNode.values().stream().distinct().count() > 1) {

@@ -4,21 +4,20 @@ import java.util.regex.Pattern;
 
 /**
  * Matches the log lines in which a node reports a corrupt file. The node must notice every changed bit of these files.
- * The patterns also accept the wording of 0.2.0, so that its stored runs can still be checked.
  */
 final class DamageWords {
     private static final Pattern SEGMENT = Pattern.compile("\\d{20}");
     private static final Pattern INDEX = Pattern.compile("(\\d{20})\\.idx");
 
     /** A node logs this when it replaces its store by the leader's snapshot. It reads none of its old files again. */
-    private static final String ANEW = "(discards|gives up) its log";
+    private static final String ANEW = "discards its log";
 
     private static final String OF_LOG =
-            ANEW + "|entries from \\d+ on were (corrupt|damaged) on this node's disk|tail (truncated|cut) \\("
-                    + "|the log of this node is (corrupt|damaged); it is (truncated|cut)|its end was (corrupt|damaged) on the disk"
-                    + "|own segment \\d+ is (corrupt|damaged)|DamageException";
+            ANEW + "|entries from \\d+ on were corrupt on this node's disk|tail truncated \\("
+                    + "|the log of this node is corrupt; it is truncated|its end was corrupt on the disk"
+                    + "|own segment \\d+ is corrupt|DamageException";
 
-    private static final String OF_STATE = ANEW + "|the state .*is (corrupt|damaged)";
+    private static final String OF_STATE = ANEW + "|the state .*is corrupt";
 
     private static final Pattern STATE_IS_INTACT = Pattern.compile("all \\d+ tables of the state are intact");
 
@@ -32,11 +31,10 @@ final class DamageWords {
         }
         if (INDEX.matcher(name).matches()) {
             String segment = name.substring(0, name.indexOf('.'));
-            return Pattern.compile(
-                    "segment " + segment + "(: its index file is (corrupt|damaged)| has no usable index file"
-                            + "| does not end as its index file says)|" + ANEW);
+            return Pattern.compile("segment " + segment + "(: its index file is corrupt| has no usable index file"
+                    + "| does not end as its index file says)|" + ANEW);
         }
-        return Pattern.compile(isOfState(file) ? OF_STATE : "/" + Pattern.quote(name) + " is (corrupt|damaged)");
+        return Pattern.compile(isOfState(file) ? OF_STATE : "/" + Pattern.quote(name) + " is corrupt");
     }
 
     private static boolean isOfState(String file) {

@@ -169,7 +169,7 @@ public final class RunLog implements Consumer<Operation> {
         return damages;
     }
 
-    /** The lines that describe the cluster and the machine; empty for runs of older versions. */
+    /** The lines that describe the cluster and the machine. */
     public List<String> stage() {
         return stage;
     }
@@ -255,7 +255,7 @@ public final class RunLog implements Consumer<Operation> {
                 : "commit " + commit;
     }
 
-    /** The duration of each phase in milliseconds, in order; empty for runs of older versions. */
+    /** The duration of each phase in milliseconds, in order. */
     public Map<String, Long> phaseMillis() {
         Map<String, Long> lengths = new LinkedHashMap<>();
         List<Long> begins = new ArrayList<>(phases.values());

@@ -3,7 +3,6 @@ package io.triadmq.chaos.run.result;
 import io.triadmq.chaos.run.profile.ProfileDefaults;
 import io.triadmq.chaos.run.profile.Profiles;
 import io.triadmq.chaos.stock.StockVersion;
-import io.triadmq.chaos.workload.Workloads;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.Workload;
 import io.triadmq.ops.cluster.FlushMode;
@@ -112,13 +111,7 @@ public record RunSpec(
             return Set.of();
         }
         String names = properties(directory).getProperty(WORKLOADS);
-        if (names != null) {
-            return Set.copyOf(List.of(names.split(",")));
-        }
-        // Older versions stored no names. They ran the profile's workloads, unless --workloads was given.
-        return Profiles.named(profile).isEmpty() || choices.contains("--workloads")
-                ? Set.of()
-                : Workloads.of(profile).stream().map(Workload::name).collect(Collectors.toSet());
+        return names == null ? Set.of() : Set.copyOf(List.of(names.split(",")));
     }
 
     private static Properties properties(Path directory) throws IOException {

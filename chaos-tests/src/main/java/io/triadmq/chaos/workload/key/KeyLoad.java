@@ -90,15 +90,15 @@ final class KeyLoad implements Workload.Load {
                 .build();
         threads.add(new Thread(() -> sendPlain(spec), "keys-plain"));
         IntStream.range(PLAIN_KEYS, PLAIN_KEYS + TRANSACTION_KEYS)
-                .forEach(key -> threads.add(
-                        new Thread(() -> sendMixed(key, new SplittableRandom(spec.seed() * 31 + key)), "keys-" + key)));
+                .forEach(key -> threads.add(new Thread(
+                        () -> sendMixed(key, new SplittableRandom(spec.seed() * 31 + key)), "keys-" + key)));
         for (Thread thread : threads) {
             thread.setDaemon(true);
             thread.start();
         }
     }
 
-    /** A new broker group refuses order per key until it has raised its feature level. */
+    /** A new cluster refuses changes until it has a catalog. */
     private static void prepare(Target target) throws InterruptedException {
         List<String> first = target.cluster().groups().subList(0, 1);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();

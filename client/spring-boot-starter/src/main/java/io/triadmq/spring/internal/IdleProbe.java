@@ -156,8 +156,6 @@ public final class IdleProbe {
             throw new TriadClientException("broker group " + group.brokerName() + " has no leader");
         }
         Map<String, String> numbers = admin.get().nodes().numbers(leader);
-        // A broker before 0.6.0 reports only the timers that are at least 1 s late.
-        return !numbers.getOrDefault("triadTimerDue", numbers.getOrDefault("timerReadBehind", "0"))
-                .equals("0");
+        return !numbers.getOrDefault("triadTimerDue", "0").equals("0");
     }
 }

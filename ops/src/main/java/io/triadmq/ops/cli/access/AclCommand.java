@@ -188,10 +188,7 @@ public final class AclCommand {
 
     @Command(
             name = "copy",
-            description = {
-                "Copy access rules to another cluster.",
-                "The broker groups of one cluster share them from feature level 4 on."
-            },
+            description = {"Copy access rules to another cluster.", "The broker groups of one cluster share them."},
             footer = "triad acl copy 10.0.0.1:10911 10.0.1.1:10911",
             mixinStandardHelpOptions = true)
     int copy(

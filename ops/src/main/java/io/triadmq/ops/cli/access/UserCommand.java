@@ -76,10 +76,12 @@ public final class UserCommand {
                     String part) {
         try (Admin admin = nameServers.admin()) {
             Listing listing = new Listing("broker", "user", "type", "status");
-            admin.users().all().forEach((broker, users) -> users.stream()
-                    .filter(user ->
-                            part == null || String.valueOf(user.username()).contains(part))
-                    .forEach(user -> listing.row(broker, user.username(), user.userType(), user.userStatus())));
+            admin.users()
+                    .all()
+                    .forEach((broker, users) -> users.stream()
+                            .filter(user -> part == null
+                                    || String.valueOf(user.username()).contains(part))
+                            .forEach(user -> listing.row(broker, user.username(), user.userType(), user.userStatus())));
             output.show(listing);
         }
         return ExitCode.OK;
@@ -235,7 +237,7 @@ public final class UserCommand {
             name = "copy",
             description = {
                 "Copy users and passwords to another cluster.",
-                "The broker groups of one cluster share them from feature level 4 on."
+                "The broker groups of one cluster share them."
             },
             footer = "triad user copy 10.0.0.1:10911 10.0.1.1:10911",
             mixinStandardHelpOptions = true)
@@ -260,8 +262,9 @@ public final class UserCommand {
                         throw new CommandFailure("only a super user may copy users: " + groups.from()
                                 + " shows passwords to no other user");
                     }
-                    dryRun.run("copied user " + user.username() + " to " + groups.to(), () -> admin.users()
-                            .putAt(groups.to(), user));
+                    dryRun.run(
+                            "copied user " + user.username() + " to " + groups.to(),
+                            () -> admin.users().putAt(groups.to(), user));
                 }
             }
         }

@@ -32,8 +32,7 @@ final class DrainReport {
             Item.DEAD_LETTERS,
             "save them with triad dlq export GROUP FILE; then abandon the topic with --ignore TOPIC",
             Item.ORDERED_TOPIC,
-            "the topic's entry in ORDER_TOPIC_CONFIG names this broker group; a drain moves its keys if the entry names another one too: triad topic expand TOPIC --queues N --group GROUP --keep-order."
-                    + " Below feature level 4, sends with its keys fail after the grace period; when the topic is read, name only the other broker groups with triad kv put ORDER_TOPIC_CONFIG TOPIC ENTRY",
+            "the topic's entry in ORDER_TOPIC_CONFIG names this broker group; a drain moves its keys if the entry names another one too: triad topic expand TOPIC --queues N --group GROUP --keep-order.",
             Item.MEMBERSHIP,
             "no other broker group knows yet that this one leaves; start one, or remove a lost one with triad broker forget GROUP",
             Item.ONLY_HERE,

@@ -118,7 +118,7 @@ public final class ExplainCommand implements Callable<Integer> {
         return switch (gap) {
             case UNAVAILABLE -> "a broker group is unavailable";
             case STOPPED_EARLY -> "the search has stopped at its limit, and can be continued";
-            case OLD_BROKER -> "a broker group's release finds only keys and ids";
+            case OLD_BROKER -> "a broker group cannot explain messages";
             case RESTRICTED -> "you may not read all topics";
             case ARCHIVED -> "older messages are in the archive, where a sharding key or a name needs --topic";
             case EXPIRED -> "retention has deleted older messages";

@@ -243,7 +243,7 @@ public final class StoryText {
             case ARCHIVED ->
                 "In its archive, a sharding key or a name is found only with --topic, and only in the queue of its hash.";
             case RESTRICTED -> "Topics that you may not read were left out.";
-            case OLD_BROKER -> "Its release finds no sharding keys or names, and knows few causes; upgrade it.";
+            case OLD_BROKER -> "It cannot explain messages, because it does not run TriadMQ.";
             case UNAVAILABLE -> "It did not answer.";
         };
     }

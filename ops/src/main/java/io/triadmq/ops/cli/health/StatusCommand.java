@@ -6,7 +6,6 @@ import io.triadmq.ops.cli.output.HealthReport;
 import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputFormat;
 import io.triadmq.ops.cli.output.OutputOption;
-import io.triadmq.ops.cluster.ArchiveHealth;
 import io.triadmq.ops.cluster.ClusterProblem;
 import io.triadmq.ops.cluster.GoneGroup;
 import io.triadmq.ops.cluster.Member;
@@ -250,7 +249,7 @@ public final class StatusCommand implements Callable<Integer> {
                                 null);
                     } else {
                         GroupIdentity identity = status.identity();
-                        RestorableMoment restorable = ArchiveHealth.restorable(status, Member.statuses(members));
+                        RestorableMoment restorable = status.serving() ? status.restorable() : null;
                         listing.row(
                                 group,
                                 status.nodeId(),

@@ -130,8 +130,7 @@ final class StatusFigures {
             parts.add((lags.size() - NAMED_GROUPS) + " more in triad group list");
         }
         if (!unknown.isEmpty()) {
-            parts.add("unknown in " + String.join(", ", unknown)
-                    + " (it takes a leader of 0.6.0 or later, and a user; before 0.8.0, one with Get on the cluster)");
+            parts.add("unknown in " + String.join(", ", unknown) + " (it takes a leader and a user)");
         }
         String none = overview.visibility() == Visibility.OWN
                 ? "none in the consumer groups on which your user has Get; unknown in the others"

@@ -332,16 +332,15 @@ public final class DeadLetterCommand {
     }
 
     /**
-     * The dead-letter queues. Fails if a broker group stores no states yet, because every run would treat all dead
+     * The dead-letter queues. Fails if a broker group stores no states, because every run would treat all dead
      * letters as open.
      */
     static List<DeadLetterQueue> trackedQueues(Admin admin, String group) {
         List<DeadLetterQueue> queues = admin.deadLetters().queues(group);
         for (DeadLetterQueue queue : queues) {
             if (!queue.isTracked()) {
-                throw new CommandFailure(
-                        "nothing changed: broker group " + queue.queue().brokerName()
-                                + " does not store the states of dead letters yet; upgrade all its nodes and run triad upgrade finalize");
+                throw new CommandFailure("nothing changed: broker group "
+                        + queue.queue().brokerName() + " does not store the states of dead letters");
             }
         }
         return queues;

@@ -13,7 +13,6 @@ import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.ops.cluster.UnroutedNode;
 import io.triadmq.protocol.body.GroupRoster;
 import io.triadmq.protocol.command.NodeStatus;
-import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.transport.RpcClient;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,9 +83,7 @@ final class NodeListCommand implements Callable<Integer> {
                     try {
                         addRows(listing, admin.brokerMembers().list(group), states);
                     } catch (RequestFailedException e) {
-                        if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                            problems.add(String.valueOf(e.getMessage()));
-                        }
+                        problems.add(String.valueOf(e.getMessage()));
                         addKnownRows(listing, members, states);
                     }
                 }
@@ -148,21 +145,23 @@ final class NodeListCommand implements Callable<Integer> {
         List<NodeStatus> running = members.stream()
                 .flatMap(member -> Stream.ofNullable(member.answer().value()))
                 .toList();
-        running.stream().max(Comparator.comparingLong(NodeStatus::appliedIndex)).ifPresent(newest -> newest.roster()
-                .forEach(entry -> listing.row(
-                        newest.group(),
-                        entry.id(),
-                        role(
-                                running.stream()
-                                        .anyMatch(node ->
-                                                node.serving() && node.nodeId().equals(entry.id())),
-                                entry.voter()),
-                        newest.peers().get(entry.id()),
-                        entry.number(),
-                        running.stream().anyMatch(node -> node.nodeId().equals(entry.id()))
-                                ? "runs"
-                                : states.getOrDefault(entry.id(), "no answer"),
-                        null)));
+        running.stream()
+                .max(Comparator.comparingLong(NodeStatus::appliedIndex))
+                .ifPresent(newest -> newest.roster()
+                        .forEach(entry -> listing.row(
+                                newest.group(),
+                                entry.id(),
+                                role(
+                                        running.stream()
+                                                .anyMatch(node -> node.serving()
+                                                        && node.nodeId().equals(entry.id())),
+                                        entry.voter()),
+                                newest.peers().get(entry.id()),
+                                entry.number(),
+                                running.stream().anyMatch(node -> node.nodeId().equals(entry.id()))
+                                        ? "runs"
+                                        : states.getOrDefault(entry.id(), "no answer"),
+                                null)));
     }
 
     private static String role(boolean leads, boolean voter) {

@@ -206,7 +206,6 @@ final class NodeRecoverCommand implements Callable<Integer> {
                 + lastIndex + ".");
         output.warn("- Data that only the missing nodes have is lost: acknowledged messages, consumer"
                 + " offsets, and changes of topics and users. No survivor can tell how much that is.");
-        output.warn("- The recovery finalizes an upgrade from 0.2.0 or older. Those releases cannot run this store.");
         output.warn("- Sends whose outcome was unknown may be delivered, and consumers may get messages again.");
         output.warn(
                 "- Any other store of " + survivors.group()

@@ -81,9 +81,8 @@ final class OutboxBindCommand implements Callable<Integer> {
             }
         }
         if (next.equals(Binding.NONE)) {
-            nameServers.warn(
-                    "this cluster cannot be bound before it has a topic and its upgrade is finalized. Stop the instances"
-                            + " of all other clusters, or they bind the producer group again.");
+            nameServers.warn("this cluster cannot be bound before it has a topic. Stop the instances"
+                    + " of all other clusters, or they bind the producer group again.");
         } else if (next.isDevelopment()) {
             nameServers.warn("a development cluster loses the binding to any running instance of a regular cluster.");
         }

@@ -11,7 +11,6 @@ import io.triadmq.client.admin.TopicLayout;
 import io.triadmq.client.admin.TopicPlan;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.route.OrderConf;
-import io.triadmq.ops.cli.compat.ClosedTopic;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.KeyOrderOptions;
 import io.triadmq.ops.cli.input.NameServerOption;
@@ -47,8 +46,7 @@ import picocli.CommandLine.Spec;
             "More queues let more consumers work in parallel. Stored messages stay in their queues.",
             "The topic's order configuration (triad kv list " + KeyValues.ORDERED_TOPICS
                     + ") is updated to include the new queues.",
-            "Most sharding keys move to another queue. For a topic with orderly consumers, the brokers keep each key's order, and sends go on.",
-            "Below feature level 4, only --keep-order keeps order. It turns writes off until all consumer groups have caught up."
+            "Most sharding keys move to another queue. For a topic with orderly consumers, the brokers keep each key's order, and sends go on."
         },
         footer = {
             "triad topic expand Orders --queues 16 --keep-order",
@@ -85,7 +83,7 @@ final class TopicExpandCommand implements Callable<Integer> {
     private KeyOrderOptions order;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         TopicUpdate.KeyOrder keyOrder = order.choice()
                 .map(keep -> keep ? TopicUpdate.KeyOrder.ALWAYS : TopicUpdate.KeyOrder.NEVER)
                 .orElse(TopicUpdate.KeyOrder.IF_ORDERED);
@@ -108,12 +106,9 @@ final class TopicExpandCommand implements Callable<Integer> {
                 if (!pause.isZero()) {
                     dryRun.say("paused RocketMQ's remoting producers for " + pause.toSeconds() + " s");
                 }
-            } else if (keyOrder == TopicUpdate.KeyOrder.ALWAYS && plan.movesKeys() && !dryRun.isGiven()) {
-                try (ClosedTopic closed = new ClosedTopic(admin, topic, entry, this::say)) {
-                    closed.awaitConsumed(pause, () -> lag(admin), line -> Terminal.inform(command, line));
-                    apply(plan);
-                    closed.reopenWith(plan.orderEntry());
-                }
+            } else if (keyOrder == TopicUpdate.KeyOrder.ALWAYS && plan.movesKeys()) {
+                throw new CommandFailure(
+                        "nothing is changed: not all brokers of " + topic + " can keep key order; use --no-keep-order");
             } else {
                 String lag = lag(admin);
                 apply(plan);
@@ -122,9 +117,8 @@ final class TopicExpandCommand implements Callable<Integer> {
                             "told producers to use " + (dryRun.isGiven() ? plan.orderEntry() : admin.orderEntry(topic))
                                     + " instead of " + entry);
                 }
-                String effect = keyOrder == TopicUpdate.KeyOrder.ALWAYS
-                        ? "Writes would be off until these consumer groups catch up: "
-                        : "Most sharding keys move to another queue. These consumer groups may get a key's messages out of order until they catch up: ";
+                String effect =
+                        "Most sharding keys move to another queue. These consumer groups may get a key's messages out of order until they catch up: ";
                 say(lag.isEmpty() ? "No consumer group has lag on this topic." : effect + lag);
             }
         }

@@ -163,8 +163,7 @@ public final class DeadLetterPages implements Page {
     }
 
     /**
-     * The audit records of resends, by queue offset and message id, because offsets restart after a purge. Empty for
-     * older brokers, which have no audit trail.
+     * The audit records of resends, by queue offset and message id, because offsets restart after a purge. Empty if the user may not read the audit trail.
      */
     private static Map<String, AuditRecord> resends(Admin admin, String group) {
         Map<String, AuditRecord> found = new HashMap<>();
@@ -180,7 +179,7 @@ public final class DeadLetterPages implements Page {
                 }
             }
         } catch (RequestFailedException e) {
-            if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED && e.code() != ResponseCode.NO_PERMISSION) {
+            if (e.code() != ResponseCode.NO_PERMISSION) {
                 throw e;
             }
         }

@@ -1,6 +1,5 @@
 package io.triadmq.ops.console.overview;
 
-import io.triadmq.ops.cluster.ArchiveHealth;
 import io.triadmq.ops.cluster.Member;
 import io.triadmq.ops.console.web.Formats;
 import io.triadmq.ops.console.web.Links;
@@ -149,7 +148,7 @@ record RaftPicture(String health, String healthText, long term, List<Node> nodes
     }
 
     private static String restorable(NodeStatus status, List<Member> members, UiTexts words) {
-        RestorableMoment moment = ArchiveHealth.restorable(status, Member.statuses(members));
+        RestorableMoment moment = status.serving() ? status.restorable() : null;
         if (moment == null) {
             return "";
         }

@@ -3,7 +3,6 @@ package io.triadmq.ops.cli.health;
 import static io.triadmq.testing.TestPorts.freePort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -15,14 +14,12 @@ import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
-import io.triadmq.client.SharedListener;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.QueueProgress;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
-import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.cli.output.ExitCode;
@@ -47,7 +44,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -215,14 +211,12 @@ final class StrandedMessagesIT {
     void extendedTopic_bringsItsConsumerGroupsAndSettings() throws Exception {
         put(new TopicSpec("Orders", 1, 1, null, true, Map.of("dedup.uniqKey", "2m", "reserve.time", "5")), A);
         onlyInA("billing", queue("Orders", A, 0));
-        admin.consumerGroups().put(SubscriptionGroupConfig.defaults("unrelated"), List.of(A));
         setPopModeInA("billing", "Orders");
 
         run("topic", "create", "Orders", "-g", B, "--queues", "1", "--attributes=-reserve.time");
 
         Map<String, SubscriptionGroupConfig> inB = admin.consumerGroups().settings(B);
         assertEquals(admin.consumerGroups().settings(A).get("billing"), inB.get("billing"));
-        assertFalse(inB.containsKey("unrelated"));
         TopicConfig extended = admin.topicSettings("Orders", B).orElseThrow();
         assertTrue(extended.order());
         assertEquals(Map.of("dedup.uniqKey", "2m"), extended.attributes());
@@ -255,46 +249,6 @@ final class StrandedMessagesIT {
             awaitFailure("they broadcast and the group forbids that");
         }
         awaitHealth();
-    }
-
-    @Test
-    void topicExtendedWithoutItsGroups_isShownByDoctor_theBroker_andTheConsumers() throws Exception {
-        put(TopicSpec.of("Parcels", 1), A);
-        onlyInA("shipping", queue("Parcels", A, 0));
-        onlyInA("labels", queue("Parcels", A, 0));
-        ask(
-                B,
-                Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC) // as mqadmin updateTopic sends it
-                        .with("topic", "Parcels")
-                        .with("readQueueNums", 1)
-                        .with("writeQueueNums", 1));
-        admin.awaitRoute("Parcels", List.of(B));
-
-        assertEquals(ExitCode.FAILED, cluster.run("doctor"), "no consumer runs yet");
-        assertTrue(cluster.out().contains("consumer group shipping consumes Parcels"), cluster.out());
-
-        try (PushConsumer pulling = consume("shipping", "Parcels");
-                SharedConsumer popping = SharedConsumer.builder("labels")
-                        .nameServers(cluster.nameServers())
-                        .subscribe("Parcels", "*")
-                        .start(message -> SharedListener.Result.SUCCESS)) {
-            send("Parcels", B, 0, "waits");
-            until(
-                    "the consumers' warnings",
-                    () -> Stream.of("shipping", "labels")
-                            .allMatch(group -> warned("consumer group " + group + " gets no messages from")));
-            until(
-                    "the broker's condition",
-                    () -> cluster.run("status") == ExitCode.FAILED
-                            && cluster.err().contains("on broker-b, consumers of group shipping get no messages")
-                            && cluster.err().contains("triad group create labels"));
-
-            run("group", "create", "shipping");
-            run("group", "create", "labels");
-            until("the message", () -> consumed.contains("waits"));
-            awaitHealth();
-        }
-        assertEquals(3, admin.consumerGroups().settings(B).get("shipping").retryMaxTimes());
     }
 
     /** Waits until status fails with this problem, and checks that doctor does too. */

@@ -49,7 +49,6 @@ final class CommandHintsTest {
 
     /** The mentions of risky commands that need no test of their own, each with the reason. */
     private static final Map<String, String> NOT_FOLLOWED = Map.of(
-            "UnrecordedLoss: group reset", "has no arguments; AdviceIT follows the manual's form",
             "OutcomeTable: transaction commit", "has no arguments; AdviceIT follows the manual's form",
             "MemberDecisions: topic undelete", "has no arguments, and only points to the command",
             "DeadLetterConditions: dlq export", "no deletion follows",

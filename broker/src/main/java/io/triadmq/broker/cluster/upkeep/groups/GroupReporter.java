@@ -10,20 +10,16 @@ import io.triadmq.protocol.cluster.GroupReport;
 import io.triadmq.protocol.cluster.RouteRules;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
-import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
-import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.transport.RpcClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -69,11 +65,8 @@ public final class GroupReporter {
 
         private static final long serialVersionUID = 1;
 
-        private final int code;
-
         Refused(Command answer) {
             super("code " + answer.code() + ": " + answer.remark());
-            this.code = answer.code();
         }
     }
 
@@ -91,12 +84,6 @@ public final class GroupReporter {
     private final Executor timer;
     private final Map<String, Link> links = new TreeMap<>();
     private @Nullable Cached cached;
-
-    /**
-     * The NameServers of older releases, which do not support route rules. Some still accept reports; the others also
-     * have {@code Link.tooOld} set. Read by any thread.
-     */
-    private final Set<String> old = new ConcurrentSkipListSet<>();
 
     public GroupReporter(
             RpcClient rpc,
@@ -136,11 +123,8 @@ public final class GroupReporter {
     public CompletableFuture<?> claimAccepted(String address, boolean hasNoTopics) {
         long now = Environment.current().nanoTime();
         links.values().removeIf(link -> now - link.claimedNanos > ABSENT_NANOS);
-        old.retainAll(links.keySet());
         Link link = links.computeIfAbsent(address, Link::new);
         link.claimedNanos = now;
-        link.tooOld &= !hasNoTopics;
-
         if (hasNoTopics || now - link.reportedNanos >= PERIOD_NANOS) {
             link.report();
         }
@@ -188,18 +172,6 @@ public final class GroupReporter {
         return cached;
     }
 
-    /** Returns a problem for the leader's status for each NameServer that does not support route rules. Any thread. */
-    public List<NodeCondition> conditions() {
-        return old.stream()
-                .filter(address -> catalog.hasOwner() && leadership.current().leading())
-                .map(
-                        address -> ConditionKind.OLD_NAMESERVER.of(
-                                address,
-                                "NameServer " + address
-                                        + " is of an older version, so it serves none of the cluster's write bans and order entries, and admits any broker group"))
-                .toList();
-    }
-
     private void execute(Runnable work) {
         try {
             timer.execute(work);
@@ -220,12 +192,6 @@ public final class GroupReporter {
 
         private boolean refusing;
 
-        /**
-         * Whether the NameServer has rejected a report as an unknown request. It gets no more reports until it
-         * restarts.
-         */
-        private boolean tooOld;
-
         /** The digest of the NameServer's rules; null if unknown. */
         private @Nullable Long held;
 
@@ -236,10 +202,7 @@ public final class GroupReporter {
         void report() {
             Leadership.View view = leadership.current();
             ClusterClaim own = claim.get();
-            if (own == null
-                    || tooOld
-                    || !view.leading()
-                    || Environment.current().nanoTime() - claimedNanos > ABSENT_NANOS) {
+            if (own == null || !view.leading() || Environment.current().nanoTime() - claimedNanos > ABSENT_NANOS) {
                 return;
             }
             again = busy;
@@ -257,19 +220,13 @@ public final class GroupReporter {
 
         private CompletableFuture<Boolean> answered(Command answer) {
             spreading.advised(address, answer.fields().get(GroupReport.MOVE_TO));
-
-            if (answer.fields().get(RouteRules.DIGEST) == null) {
-                old.add(address);
-                return CompletableFuture.completedFuture(true);
-            }
-            old.remove(address);
             held = answer.fields().requiredLong(RouteRules.DIGEST);
             return push();
         }
 
         CompletableFuture<Boolean> push() {
             Cached now = rules();
-            if (now == null || old.contains(address) || Objects.equals(held, now.digest())) {
+            if (now == null || Objects.equals(held, now.digest())) {
                 return CompletableFuture.completedFuture(true);
             }
             return call(
@@ -287,11 +244,7 @@ public final class GroupReporter {
         private void finished(@Nullable Throwable failure) {
             busy = false;
             if (failure != null && failure.getCause() instanceof Refused refusal) {
-                tooOld = refusal.code == ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
-                if (tooOld) {
-                    old.add(address);
-                    LOG.info("NameServer {} is of an older version: it forgets write bans at a restart", address);
-                } else if (!refusing) {
+                if (!refusing) {
                     LOG.warn("NameServer {} refuses the cluster settings: {}", address, refusal.getMessage());
                 }
                 refusing = true;

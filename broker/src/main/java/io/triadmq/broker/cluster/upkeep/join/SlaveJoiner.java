@@ -221,9 +221,6 @@ public final class SlaveJoiner {
         }
         return switch (answer.code()) {
             case ResponseCode.SUCCESS -> answer;
-            case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
-                throw new Obstacle(
-                        "the version at " + address + " cannot add nodes; upgrade it, then run triad upgrade finalize");
             case ResponseCode.NO_PERMISSION ->
                 throw new Obstacle(address + " refuses this node (" + answer.remark()
                         + "); give all nodes the same innerClientAuthenticationCredentials");

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>TriadMQ's consumer stores the dead letter itself. It alone knows which later messages it has finished.
- *   <li>For RocketMQ's own ("stock") consumer, and for an older one of TriadMQ, the leader stores the dead letter and
+ *   <li>For RocketMQ's own ("stock") consumer, the leader stores the dead letter and
  *       resets the queue.
  *   <li>Without members, the leader stores the dead letter and advances the saved progress.
  * </ul>
@@ -115,7 +115,8 @@ public final class PullSkips {
                         members.skip(owner, message),
                         answer -> answer.isPresent()
                                 ? completedFuture(outcomeOf(answer.get(), owner, message))
-                                : inOlderConsumer(owner, message));
+                                : completedFuture(SkipService.refused("the client of member " + owner
+                                        + " cannot skip a message; stop the consumers and repeat the command")));
     }
 
     /** A member without an answer may still act on the request, so the outcome is unknown, and the tool retries. */
@@ -173,26 +174,6 @@ public final class PullSkips {
             }
             return outcome;
         });
-    }
-
-    /**
-     * Skips in an older TriadMQ client, which reveals its offset only through the stall report in its lock renewals.
-     */
-    private CompletableFuture<Outcome<SkipResult>> inOlderConsumer(String owner, QueuedMessage message) {
-        StalledListeners.Report report = stalls.reportOf(message.group(), owner);
-        if (report == null || !report.isAt(message.topic(), message.queue().number(), message.offset())) {
-            return completedFuture(SkipService.refused("member " + owner + " reports no stall at " + message.describe()
-                    + "; its client can skip only the message that triad status names"));
-        }
-        if (report.stall().failures() == 0) {
-            return completedFuture(SkipService.running(owner, message));
-        }
-        if (report.skipsFinished()) {
-            return completedFuture(SkipService.refused("member " + owner
-                    + " consumes keys in parallel, and its client is too old to skip one key's message;"
-                    + " upgrade the client, or stop the consumers and repeat the command"));
-        }
-        return resetAfter(message);
     }
 
     private CompletableFuture<Outcome<SkipResult>> withoutOwner(

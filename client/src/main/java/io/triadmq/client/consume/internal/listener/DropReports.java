@@ -56,7 +56,7 @@ public final class DropReports {
                 reports.thenApply(ended -> true), false, WAIT_MILLIS, TimeUnit.MILLISECONDS));
     }
 
-    /** Completes normally also after a refusal. Brokers before 0.7.0 refuse the request. */
+    /** Completes normally also after a refusal. */
     private CompletableFuture<?> send(ReceivedMessage message, FailureReport report) {
         if (inFlight.get() >= MAX_IN_FLIGHT) {
             return CompletableFuture.completedFuture(null);

@@ -126,10 +126,6 @@ public final class SendBack {
                 () -> ResentMessage.request(message, fate, consumerGroup, maxReconsumeTimes, runtime.namespace());
         return runtime.calls()
                 .call(group, () -> stamp.addTo(copy.get()), TIMEOUT)
-                .whenComplete((answer, failure) -> stamps.release(stamp))
-                // Brokers before 0.6.0 refuse a numbered copy that becomes a dead letter.
-                .thenCompose(answer -> answer.code() == ResponseCode.INVALID_PARAMETER
-                        ? runtime.calls().call(group, copy, TIMEOUT)
-                        : CompletableFuture.completedFuture(answer));
+                .whenComplete((answer, failure) -> stamps.release(stamp));
     }
 }

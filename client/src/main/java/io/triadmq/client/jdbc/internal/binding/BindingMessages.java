@@ -26,15 +26,13 @@ record BindingMessages(BindingRow row, List<String> nameServers, Supplier<String
                         + "To send all rows to this instance's cluster, run `" + command()
                         + " --dry-run` and follow its output, or run `" + row.statementFor(view.binding()) + "`. ";
         String wait = " runs, and for " + InstanceRows.ALIVE_MILLIS / 1_000 + " s after a crash. ";
-        String remedy =
-                switch (refusal) {
-                    case BOUND_ELSEWHERE -> "Check this instance's NameServer address. " + move;
-                    case BOUND_CLUSTER_IN_USE ->
-                        "The binding stays while an instance of the bound cluster" + wait + move;
-                    case OTHER_INSTANCES ->
-                        "A development cluster gets no rows while an instance of a regular or unknown cluster" + wait
-                                + "If that instance is gone for good, restart this one. ";
-                };
+        String remedy = switch (refusal) {
+            case BOUND_ELSEWHERE -> "Check this instance's NameServer address. " + move;
+            case BOUND_CLUSTER_IN_USE -> "The binding stays while an instance of the bound cluster" + wait + move;
+            case OTHER_INSTANCES ->
+                "A development cluster gets no rows while an instance of a regular or unknown cluster" + wait
+                        + "If that instance is gone for good, restart this one. ";
+        };
         return conflict + remedy + PAGE;
     }
 
@@ -48,9 +46,7 @@ record BindingMessages(BindingRow row, List<String> nameServers, Supplier<String
     String warning(Binding binding, ClusterView view) {
         String risk = boundTo(binding) + ", so an instance with a wrong NameServer address can take its rows. ";
         if (binding.equals(Binding.NONE) && view.needsUpgrade()) {
-            return risk
-                    + "It is bound once all brokers run this release of TriadMQ, and triad upgrade finalize has run. "
-                    + PAGE;
+            return risk + "It is bound once all brokers in the routes are TriadMQ's.  " + PAGE;
         }
         return binding.equals(Binding.ANY) ? risk + PAGE : null;
     }

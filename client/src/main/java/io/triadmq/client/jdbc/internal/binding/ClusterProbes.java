@@ -32,8 +32,8 @@ public final class ClusterProbes {
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
     private static final long PERIOD_MILLIS = 500;
 
-    /** An older broker searches its half messages for each request. */
-    private static final long OLDER_BROKER_PERIOD_MILLIS = 5_000;
+    /** RocketMQ's brokers have no cluster to tell. */
+    private static final long ROCKETMQ_PERIOD_MILLIS = 5_000;
 
     /** The bound cluster's broker groups confirm each send, so only an idle relay learns anything from them. */
     private static final long BOUND_PERIOD_MILLIS = 30_000;
@@ -99,7 +99,7 @@ public final class ClusterProbes {
                 && probes.values().stream().allMatch(probe -> probe.refused || probe.failure != null);
         long now = ClientRuntime.monotonicMillis();
         if (onlyRefusals && now >= discoveryDueMillis) {
-            discoveryDueMillis = now + OLDER_BROKER_PERIOD_MILLIS;
+            discoveryDueMillis = now + ROCKETMQ_PERIOD_MILLIS;
             var unused = runtime.nameServers()
                     .ask(() -> Command.request(RequestCode.GET_BROKER_CLUSTER_INFO), TIMEOUT)
                     .thenAccept(response -> BodyCodec.decode(response.body(), ClusterInfo.class)
@@ -129,7 +129,7 @@ public final class ClusterProbes {
         if (trusted.names(known) && probe.failure == null) {
             return age >= BOUND_PERIOD_MILLIS;
         }
-        return age >= (known.name().isEmpty() ? OLDER_BROKER_PERIOD_MILLIS : PERIOD_MILLIS);
+        return age >= (known.name().isEmpty() ? ROCKETMQ_PERIOD_MILLIS : PERIOD_MILLIS);
     }
 
     private void ask(BrokerGroup group, Probe probe) {
@@ -156,7 +156,7 @@ public final class ClusterProbes {
                 });
     }
 
-    /** An older broker needs the name of some producer group. */
+    /** The request needs the name of some producer group. */
     private static Command request() {
         return Command.request(TriadCode.GET_OLDEST_MESSAGE_TIME)
                 .with("producerGroup", "triad-outbox")

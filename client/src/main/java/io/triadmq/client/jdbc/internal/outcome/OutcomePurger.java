@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param group the producer group as the rows name it: with the namespace, and without the database's id
  */
 public record OutcomePurger(Schema schema, String group) {
+    /** Producers of 0.3.0 have left such rows. */
+    private static final String OLD_HEARTBEAT_PREFIX = "alive:";
+
     /**
      * How much longer heartbeats are kept than outcome rows. A check needs the heartbeat that preceded its transaction,
      * and that heartbeat can be much older if the sender's {@link CheckConnection} was broken.
@@ -75,7 +78,7 @@ public record OutcomePurger(Schema schema, String group) {
             }
         }
         for (String name : names) {
-            boolean heartbeat = name.startsWith(HeartbeatRows.PREFIX) || name.startsWith(LegacyHeartbeats.PREFIX);
+            boolean heartbeat = name.startsWith(HeartbeatRows.PREFIX) || name.startsWith(OLD_HEARTBEAT_PREFIX);
             if (heartbeat && name.endsWith(":" + group)) {
                 Statements.update(connection, "DELETE FROM " + schema.metadataTable() + " WHERE name = ?", name);
                 if (name.startsWith(HeartbeatRows.OUTBOX_PREFIX)) {

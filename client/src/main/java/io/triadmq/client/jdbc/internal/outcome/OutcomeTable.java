@@ -77,10 +77,7 @@ public final class OutcomeTable {
         this.serverInfoQuery = ServerInfoQuery.open(connection, schema);
         this.heartbeats = new HeartbeatRows(connection, schema, serverInfoQuery, group);
         this.rollbackRules = new RollbackRules(
-                schema.dialect(),
-                ServerInfoQuery.urlOf(connection).hashCode(),
-                heartbeats,
-                new LegacyHeartbeats(schema, group));
+                schema.dialect(), ServerInfoQuery.urlOf(connection).hashCode(), heartbeats);
         this.sentinels = new SentinelRows(schema);
         this.writer = new OutcomeWriter(schema, group, serverInfoQuery, sentinels);
         sentinels.renew(connection);
@@ -259,7 +256,7 @@ public final class OutcomeTable {
         ServerInfo server = serverInfoQuery.read(connection);
         TransactionOrigin origin = query.origin();
         String reasonToRefuse = origin == null
-                ? rollbackRules.reasonToRefuseWithoutOrigin(connection, transactionId)
+                ? "it names no origin, so no server can prove that it would have its row"
                 : rollbackRules.reasonToRefuse(connection, server, origin, query.senderMayCommit());
         if (reasonToRefuse != null) {
             logRefusal(query, reasonToRefuse);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param urlHash the hash of this producer's JDBC URL
  */
-record RollbackRules(SqlDialect dialect, int urlHash, HeartbeatRows heartbeats, LegacyHeartbeats legacyHeartbeats) {
+record RollbackRules(SqlDialect dialect, int urlHash, HeartbeatRows heartbeats) {
     // Error codes of MySQL and MariaDB.
     private static final int ACCESS_DENIED = 1227;
     private static final int SYNTAX_ERROR = 1064;
@@ -122,25 +122,6 @@ record RollbackRules(SqlDialect dialect, int urlHash, HeartbeatRows heartbeats, 
         boolean hasGtidsOfGroup =
                 !sameGroup || server.position().groupTransactionCount() >= start.groupTransactionCount();
         return hasOwnGtids && hasGtidsOfGroup ? null : behind;
-    }
-
-    /**
-     * As {@link #reasonToRefuse}, for a transaction of a 0.3.0 producer. Only that producer's heartbeats show where it
-     * ran. A server that is known to be a replica never qualifies, because the heartbeats used another connection than
-     * the transaction, and may have reached another server.
-     */
-    @Nullable
-    String reasonToRefuseWithoutOrigin(Connection connection, String id) throws SQLException {
-        ReplicationSource replicationSource =
-                dialect.isMySqlFamily() ? replicationSource(connection) : ReplicationSource.NONE;
-        if (replicationSource != ReplicationSource.CONFIGURED
-                && legacyHeartbeats.hasHeartbeatForServer(connection, id)) {
-            return null;
-        }
-        if (replicationSource != ReplicationSource.NONE) {
-            return describe(replicationSource);
-        }
-        return legacyHeartbeats.hasHeartbeatForUrl(connection, id) ? null : "it ran in another copy of this database";
     }
 
     private String describe(ReplicationSource replicationSource) {

@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
  *   <li>13 digits for the start time in milliseconds. The time comes first, so that new rows are adjacent in the index
  *       and old rows form a range.
  *   <li>16 hexadecimal digits that identify the producer instance, and 8 for a counter.
- *   <li>13 zeros. A 0.3.0 producer puts the time of a {@linkplain LegacyHeartbeats heartbeat} there, and answers checks
- *       only for ids of this length.
+ *   <li>13 zeros. Stored ids of release 0.3.0 have a time there.
  * </ul>
  */
 public final class TransactionIds {
@@ -40,7 +39,7 @@ public final class TransactionIds {
         return instanceOf(id).equals(instance);
     }
 
-    static String instanceOf(String id) {
+    private static String instanceOf(String id) {
         return id.substring(TIME_DIGITS, TIME_DIGITS + INSTANCE_DIGITS);
     }
 
@@ -52,11 +51,6 @@ public final class TransactionIds {
     /** Returns the key of a continuation row, which sorts between the transaction's fence row and its id. */
     public static String continuationOf(String id, int index) {
         return fenceOf(id) + "+" + index;
-    }
-
-    /** Returns the time of the heartbeat in the id of a 0.3.0 producer. */
-    static long heartbeatOf(String id) {
-        return Long.parseLong(id.substring(id.length() - TIME_DIGITS));
     }
 
     /** Returns the prefix of the ids of this time. The ids of all earlier transactions sort before it. */

@@ -33,7 +33,7 @@ public final class RequiredCluster {
         return required;
     }
 
-    /** A success without an id is from an older broker, which has ignored the requirement. */
+    /** A success without an id is from RocketMQ's broker, which has ignored the requirement. */
     void checkResponse(@Nullable String required, @Nullable Command response) {
         if (required == null || response == null) {
             return;

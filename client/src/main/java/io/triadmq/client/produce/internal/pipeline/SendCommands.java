@@ -82,7 +82,7 @@ public final class SendCommands {
     }
 
     /**
-     * Chooses the request code. An older broker would silently ignore a message's name, or a half message's delay or
+     * Chooses the request code. RocketMQ's broker would silently ignore a message's name, or a half message's delay or
      * CHECK_UNTIL_RESOLVED. Such messages use codes that it refuses.
      */
     private static int codeOfSingle(PendingSend message) {
@@ -142,9 +142,6 @@ public final class SendCommands {
                 new AttemptResult.Retry(answer.code(), why, /* busy= */ false);
             case ResponseCode.SYSTEM_BUSY, ResponseCode.FLOW_CONTROL ->
                 new AttemptResult.Retry(answer.code(), why, /* busy= */ true);
-            case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
-                new AttemptResult.Rejected(
-                        answer.code(), why + "; upgrade the brokers, then run triad upgrade finalize");
             default -> new AttemptResult.Rejected(answer.code(), why);
         };
     }

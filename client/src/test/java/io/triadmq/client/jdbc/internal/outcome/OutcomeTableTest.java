@@ -16,7 +16,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -246,20 +245,10 @@ final class OutcomeTableTest {
     }
 
     @Test
-    void transactionWithoutAnOrigin_isRolledBackOnlyWhereItsHeartbeatIs() throws SQLException {
+    void transactionWithoutAnOrigin_staysOpen() throws SQLException {
         String old = "1790000000000" + "00000000000000AB" + "00000001" + "1789999995000";
         OutcomeQuery check = new OutcomeQuery(old, null, OutcomeQuery.Purpose.BROKER_CHECK, false);
-        String place = HexFormat.of().toHexDigits("unnamed.triad_metadata jdbc:h2:mem:".hashCode());
-        Statements.update(
-                connection,
-                "INSERT INTO triad_metadata VALUES (?, 1789999990000)",
-                "alive:00000000000000AB:" + place + ":shop");
-        connection.commit();
         assertEquals(Resolution.UNKNOWN, table.decide(connection, check));
-
-        Statements.update(connection, "UPDATE triad_metadata SET content = 1789999995000 WHERE name LIKE 'alive:%'");
-        connection.commit();
-        assertEquals(Resolution.ROLLBACK, table.decide(connection, check));
     }
 
     @Test
