@@ -10,6 +10,7 @@ import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.produce.HalfProducer;
 import io.triadmq.client.produce.Resolution;
+import io.triadmq.client.produce.SharedConnections;
 import io.triadmq.testing.TcpRelay;
 import io.triadmq.testing.TestPorts;
 import java.nio.file.Path;
@@ -34,13 +35,15 @@ final class BindingRoutesIT extends BindingFixture {
                 "shop",
                 settings -> settings.nameServers(staging.nameServers()).sendTimeout(TIMEOUT),
                 null,
-                id -> Resolution.UNKNOWN)) {
+                (_, _, _) -> Resolution.UNKNOWN,
+                () -> null,
+                new SharedConnections())) {
             producer.requireCluster(UUID.randomUUID().toString());
             for (Message message : List.of(
                     plain, plain.withDelay(TIMEOUT), plain.withDelay(TIMEOUT).withName("timer"))) {
                 long before = producer.foreignResponses();
                 assertThrows(
-                        SendRefusedException.class, () -> producer.newBatch("1").store(List.of(message)));
+                        SendRefusedException.class, () -> producer.newBatch("1").store(List.of(message), null));
                 assertTrue(producer.foreignResponses() > before);
             }
         }

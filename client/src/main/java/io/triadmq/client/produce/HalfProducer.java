@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,18 +67,6 @@ public final class HalfProducer implements AutoCloseable {
     private final BrokerOutages outages;
     private final Map<String, String> commonProperties = new HashMap<>();
 
-    /**
-     * @param firstCheckAfter null for the brokers' setting
-     * @param check gives the outcome of a shared transaction id
-     */
-    public HalfProducer(
-            String group,
-            Consumer<ProducerBuilder> settings,
-            @Nullable Duration firstCheckAfter,
-            Function<String, Resolution> check) {
-        this(group, settings, firstCheckAfter, (transactionId, origin, senderConnected) -> check.apply(transactionId));
-    }
-
     /** Gives the outcome of a shared transaction. */
     @FunctionalInterface
     public interface OriginCheck {
@@ -90,15 +77,10 @@ public final class HalfProducer implements AutoCloseable {
         Resolution check(String transactionId, @Nullable String origin, boolean senderConnected);
     }
 
-    /** As the other constructor, for a check that needs to know where the transaction ran. */
-    public HalfProducer(
-            String group, Consumer<ProducerBuilder> settings, @Nullable Duration firstCheckAfter, OriginCheck check) {
-        this(group, settings, firstCheckAfter, check, () -> null, new SharedConnections());
-    }
-
     /**
-     * As the other constructors, for a producer that knows the outcomes of only some of its group's transactions.
+     * Starts a producer that knows the outcomes of only some of its group's transactions.
      *
+     * @param firstCheckAfter null for the brokers' setting
      * @param currentOrigin gives the origin that a transaction would have now, which selects the checks that this producer gets
      */
     public HalfProducer(
@@ -157,12 +139,10 @@ public final class HalfProducer implements AutoCloseable {
             this.transactionId = transactionId;
         }
 
-        /** Sends the messages in parallel, in order per queue, and waits. After an exception, some may be stored. */
-        public void store(List<Message> messages) {
-            store(messages, null);
-        }
-
-        /** As {@link #store(List)}. Each check of these messages gets the origin, which says where the transaction runs. */
+        /**
+         * Sends the messages in parallel, in order per queue, and waits. After an exception, some may be stored. Each check of these
+         * messages gets the origin, which says where the transaction runs.
+         */
         public void store(List<Message> messages, @Nullable String origin) {
             Map<String, String> properties = propertiesFor(origin);
             int first = sends.size();
