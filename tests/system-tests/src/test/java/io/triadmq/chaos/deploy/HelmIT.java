@@ -310,9 +310,8 @@ final class HelmIT {
 
     @Test
     void moreNodesAndGroups_changeNoPodTemplate_andOnlyTheJobReplacesPods() throws Exception {
-        Map<String, JsonNode> small = render("--set", "image.tag=0.2.0");
-        Map<String, JsonNode> large =
-                render("--set", "image.tag=0.2.0,broker.nodes=5,broker.groups=2,rollout.enabled=false");
+        Map<String, JsonNode> small = render();
+        Map<String, JsonNode> large = render("--set", "broker.nodes=5,broker.groups=2,rollout.enabled=false");
 
         for (String name : List.of("StatefulSet/mq-triadmq-broker-a", "StatefulSet/mq-triadmq-namesrv")) {
             JsonNode set = small.get(name);
