@@ -7,14 +7,18 @@ import io.triadmq.broker.cluster.catalog.PeerLookup;
 import io.triadmq.broker.cluster.catalog.PeerStatus;
 import io.triadmq.broker.oldformat.format.CatalogEntry;
 import io.triadmq.broker.oldformat.store.CatalogKeys.Kind;
+import io.triadmq.broker.oldformat.store.LegacyCatalog;
 import io.triadmq.broker.service.catalog.copy.CatalogFailure;
 import io.triadmq.broker.service.catalog.copy.CatalogWriter;
 import io.triadmq.broker.service.catalog.copy.Draft;
 import io.triadmq.broker.service.catalog.copy.Inventory;
 import io.triadmq.broker.service.catalog.copy.MembershipState;
 import io.triadmq.broker.service.outcome.RefusedException;
+import io.triadmq.broker.state.Leadership;
+import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.CatalogRecord;
-import io.triadmq.broker.store.state.ReplicaState;
+import io.triadmq.broker.store.state.Settings;
+import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.catalog.CatalogStatus;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
@@ -75,7 +79,11 @@ public final class CatalogImport implements Importer {
     /** The result of the last collection. */
     private record Survey(MergedHoldings merged, SortedSet<String> groups) {}
 
-    private final ReplicaState state;
+    private final TopicTable topicTable;
+    private final Settings settingTable;
+    private final Catalog catalog;
+    private final LegacyCatalog legacyCatalog;
+    private final Leadership leadership;
     private final MembershipState membershipState;
     private final Parts parts;
     private final @Nullable String firstUserKey;
@@ -89,12 +97,20 @@ public final class CatalogImport implements Importer {
      * @param addInitialLocalRecords adds the local records of a first catalog
      */
     public CatalogImport(
-            ReplicaState state,
+            TopicTable topicTable,
+            Settings settingTable,
+            Catalog catalog,
+            LegacyCatalog legacyCatalog,
+            Leadership leadership,
             MembershipState membershipState,
             Parts parts,
             @Nullable String firstUserKey,
             Consumer<Draft> addInitialLocalRecords) {
-        this.state = state;
+        this.topicTable = topicTable;
+        this.settingTable = settingTable;
+        this.catalog = catalog;
+        this.legacyCatalog = legacyCatalog;
+        this.leadership = leadership;
         this.membershipState = membershipState;
         this.parts = parts;
         this.firstUserKey = firstUserKey;
@@ -103,14 +119,14 @@ public final class CatalogImport implements Importer {
 
     @Override
     public boolean isPending() {
-        return !state.catalog().hasOwner() && (state.legacyCatalog().exists() || hasData());
+        return !catalog.hasOwner() && (legacyCatalog.exists() || hasData());
     }
 
     @Override
     public boolean hasData() {
-        return state.topics().all().stream().anyMatch(topic -> membershipState.isCatalogTopic(topic.name()))
+        return topicTable.all().stream().anyMatch(topic -> membershipState.isCatalogTopic(topic.name()))
                 || CatalogRecord.Rule.PREFIXES.stream()
-                        .flatMap(prefix -> state.settings().startingWith(prefix).keySet().stream())
+                        .flatMap(prefix -> settingTable.startingWith(prefix).keySet().stream())
                         .anyMatch(key -> !key.equals(firstUserKey));
     }
 
@@ -223,7 +239,7 @@ public final class CatalogImport implements Importer {
         List<Inventory> inventories =
                 merged.all().stream().map(Holdings::inventory).toList();
         CatalogFailure.await(parts.writer().install(parts.founder().catalogOf(inventories, merged.rules()), draft -> {
-            if (state.catalog().hasOwner()) {
+            if (catalog.hasOwner()) {
                 throw CatalogFailure.retryable("the catalog has changed");
             }
             addInitialLocalRecords.accept(draft);
@@ -239,8 +255,7 @@ public final class CatalogImport implements Importer {
 
     private Optional<Obstacle> lastingObstacle() {
         return Optional.ofNullable(obstacle)
-                .filter(found -> !state.catalog().hasOwner()
-                        && state.leadership().current().leading())
+                .filter(found -> !catalog.hasOwner() && leadership.current().leading())
                 .filter(found -> Environment.current().nanoTime() - found.sinceNanos() > REPORT_AFTER.toNanos());
     }
 

@@ -16,7 +16,11 @@ import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.model.GroupSettings;
-import io.triadmq.broker.store.state.ReplicaState;
+import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.broker.store.state.GroupTable;
+import io.triadmq.broker.store.state.Settings;
+import io.triadmq.broker.store.state.TermHistory;
+import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.broker.store.state.Trash;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.SystemTopic;
@@ -40,7 +44,11 @@ public final class LocalHoldings {
     private static final String FROZEN_BY = "catalog-frozen-by";
 
     private final MembershipState membershipState;
-    private final ReplicaState state;
+    private final TopicTable topicTable;
+    private final GroupTable groupTable;
+    private final ConsumerOffsets offsets;
+    private final Settings settingTable;
+    private final TermHistory terms;
     private final LegacyCatalog catalog;
     private final CatalogWriter writer;
     private final Supplier<Inventory> inventory;
@@ -50,15 +58,24 @@ public final class LocalHoldings {
 
     public LocalHoldings(
             MembershipState membershipState,
-            ReplicaState state,
+            TopicTable topicTable,
+            GroupTable groupTable,
+            ConsumerOffsets offsets,
+            Settings settingTable,
+            TermHistory terms,
+            LegacyCatalog legacyCatalog,
             CatalogWriter writer,
             Supplier<Inventory> inventory,
             MissedChanges missed,
             PendingLayouts layouts,
             CommandProposer proposer) {
         this.membershipState = membershipState;
-        this.state = state;
-        this.catalog = state.legacyCatalog();
+        this.topicTable = topicTable;
+        this.groupTable = groupTable;
+        this.offsets = offsets;
+        this.settingTable = settingTable;
+        this.terms = terms;
+        this.catalog = legacyCatalog;
         this.writer = writer;
         this.inventory = inventory;
         this.missed = missed;
@@ -96,12 +113,12 @@ public final class LocalHoldings {
             Inventory held = inventory.get();
             return new Holdings(
                     held,
-                    state.terms().founded(),
+                    terms.founded(),
                     catalog.all().map(this::decrypted).toList(),
-                    List.copyOf(StoredSettings.read(state.settings()).all()),
+                    List.copyOf(StoredSettings.read(settingTable).all()),
                     subscriptions(held.topics()),
                     layouts.committed(),
-                    state.settings().get(FROZEN_BY) != null && layouts.isEmpty());
+                    settingTable.get(FROZEN_BY) != null && layouts.isEmpty());
         });
     }
 
@@ -120,10 +137,10 @@ public final class LocalHoldings {
     private List<CatalogRecord.Subscription> subscriptions(List<Topic> topics) {
         Map<String, Set<String>> readers = new TreeMap<>();
         topics.forEach(topic -> readers.put(topic.name(), catalog.subscribers(topic.name())));
-        for (String group : List.copyOf(state.offsets().groups())) {
+        for (String group : List.copyOf(offsets.groups())) {
             if (!SystemTopic.TOOL_GROUPS.contains(group) && !Trash.isHolder(group) && group.indexOf('/') < 0) {
-                state.offsets().ofGroup(group).keySet().stream()
-                        .flatMap(queue -> Stream.ofNullable(state.topics().get(queue.topicId())))
+                offsets.ofGroup(group).keySet().stream()
+                        .flatMap(queue -> Stream.ofNullable(topicTable.get(queue.topicId())))
                         .flatMap(topic -> Stream.ofNullable(readers.get(topic.name())))
                         .forEach(groups -> groups.add(group));
             }
@@ -149,9 +166,9 @@ public final class LocalHoldings {
     CompletableFuture<?> adopt(CatalogEntry merged) {
         String key = merged.key();
         if (Kind.of(key) != Kind.GROUP) {
-            return replace(merged, Objects.requireNonNullElse(state.settings().get(key), CatalogEntry.TOMBSTONE));
+            return replace(merged, Objects.requireNonNullElse(settingTable.get(key), CatalogEntry.TOMBSTONE));
         }
-        GroupSettings group = state.groups().get(Kind.GROUP.nameIn(key));
+        GroupSettings group = groupTable.get(Kind.GROUP.nameIn(key));
         return replace(merged, group == null ? CatalogEntry.TOMBSTONE : EntryValues.of(group));
     }
 

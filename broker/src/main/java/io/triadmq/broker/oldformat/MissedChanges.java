@@ -13,7 +13,11 @@ import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.model.TopicSettings;
-import io.triadmq.broker.store.state.ReplicaState;
+import io.triadmq.broker.store.state.ConsumeQueueIndex;
+import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.broker.store.state.Settings;
+import io.triadmq.broker.store.state.TermHistory;
+import io.triadmq.broker.store.state.TopicTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,16 +40,31 @@ public final class MissedChanges {
     /** The setting with the log position from which an older leader could not reach all members. */
     private static final String ISOLATED_SINCE = "isolated-since";
 
-    private final ReplicaState state;
+    private final TopicTable topicTable;
+    private final ConsumeQueueIndex index;
+    private final ConsumerOffsets offsets;
+    private final Settings settingTable;
+    private final TermHistory terms;
     private final LegacyCatalog catalog;
     private final LocalEffects effects;
     private final Function<TopicSettings, List<GroupCommand>> putting;
 
     /** @param putting returns the commands that give a topic these settings in this broker group */
     public MissedChanges(
-            ReplicaState state, LocalEffects effects, Function<TopicSettings, List<GroupCommand>> putting) {
-        this.state = state;
-        this.catalog = state.legacyCatalog();
+            TopicTable topicTable,
+            ConsumeQueueIndex index,
+            ConsumerOffsets offsets,
+            Settings settingTable,
+            TermHistory terms,
+            LegacyCatalog legacyCatalog,
+            LocalEffects effects,
+            Function<TopicSettings, List<GroupCommand>> putting) {
+        this.topicTable = topicTable;
+        this.index = index;
+        this.offsets = offsets;
+        this.settingTable = settingTable;
+        this.terms = terms;
+        this.catalog = legacyCatalog;
         this.effects = effects;
         this.putting = putting;
     }
@@ -86,7 +105,7 @@ public final class MissedChanges {
 
     private GroupCommand topicCommand(CatalogEntry before, CatalogEntry after, Set<String> placedAgain) {
         String name = CatalogKeys.topicOf(after.key());
-        TopicSettings local = state.topics().get(name);
+        TopicSettings local = topicTable.get(name);
         List<GroupCommand> commands = new ArrayList<>();
         if (local != null && destroys(before, after)) {
             long deletedMillis = after.lastPurge();
@@ -126,28 +145,28 @@ public final class MissedChanges {
 
     /** Without its offsets, a consumer group that was deleted and created again could start behind such messages. */
     private boolean readsLaterMessages(String group, long deletedMillis) {
-        return state.offsets().ofGroup(group).keySet().stream()
+        return offsets.ofGroup(group).keySet().stream()
                 .map(QueueId::topicId)
                 .distinct()
-                .flatMap(id -> Stream.ofNullable(state.topics().get(id)))
+                .flatMap(id -> Stream.ofNullable(topicTable.get(id)))
                 .anyMatch(topic -> mayHoldLaterMessages(topic, deletedMillis));
     }
 
     /** @param deletedMillis by another broker group's clock. It covers a leader that crashed before it noticed its isolation */
     private boolean mayHoldLaterMessages(TopicSettings topic, long deletedMillis) {
-        for (int number = 0; number < state.index().usedQueues(topic.id()); number++) {
+        for (int number = 0; number < index.usedQueues(topic.id()); number++) {
             QueueId queue = new QueueId(topic.id(), number);
-            QueueRange range = state.index().range(queue);
-            IndexRow last = range.next() > range.min() ? state.index().get(queue, range.next() - 1) : null;
+            QueueRange range = index.range(queue);
+            IndexRow last = range.next() > range.min() ? index.get(queue, range.next() - 1) : null;
             if (last != null && last.storeTime() > deletedMillis) {
                 return true;
             }
         }
-        String isolated = state.settings().get(ISOLATED_SINCE);
+        String isolated = settingTable.get(ISOLATED_SINCE);
         return effects.hasMessagesSince(
                 topic,
                 isolated != null
                         ? Long.parseLong(isolated)
-                        : state.terms().terms().getLast().position());
+                        : terms.terms().getLast().position());
     }
 }

@@ -9,8 +9,10 @@ import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
+import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.LayoutRows;
-import io.triadmq.broker.store.state.ReplicaState;
+import io.triadmq.broker.store.state.Settings;
+import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.cluster.ClusterSetting;
 import io.triadmq.protocol.cluster.ClusterSettings;
@@ -40,7 +42,9 @@ public final class PendingLayouts {
     private static final Logger LOG = LoggerFactory.getLogger(PendingLayouts.class);
 
     private final String ownGroup;
-    private final ReplicaState state;
+    private final TopicTable topicTable;
+    private final ConsumeQueueIndex index;
+    private final Settings settingTable;
     private final LayoutStore store;
     private final LayoutReports reports;
     private final TopicService topics;
@@ -48,13 +52,17 @@ public final class PendingLayouts {
 
     public PendingLayouts(
             String ownGroup,
-            ReplicaState state,
+            TopicTable topicTable,
+            ConsumeQueueIndex index,
+            Settings settingTable,
             LayoutStore store,
             LayoutReports reports,
             TopicService topics,
             CommandProposer proposer) {
         this.ownGroup = ownGroup;
-        this.state = state;
+        this.topicTable = topicTable;
+        this.index = index;
+        this.settingTable = settingTable;
         this.store = store;
         this.reports = reports;
         this.topics = topics;
@@ -102,7 +110,7 @@ public final class PendingLayouts {
     }
 
     private int drainedQueues(LayoutState now, LayoutChange change, int queues) {
-        TopicSettings topic = state.topics().get(change.topic().topicName());
+        TopicSettings topic = topicTable.get(change.topic().topicName());
         if (queues > 0 || topic == null) {
             return 0;
         }
@@ -116,7 +124,7 @@ public final class PendingLayouts {
      * the first queue that takes no keys instead.
      */
     private CompletableFuture<Boolean> prepareQueues(String name, LayoutChange change, int queues) {
-        TopicSettings topic = state.topics().get(name);
+        TopicSettings topic = topicTable.get(name);
         if (topic == null) {
             TopicConfig like = change.topic();
             return queues == 0
@@ -159,7 +167,7 @@ public final class PendingLayouts {
 
     /** Does nothing for a topic without an entry in ORDER_TOPIC_CONFIG. */
     private CompletableFuture<Boolean> replaceOrderEntry(String name, String layout) {
-        ClusterSettings settings = StoredSettings.read(state.settings());
+        ClusterSettings settings = StoredSettings.read(settingTable);
         String entry = settings.value(ClusterSetting.Kind.ORDERED_TOPIC, name);
         if (entry == null || entry.equals(layout)) {
             return LayoutStore.DONE;
@@ -172,12 +180,12 @@ public final class PendingLayouts {
     }
 
     private CompletableFuture<Boolean> recordBarriers(String name, LayoutChange change) {
-        TopicSettings topic = state.topics().get(name);
+        TopicSettings topic = topicTable.get(name);
         if (topic == null) {
             return store.put(name, LayoutState.NONE);
         }
         LayoutRows.LateQueue late = store.lateQueue(name);
-        int queues = Math.max(state.index().usedQueues(topic.id()), late == null ? 0 : late.number() + 1);
+        int queues = Math.max(index.usedQueues(topic.id()), late == null ? 0 : late.number() + 1);
         List<Long> ends = IntStream.range(0, queues)
                 .mapToObj(number -> endOf(topic, number))
                 .toList();
@@ -188,6 +196,6 @@ public final class PendingLayouts {
     }
 
     private long endOf(TopicSettings topic, int queue) {
-        return state.index().range(new QueueId(topic.id(), queue)).next();
+        return index.range(new QueueId(topic.id(), queue)).next();
     }
 }

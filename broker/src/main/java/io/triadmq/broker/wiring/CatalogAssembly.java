@@ -22,7 +22,6 @@ import io.triadmq.broker.cluster.upkeep.groups.GroupReporter;
 import io.triadmq.broker.config.AccessConfig;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.config.TopicPolicy;
-import io.triadmq.broker.oldformat.LegacyRules;
 import io.triadmq.broker.remoting.catalog.CatalogHandlers;
 import io.triadmq.broker.remoting.catalog.OwnerRequests;
 import io.triadmq.broker.remoting.catalog.OwnerRouter;
@@ -148,7 +147,7 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                 layouts.store(),
                 writer,
                 this::member,
-                () -> LegacyRules.ofEmptyGroup(state));
+                services.legacyRules::ofEmptyGroup);
         importer = ImportAssembly.create(node, services, this, link);
         topicUpdater = new TopicUpdater(services.topics);
         joiner = new ClusterJoiner(

@@ -138,7 +138,7 @@ final class GrpcLayer {
                 node.state().topics(),
                 topic -> !services.layouts.membershipState().isCatalogTopic(topic)
                         ? List.of()
-                        : services.layouts.placements().get().placement(topic).keySet().stream()
+                        : services.layouts.placements().placement(topic).keySet().stream()
                                 .filter(other -> !other.equals(group))
                                 .toList());
         otherGroups = new OtherGroups(topicRoutes, address -> statusAt(cluster.unsignedRpc, address));

@@ -23,13 +23,28 @@ final class ImportAssembly {
         MembershipState membershipState = services.layouts.membershipState();
         LocalHoldings local = new LocalHoldings(
                 membershipState,
-                state,
+                state.topics(),
+                state.groups(),
+                state.offsets(),
+                state.settings(),
+                state.terms(),
+                state.legacyCatalog(),
                 own.writer,
                 catalog.founder::inventory,
-                new MissedChanges(state, own.effects, topic -> services.topics.putting(topic, List.of())),
+                new MissedChanges(
+                        state.topics(),
+                        state.index(),
+                        state.offsets(),
+                        state.settings(),
+                        state.terms(),
+                        state.legacyCatalog(),
+                        own.effects,
+                        topic -> services.topics.putting(topic, List.of())),
                 new PendingLayouts(
                         membershipState.group(),
-                        state,
+                        state.topics(),
+                        state.index(),
+                        state.settings(),
                         services.layouts.store(),
                         own.layoutReports,
                         services.topics,
@@ -39,7 +54,11 @@ final class ImportAssembly {
         link.onLeader(Holdings.SettleHoldings.class, local::settle);
         AccessConfig.Login firstUser = node.config().access().firstUser();
         CatalogImport importer = new CatalogImport(
-                state,
+                state.topics(),
+                state.settings(),
+                state.catalog(),
+                state.legacyCatalog(),
+                state.leadership(),
                 membershipState,
                 new CatalogImport.Parts(local, catalog.memberClient, catalog.lookup, catalog.founder, own.writer),
                 firstUser == null ? null : UserRecords.settingOf(firstUser.name()),

@@ -18,7 +18,6 @@ import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.protocol.env.Environment;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
 
 /**
  * Assembles the services that change a topic's layout, the list of queues that its sharding keys are hashed over. To
@@ -30,11 +29,7 @@ final class LayoutAssembly {
     private LayoutAssembly() {}
 
     /** The parts that sends and reads need, before the rest exists. */
-    record Base(
-            MembershipState membershipState,
-            LayoutStore store,
-            Supplier<Placements> placements,
-            SendAdmission admission) {
+    record Base(MembershipState membershipState, LayoutStore store, Placements placements, SendAdmission admission) {
 
         static Base of(NodeBase node, CommandProposer proposer) {
             ReplicaState state = node.state();
@@ -43,8 +38,7 @@ final class LayoutAssembly {
             LayoutStore store = new LayoutStore(
                     state.settings(), proposer, node.threads().pools().clients());
 
-            Placements owned = new CatalogPlacements(catalog);
-            return new Base(membershipState, store, () -> owned, new SendAdmission());
+            return new Base(membershipState, store, new CatalogPlacements(catalog), new SendAdmission());
         }
     }
 

@@ -2,7 +2,6 @@ package io.triadmq.broker.wiring;
 
 import io.triadmq.broker.cluster.peer.LearnerLag;
 import io.triadmq.broker.config.AccessConfig;
-import io.triadmq.broker.oldformat.LegacyRules;
 import io.triadmq.broker.service.catalog.setting.SharedSettings;
 import io.triadmq.broker.service.messaging.deadletter.StallDetector;
 import io.triadmq.broker.service.messaging.group.MemberTimeouts;
@@ -179,7 +178,8 @@ final class PeriodicTasks {
     /** Creates the system topics and the default settings, once in each term in which this node leads. */
     private void createDefaults(Leadership.View view) {
         if (view.leading()) {
-            LegacyRules.foundingCommand(node.state())
+            services.legacyRules
+                    .foundingCommand()
                     .ifPresent(command -> services.proposer.propose(command, outcome -> {}));
         }
         boolean named = node.agreed()

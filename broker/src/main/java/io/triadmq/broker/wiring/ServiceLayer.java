@@ -6,6 +6,7 @@ import io.triadmq.broker.config.DevelopmentMode;
 import io.triadmq.broker.config.HeapBudget;
 import io.triadmq.broker.config.LiveConfig;
 import io.triadmq.broker.metrics.TeamReadings;
+import io.triadmq.broker.oldformat.LegacyRules;
 import io.triadmq.broker.service.access.Accounts;
 import io.triadmq.broker.service.access.AclService;
 import io.triadmq.broker.service.access.SessionUsers;
@@ -80,6 +81,7 @@ final class ServiceLayer {
     final QuotaLimiter limiter;
     final QuotaService quotas;
     final CatalogServices catalog;
+    final LegacyRules legacyRules;
     final UserService users;
     /** Creates the configured first user, which is no operator's change. */
     final UserService firstUser;
@@ -229,6 +231,7 @@ final class ServiceLayer {
         groupSettings =
                 new GroupSettingsService(state.groups(), throughOwner, consuming.offsetServices.offsetBuffer::settle);
         catalog = new CatalogServices(node, shared, topics, consuming, accounts.records());
+        legacyRules = new LegacyRules(state.settings(), state.terms(), state.levels());
         users = new UserService(accounts, throughOwner, access.authenticate());
         firstUser = new UserService(accounts, throughOwner(node, /* requested= */ false));
         acls = new AclService(state.settings(), throughOwner, node.identity().cluster());

@@ -7,7 +7,6 @@ import io.triadmq.broker.cluster.upkeep.groups.GroupReporter;
 import io.triadmq.broker.cluster.upkeep.groups.LeaderSpreading;
 import io.triadmq.broker.cluster.upkeep.groups.ManualTransfers;
 import io.triadmq.broker.cluster.upkeep.groups.NamespaceSwitch;
-import io.triadmq.broker.oldformat.LegacyRules;
 import io.triadmq.broker.service.catalog.copy.Placements;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -64,7 +63,7 @@ final class SeveralGroups {
         ReplicaState state = node.state();
         ScheduledExecutorService registration = node.threads().registration();
         Clock clock = node.clock();
-        Supplier<Placements> placements = services.layouts.placements();
+        Placements placements = services.layouts.placements();
         drain = new DrainState(state.settings(), clock);
         Remains remains = new Remains(
                 state.topics(),
@@ -74,7 +73,7 @@ final class SeveralGroups {
                 state.timers(),
                 services.consuming.readServices.progress,
                 node.identity(),
-                () -> placements.get().orderEntries());
+                placements::orderEntries);
         catalog = new CatalogAssembly(node, cluster, services, drain, this::reporter);
         gates = new CatalogGates(node, cluster, services, catalog);
         namespaces = new NamespaceSwitch(
@@ -114,7 +113,7 @@ final class SeveralGroups {
             Catalog owned = node.state().catalog();
             return owned.hasOwner()
                     ? owned.cluster().namespaces()
-                    : LegacyRules.ofEmptyGroup(node.state()).namespaces();
+                    : services.legacyRules.ofEmptyGroup().namespaces();
         }
 
         @Override

@@ -16,8 +16,6 @@ import java.util.Optional;
  *   <li>If an attribute with a limiting setting gets a new value, the owner asks the leader of each broker group that
  *       is to have the topic ({@code AttributeChecks}). That leader checks the value in {@code BrokerGroupLimits}.
  * </ol>
- *
- * <p>While the catalog has no owner, the leader of the topic's broker group makes both checks.
  */
 public final class TopicAttributes {
     private static final String FIFO = "FIFO";

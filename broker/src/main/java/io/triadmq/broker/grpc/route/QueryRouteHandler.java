@@ -38,7 +38,7 @@ public final class QueryRouteHandler implements CallHandler<QueryRouteRequest, Q
     private final Routes routes;
     private final Forwarder forwarder;
     private final TopicCreation topics;
-    private final Supplier<Placements> placements;
+    private final Placements placements;
     private final Supplier<TopicPolicy> policy;
     private final CatchUpGate catchUp;
     private final ToIntFunction<Call> aliases;
@@ -51,7 +51,7 @@ public final class QueryRouteHandler implements CallHandler<QueryRouteRequest, Q
             Routes routes,
             Forwarder forwarder,
             TopicCreation topics,
-            Supplier<Placements> placements,
+            Placements placements,
             Supplier<TopicPolicy> policy,
             CatchUpGate catchUp,
             ToIntFunction<Call> aliases) {
@@ -91,13 +91,13 @@ public final class QueryRouteHandler implements CallHandler<QueryRouteRequest, Q
 
     private CompletableFuture<Outcome<QueryRouteResponse>> create(Call call, QueryRouteRequest request) {
         String topic = request.getTopic().getName();
-        if (topics.find(topic) == null && placements.get().isDeleted(topic)) {
+        if (topics.find(topic) == null && placements.isDeleted(topic)) {
             return CompletableFuture.completedFuture(Outcome.refused(
                     Cause.NO_SUCH_TOPIC,
                     "topic " + topic + " was deleted; create it again with: triad topic create "
                             + ShellWords.quote(topic)));
         }
-        if (topics.find(topic) == null && !placements.get().placement(topic).isEmpty()) {
+        if (topics.find(topic) == null && !placements.placement(topic).isEmpty()) {
             return route(call, request);
         }
         CompletableFuture<Outcome<?>> created = new CompletableFuture<>();

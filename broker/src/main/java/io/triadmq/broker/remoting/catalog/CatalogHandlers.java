@@ -151,7 +151,7 @@ public final class CatalogHandlers {
 
     private final Catalog catalog;
     private final MembershipState membershipState;
-    private final Supplier<Placements> placements;
+    private final Placements placements;
     private final PeerLink link;
     private final OwnerClient owner;
     private final CatchUpGate gate;
@@ -161,7 +161,7 @@ public final class CatalogHandlers {
     public CatalogHandlers(
             Catalog catalog,
             MembershipState membershipState,
-            Supplier<Placements> placements,
+            Placements placements,
             PeerLink link,
             OwnerClient owner,
             CatchUpGate gate,
@@ -271,7 +271,7 @@ public final class CatalogHandlers {
 
     private void topics(Connection connection, Command request, Responder responder) {
 
-        Placements known = placements.get();
+        Placements known = placements;
         String only = request.fields().get("topic");
         Stream<String> names = only != null
                 ? Stream.of(only)

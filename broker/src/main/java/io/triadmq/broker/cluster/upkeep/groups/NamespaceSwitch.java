@@ -33,7 +33,7 @@ public final class NamespaceSwitch {
     private final Supplier<@Nullable DelayLevels> delayLevels;
     private final TermHistory terms;
     private final Store store;
-    private final Supplier<Placements> placements;
+    private final Placements placements;
     private final Consumer<Consumer<Outcome<DrainStatus>>> backlog;
 
     /** @param backlog lists the messages that this broker group has yet to deliver; must not block */
@@ -42,7 +42,7 @@ public final class NamespaceSwitch {
             Supplier<@Nullable DelayLevels> delayLevels,
             TermHistory terms,
             Store store,
-            Supplier<Placements> placements,
+            Placements placements,
             Consumer<Consumer<Outcome<DrainStatus>>> backlog) {
         this.backlog = backlog;
         this.group = group;
@@ -89,7 +89,7 @@ public final class NamespaceSwitch {
     }
 
     private Optional<String> uncheckedGroups() {
-        return placements.get().expected().keySet().stream()
+        return placements.expected().keySet().stream()
                 .filter(name -> !name.equals(group))
                 .findFirst()
                 .map(name -> "the change could hide messages in broker group " + name

@@ -107,11 +107,6 @@ public final class CatalogPlacements implements Placements {
         return expected;
     }
 
-    @Override
-    public boolean isClosed(String topic) {
-        return catalog.get(CatalogRecord.TopicBan.PREFIX + topic) != null;
-    }
-
     /** The part of the catalog that the NameServers serve: members, write bans and order entries. */
     public RouteRules routeRules() {
         Cluster cluster = catalog.cluster();

@@ -42,7 +42,4 @@ public interface Placements {
 
     /** The members that hold topics, each with a few of its topic names for messages to the operator. */
     SortedMap<String, String> expected();
-
-    /** Whether an operator has turned a topic's writes off. */
-    boolean isClosed(String topic);
 }

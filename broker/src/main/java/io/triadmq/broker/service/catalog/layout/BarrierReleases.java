@@ -14,7 +14,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -28,14 +27,14 @@ import java.util.stream.IntStream;
 public final class BarrierReleases {
     private final ConsumerOffsets offsets;
     private final LayoutStore store;
-    private final Supplier<Placements> placements;
+    private final Placements placements;
     private final BiPredicate<String, String> stillServes;
 
     /** @param stillServes by topic and broker group: whether a drained broker group may still deliver the topic's messages */
     public BarrierReleases(
             ConsumerOffsets offsets,
             LayoutStore store,
-            Supplier<Placements> placements,
+            Placements placements,
             BiPredicate<String, String> stillServes) {
         this.offsets = offsets;
         this.store = store;
@@ -80,8 +79,8 @@ public final class BarrierReleases {
             BiConsumer<String, String> waits) {
         // A release is final. A drained broker group that has missed one call may still deliver older messages, so it
         // counts as gone only when it no longer serves the topic.
-        Predicate<String> hasLeft = group -> placements.get().hasLeft(topic, group)
-                && (statuses.containsKey(group) || !stillServes.test(topic, group));
+        Predicate<String> hasLeft = group ->
+                placements.hasLeft(topic, group) && (statuses.containsKey(group) || !stillServes.test(topic, group));
         return store.runSerially(topic, now -> {
             if (now.changeId() != asked.changeId()) {
                 return LayoutStore.DONE;

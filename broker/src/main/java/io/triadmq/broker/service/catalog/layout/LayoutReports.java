@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,7 @@ public final class LayoutReports {
     private final HalfMessages halves;
     private final Catalog catalog;
     private final LayoutStore store;
-    private final Supplier<Placements> placements;
+    private final Placements placements;
     private final BooleanSupplier draining;
     private final BarrierProgress barriers;
     private final OrderedReads orderedReads;
@@ -66,7 +65,7 @@ public final class LayoutReports {
             HalfMessages halves,
             Catalog catalog,
             LayoutStore store,
-            Supplier<Placements> placements,
+            Placements placements,
             BarrierProgress barriers,
             OrderedReads orderedReads,
             BooleanSupplier draining) {
@@ -95,7 +94,7 @@ public final class LayoutReports {
         return new LayoutStatus(
                 shared == null && now.epoch() > 0
                         ? now.layout()
-                        : placements.get().layout(name).toString(),
+                        : placements.layout(name).toString(),
                 now.epoch(),
                 now.committed() ? pending : now.changeId(),
                 pending,
@@ -131,7 +130,7 @@ public final class LayoutReports {
      * leave a broker group in no other way.
      */
     public Set<String> orderedTopics() {
-        Map<String, String> entries = placements.get().orderEntries();
+        Map<String, String> entries = placements.orderEntries();
         return topics.all().stream()
                 .filter(topic -> isOrdered(topic)
                         || (hasKeys(topic.name())

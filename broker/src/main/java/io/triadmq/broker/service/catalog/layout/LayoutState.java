@@ -68,17 +68,6 @@ public record LayoutState(
                 : barriers.get(barriers.size() - 1).ends().indexOf(Barrier.OPEN);
     }
 
-    /** Whether half messages that were pending at the last change have entered this queue, or still may. */
-    public boolean isLateQueue(int queue) {
-        int last = barriers.size() - 1;
-        return last > 0
-                && barriers.get(last).endOf(queue) > barriers.get(last - 1).endOf(queue);
-    }
-
-    public boolean awaits(LayoutChange change) {
-        return pending != null && pending.id() == change.id();
-    }
-
     public LayoutState withPending(@Nullable LayoutChange change, boolean decided) {
         return new LayoutState(epoch, changeId, layout, pauseMillis, drainedQueues, barriers, change, decided);
     }

@@ -28,7 +28,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +49,7 @@ public final class TrashService {
     private final ConsumeQueueIndex index;
     private final ConsumerOffsets offsets;
     private final TrashBacklog backlog;
-    private final Supplier<Placements> placements;
+    private final Placements placements;
     private final CommandProposer proposer;
     private final LongSupplier logStart;
 
@@ -66,7 +65,7 @@ public final class TrashService {
             GroupTable groupTable,
             ConsumeQueueIndex index,
             ConsumerOffsets offsets,
-            Supplier<Placements> placements,
+            Placements placements,
             CommandProposer proposer,
             LongSupplier logStart) {
         this.ownGroup = ownGroup;
@@ -106,8 +105,7 @@ public final class TrashService {
 
     private List<String> usersOf(String kind, String name) {
         boolean topic = kind.equals(TrashParts.TOPIC);
-        Set<String> users =
-                new TreeSet<>(topic ? placements.get().placement(name).keySet() : Set.of());
+        Set<String> users = new TreeSet<>(topic ? placements.placement(name).keySet() : Set.of());
         if (topic ? topics.get(name) != null : groupTable.get(name) != null) {
             users.add(ownGroup);
         }
@@ -133,7 +131,7 @@ public final class TrashService {
             }
         }
         List<String> holders = topic == null
-                ? List.copyOf(placements.get().members())
+                ? List.copyOf(placements.members())
                 : recordOf(entry, topic).parts().entrySet().stream()
                         .filter(part -> !part.getValue().drainedAtDeletion())
                         .map(Map.Entry::getKey)
