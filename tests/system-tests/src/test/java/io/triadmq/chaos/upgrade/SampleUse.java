@@ -203,7 +203,7 @@ final class SampleUse {
                 // A compact dump lacks this line, without which the server refuses the values of generated columns.
                 statement.execute("SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'");
             }
-            for (String sql : statements.split(";\n")) {
+            for (String sql : statements.split(";\n", -1)) {
                 if (!sql.isBlank()) {
                     statement.execute(sql);
                 }
