@@ -402,11 +402,16 @@ final class CatalogCommandsIT {
             TriadCli atOwn = new TriadCli(own);
             for (String group : List.of("a", "b")) {
                 String login = "{\"accessKey\":\"node\",\"secretKey\":\"secret-of-" + group + "\"}";
-                own.add(group, 1, Map.of("innerClientAuthenticationCredentials", login));
+                own.add(
+                        group,
+                        1,
+                        Map.of("innerClientAuthenticationCredentials", login, "authenticationEnabled", "false"));
             }
-            atOwn.until("the condition", () -> own.node("b/n0").broker().status().conditions().stream()
-                    .anyMatch(condition -> condition.toString().contains("catalog-not-shared")));
-            atOwn.await("status", ExitCode.OK, "b cannot exchange the catalog with a");
+            atOwn.until(
+                    "the condition",
+                    () -> own.node("b/n0").broker().status().conditions().stream()
+                            .anyMatch(condition -> condition.toString().contains("catalog-not-shared")));
+            atOwn.await("status", ExitCode.OK, "cannot join the cluster of a; give all broker groups the same");
         }
     }
 }

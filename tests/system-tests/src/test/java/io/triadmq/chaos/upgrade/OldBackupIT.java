@@ -32,7 +32,9 @@ final class OldBackupIT {
             cluster.finalizeUpgrade();
 
             assertEquals(before, clusterIds(admin));
-            cluster.eventually(() -> assertEquals(Set.of("broker-a", "broker-b"), admin.catalog().placement("Later").keySet()));
+            cluster.eventually(() -> assertEquals(
+                    Set.of("broker-a", "broker-b"),
+                    admin.catalog().placement("Later").keySet()));
         }
     }
 
