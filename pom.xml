@@ -74,7 +74,10 @@
         <postgresql.version>42.7.15</postgresql.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <htmlunit.version>5.10.0</htmlunit.version>
-        <jackson.version>2.23.1</jackson.version>
+        <jackson.version>3.3.1</jackson.version>
+        <!-- Only for applications' payloads, in the Spring starter. -->
+        <jackson2.version>2.23.1</jackson2.version>
+        <snakeyaml.version>2.7</snakeyaml.version>
         <jctools.version>4.0.7</jctools.version>
         <jmh.version>1.37</jmh.version>
         <bouncycastle.version>1.87</bouncycastle.version>
@@ -159,7 +162,7 @@
             <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-chaos-tests</artifactId><version>${project.version}</version></dependency>
 
             <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
-            <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+            <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
             <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
             <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
 

@@ -38,6 +38,7 @@
 
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-testkit</artifactId><scope>test</scope></dependency>
         <!-- For the Java blocks of the docs. -->
+        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson2.version}</version><scope>test</scope></dependency>
         <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><scope>test</scope></dependency>
     </dependencies>
 

@@ -36,8 +36,8 @@
         <!-- For message bodies; the same libraries as in stock clients. -->
         <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
         <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+        <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
+        <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-test-support</artifactId><scope>test</scope></dependency>
     </dependencies>
 

@@ -83,6 +83,7 @@
                                     <exclude>io.netty:netty-tcnative*</exclude>
                                     <exclude>io.netty:netty-transport*</exclude>
                                     <exclude>com.fasterxml.jackson.core:*</exclude>
+                                    <exclude>tools.jackson.core:*</exclude>
                                     <exclude>at.yawk.lz4:*</exclude>
                                     <exclude>com.github.luben:*</exclude>
                                     <exclude>org.rocksdb:*</exclude>
@@ -120,6 +121,8 @@
                             <!-- SOFAJRaft keeps its name: it loads classes that its data files name. -->
                             <relocations>
                                 <relocation><pattern>io.netty</pattern><shadedPattern>io.triadmq.shaded.io.netty</shadedPattern></relocation>
+                                <relocation><pattern>tools.jackson</pattern><shadedPattern>io.triadmq.shaded.tools.jackson</shadedPattern></relocation>
+                                <relocation><pattern>com.fasterxml.jackson</pattern><shadedPattern>io.triadmq.shaded.com.fasterxml.jackson</shadedPattern></relocation>
                                 <!-- RocketMQ's gRPC SDK has other classes of these names. The excluded name is that of the service, not of a class. -->
                                 <relocation>
                                     <pattern>apache.rocketmq.v2</pattern>

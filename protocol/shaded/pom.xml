@@ -20,8 +20,6 @@
         <!-- Their native libraries bind to the names of their classes, so they cannot be relocated. -->
         <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
         <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-        <!-- Two public records hold a JsonNode. It is the application's class, of any version: see ForeignJsonTrees. -->
-        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     </dependencies>
 
     <build>
@@ -44,14 +42,18 @@
                     <createDependencyReducedPom>false</createDependencyReducedPom>
                 </configuration>
                 <executions>
-                    <!-- Step 1 relocates the libraries completely. -->
                     <execution>
                         <id>libraries</id>
                         <phase>package</phase>
                         <goals><goal>shade</goal></goals>
                         <configuration>
                             <artifactSet>
-                                <includes><include>io.netty:*</include><include>com.fasterxml.jackson.core:*</include></includes>
+                                <includes>
+                                    <include>io.triadmq:triadmq-protocol</include>
+                                    <include>io.netty:*</include>
+                                    <include>tools.jackson.core:*</include>
+                                    <include>com.fasterxml.jackson.core:jackson-annotations</include>
+                                </includes>
                             </artifactSet>
                             <filters>
                                 <filter>
@@ -60,7 +62,6 @@
                                     <excludes>
                                         <exclude>module-info.class</exclude>
                                         <exclude>META-INF/INDEX.LIST</exclude>
-                                        <exclude>META-INF/MANIFEST.MF</exclude>
                                         <exclude>META-INF/io.netty.versions.properties</exclude>
                                         <exclude>META-INF/maven/io.netty/netty-tcnative-boringssl-static/**</exclude>
                                         <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/**</exclude>
@@ -77,6 +78,7 @@
                             </filters>
                             <relocations>
                                 <relocation><pattern>io.netty</pattern><shadedPattern>io.triadmq.shaded.io.netty</shadedPattern></relocation>
+                                <relocation><pattern>tools.jackson</pattern><shadedPattern>io.triadmq.shaded.tools.jackson</shadedPattern></relocation>
                                 <relocation>
                                     <pattern>com.fasterxml.jackson</pattern>
                                     <shadedPattern>io.triadmq.shaded.com.fasterxml.jackson</shadedPattern>
@@ -88,26 +90,9 @@
                                     <rawString>true</rawString>
                                 </relocation>
                             </relocations>
-                        </configuration>
-                    </execution>
-                    <!-- Step 2 adds the protocol's classes. They use the relocated libraries, except for the JSON tree. -->
-                    <execution>
-                        <id>protocol</id>
-                        <phase>package</phase>
-                        <goals><goal>shade</goal></goals>
-                        <configuration>
-                            <artifactSet><includes><include>io.triadmq:triadmq-protocol</include></includes></artifactSet>
-                            <relocations>
-                                <relocation><pattern>io.netty</pattern><shadedPattern>io.triadmq.shaded.io.netty</shadedPattern></relocation>
-                                <relocation>
-                                    <pattern>com.fasterxml.jackson</pattern>
-                                    <shadedPattern>io.triadmq.shaded.com.fasterxml.jackson</shadedPattern>
-                                    <excludes>
-                                        <exclude>com.fasterxml.jackson.databind.JsonNode</exclude>
-                                        <exclude>com.fasterxml.jackson.databind.node.*</exclude>
-                                    </excludes>
-                                </relocation>
-                            </relocations>
+                            <transformers>
+                                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                            </transformers>
                         </configuration>
                     </execution>
                 </executions>

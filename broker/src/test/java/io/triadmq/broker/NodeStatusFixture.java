@@ -1,16 +1,17 @@
 package io.triadmq.broker;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.protocol.command.NodeStatus;
+import io.triadmq.protocol.json.JsonMappers;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Builds the status of a node of the broker group {@code g} in term 1. The fields that a test does not set are empty. */
 public final class NodeStatusFixture {
-    private static final JsonMapper MAPPER = new JsonMapper();
+    private static final JsonMapper MAPPER = JsonMappers.plain();
 
     private final Map<String, @Nullable Object> fields = new HashMap<>(Map.of(
             "cluster",

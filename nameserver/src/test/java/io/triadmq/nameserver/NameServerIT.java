@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.metrics.MetricsConfig;
 import io.triadmq.nameserver.access.AccessSettings;
 import io.triadmq.nameserver.handler.Disclosure;
@@ -19,6 +17,7 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.SerializeType;
 import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.NettyRpcClient;
 import io.triadmq.protocol.transport.RequestRouter;
 import io.triadmq.protocol.transport.RpcClient;
@@ -36,13 +35,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests a NameServer's requests over a real socket. */
 final class NameServerIT {
     private static final Waiter WAIT = Waiter.within(Duration.ofSeconds(20)).everyMillis(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private final ObjectMapper mapper = new ObjectMapper();
+    private final ObjectMapper mapper = JsonMappers.plain();
     private NameServer server;
     private NettyRpcClient client;
     private String address;
@@ -111,8 +112,8 @@ final class NameServerIT {
         assertEquals("9", claim(client, 1, true, 1).fields().get("v"));
 
         JsonNode route = mapper.readTree(route("T").body());
-        assertEquals("127.0.0.1:11", route.at("/brokerDatas/0/brokerAddrs/0").asText());
-        assertEquals("127.0.0.1:10", route.at("/brokerDatas/0/brokerAddrs/1").asText());
+        assertEquals("127.0.0.1:11", route.at("/brokerDatas/0/brokerAddrs/0").asString(""));
+        assertEquals("127.0.0.1:10", route.at("/brokerDatas/0/brokerAddrs/1").asString(""));
         assertEquals(4, route.at("/queueDatas/0/writeQueueNums").asInt());
     }
 
@@ -125,7 +126,7 @@ final class NameServerIT {
         claim(client, 0, false, 1);
         Command route = route("T");
         assertEquals(
-                mapper.readTree(route.body()).at("/brokerDatas/0/brokerName").asText(),
+                mapper.readTree(route.body()).at("/brokerDatas/0/brokerName").asString(""),
                 route.fields().get(RouteRules.LEADERLESS));
     }
 
@@ -165,7 +166,7 @@ final class NameServerIT {
         WAIT.until(() -> {
             try {
                 JsonNode addresses = mapper.readTree(route("T").body()).at("/brokerDatas/0/brokerAddrs");
-                return addresses.size() == 1 && addresses.path("0").asText().equals("127.0.0.1:10");
+                return addresses.size() == 1 && addresses.path("0").asString("").equals("127.0.0.1:10");
             } catch (Exception e) {
                 throw new AssertionError(e);
             }
@@ -379,7 +380,7 @@ final class NameServerIT {
         assertEquals("v", call(client, get).fields().get("value"));
         Command list = Command.request(RequestCode.GET_KVLIST_BY_NAMESPACE).with("namespace", "N");
         assertEquals(
-                "v", mapper.readTree(call(client, list).body()).at("/table/k").asText());
+                "v", mapper.readTree(call(client, list).body()).at("/table/k").asString(""));
         Command delete = Command.request(RequestCode.DELETE_KV_CONFIG)
                 .with("namespace", "N")
                 .with("key", "k");

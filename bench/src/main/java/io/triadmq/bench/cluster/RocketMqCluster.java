@@ -1,7 +1,7 @@
 package io.triadmq.bench.cluster;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.ops.security.ClientAccess;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -133,7 +133,7 @@ public final class RocketMqCluster implements Cluster {
     /** What {@code mqbroker --enable-proxy} runs. */
     private List<String> proxyInLocalMode() throws IOException {
         Path file = directory.resolve("rmq-proxy.json");
-        new JsonMapper()
+        JsonMappers.plain()
                 .writeValue(
                         file.toFile(),
                         Map.of(

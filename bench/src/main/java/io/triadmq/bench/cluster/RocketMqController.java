@@ -1,11 +1,9 @@
 package io.triadmq.bench.cluster;
 
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Configures RocketMQ's controller inside the name server, and waits until its broker group is in sync. */
 final class RocketMqController {
@@ -23,8 +25,8 @@ final class RocketMqController {
     private static final int GET_BROKER_EPOCH_CACHE = 1007;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     private static final long POLL_MILLIS = 250;
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES)
+    private static final JsonMapper JSON = JsonMappers.builder()
+            .enable(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES)
             .build();
 
     private final RpcClient rpc;
@@ -76,7 +78,7 @@ final class RocketMqController {
                 contents.add(contentsOf(broker));
             }
             return contents.size() == 1 ? Optional.empty() : Optional.of("they hold " + contents);
-        } catch (ExecutionException | IOException e) {
+        } catch (ExecutionException | IOException | JacksonException e) {
             return Optional.of(e.toString());
         }
     }
@@ -88,9 +90,9 @@ final class RocketMqController {
         Set<String> topics = new HashSet<>();
         query(broker, Command.request(RequestCode.GET_ALL_TOPIC_CONFIG))
                 .required("topicConfigTable")
-                .fieldNames()
-                .forEachRemaining(topics::add);
-        return new ReplicaContents(logEnd.asLong(), topics);
+                .propertyNames()
+                .forEach(topics::add);
+        return new ReplicaContents(logEnd.asLong(0), topics);
     }
 
     private JsonNode query(String server, Command request)

@@ -1,13 +1,13 @@
 package io.triadmq.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Draws a report as an SVG bar chart. */
 public final class Chart {
@@ -49,7 +49,7 @@ public final class Chart {
 
     /** @throws IOException also if the report has nothing to draw */
     public static void write(Report report, Path svg) throws IOException {
-        Files.writeString(svg, draw(new JsonMapper().valueToTree(report.toMap())));
+        Files.writeString(svg, draw(JsonMappers.plain().valueToTree(report.toMap())));
     }
 
     private static String draw(JsonNode report) throws IOException {
@@ -66,8 +66,8 @@ public final class Chart {
                 56,
                 "note",
                 "start",
-                conditions.path("machine").asText() + "; servers and clients share it; commit "
-                        + conditions.path("commit").asText());
+                conditions.path("machine").asString("") + "; servers and clients share it; commit "
+                        + conditions.path("commit").asString(""));
         int bottom = chart.grid(lowRate, chart.grid(throughput, HEADER_HEIGHT));
         boolean isWarm = Stream.concat(throughput.stream(), lowRate.stream())
                 .flatMap(panel -> panel.bars().stream())

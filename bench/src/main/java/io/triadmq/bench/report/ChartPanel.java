@@ -1,12 +1,12 @@
 package io.triadmq.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** One figure of one row, with a bar for each system that measured it. */
 record ChartPanel(String title, String unit, List<Bar> bars) {
@@ -44,13 +44,13 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
         Map<String, List<JsonNode>> rows = new LinkedHashMap<>();
         FIRST.forEach(first -> rows.put(first.getValue(), new ArrayList<>()));
         for (JsonNode result : results) {
-            String row = result.path("row").asText();
+            String row = result.path("row").asString("");
             // Files of earlier versions do not say by which figure a row is compared.
             boolean isPaced = row.equals(PACED_ROW)
-                    || !result.path("comparedBy").asText(RATE).equals(RATE);
+                    || !result.path("comparedBy").asString(RATE).equals(RATE);
             if (!isPaced && has(result, RATE)) {
-                String security = Report.isSecure(result.path("system").asText()) ? SECURE : "";
-                rows.computeIfAbsent(title(row, result.path("what").asText()) + security, key -> new ArrayList<>())
+                String security = Report.isSecure(result.path("system").asString("")) ? SECURE : "";
+                rows.computeIfAbsent(title(row, result.path("what").asString("")) + security, key -> new ArrayList<>())
                         .add(result);
             }
         }
@@ -78,7 +78,7 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
     static List<ChartPanel> lowRate(JsonNode results) {
         List<JsonNode> paced = new ArrayList<>();
         for (JsonNode result : results) {
-            if (result.path("row").asText().equals(PACED_ROW)) {
+            if (result.path("row").asString("").equals(PACED_ROW)) {
                 paced.add(result);
             }
         }
@@ -94,12 +94,12 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
         List<Bar> bars = new ArrayList<>();
         for (JsonNode result : results) {
             if (has(result, figure)) {
-                double value = result.get(figure).asDouble();
+                double value = result.get(figure).asDouble(0);
                 bars.add(new Bar(
                         label(result),
                         value,
                         String.format(Locale.ROOT, format, value),
-                        Report.isOurs(result.path("system").asText()),
+                        Report.isOurs(result.path("system").asString("")),
                         result.path("compilersQuiet").asBoolean(true)));
             }
         }
@@ -110,14 +110,14 @@ record ChartPanel(String title, String unit, List<Bar> bars) {
     private static boolean has(JsonNode result, String figure) {
         return !result.has("error")
                 && result.path(figure).isNumber()
-                && result.get(figure).asDouble() > 0;
+                && result.get(figure).asDouble(0) > 0;
     }
 
     private static String label(JsonNode result) {
-        String system = result.path("system").asText().replace("-secure", "");
+        String system = result.path("system").asString("").replace("-secure", "");
         return SYSTEMS.getOrDefault(system, system)
-                + (result.path("client").asText().equals("own") ? ", own client" : "")
-                + (result.has("variant") ? ", " + result.get("variant").asText() : "")
-                + (result.path("flush").asText().equals("SYNC_FLUSH") ? ", fsync" : "");
+                + (result.path("client").asString("").equals("own") ? ", own client" : "")
+                + (result.has("variant") ? ", " + result.get("variant").asString("") : "")
+                + (result.path("flush").asString("").equals("SYNC_FLUSH") ? ", fsync" : "");
     }
 }

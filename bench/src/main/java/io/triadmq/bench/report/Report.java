@@ -1,7 +1,7 @@
 package io.triadmq.bench.report;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.bench.measure.Floor;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -144,7 +144,7 @@ public final class Report {
 
     /** Replaces a regular file in one step, so that a run that is killed leaves the previous results in it. */
     public void writeJson(Path file) throws IOException {
-        byte[] json = new JsonMapper().writerWithDefaultPrettyPrinter().writeValueAsBytes(toMap());
+        byte[] json = JsonMappers.plain().writerWithDefaultPrettyPrinter().writeValueAsBytes(toMap());
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             Path next = Files.write(file.resolveSibling(file.getFileName() + ".tmp"), json);
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

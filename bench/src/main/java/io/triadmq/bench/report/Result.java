@@ -1,7 +1,5 @@
 package io.triadmq.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.bench.measure.FileReads;
 import io.triadmq.bench.measure.ThreadWindow;
@@ -21,6 +19,8 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** One row of one system with one client, filled in while it is measured. Not thread-safe. */
 public final class Result {
@@ -446,23 +446,23 @@ public final class Result {
     /** The reverse of {@link #toMap}. */
     static Result fromJson(JsonNode saved, JsonMapper json) {
         Result result = new Result(
-                saved.path("system").asText(),
-                saved.path("setUp").asText(),
-                saved.path("client").asText(),
-                saved.path("row").asText(),
-                saved.path("what").asText(),
-                saved.path("flush").asText().equals("SYNC_FLUSH"));
+                saved.path("system").asString(""),
+                saved.path("setUp").asString(""),
+                saved.path("client").asString(""),
+                saved.path("row").asString(""),
+                saved.path("what").asString(""),
+                saved.path("flush").asString("").equals("SYNC_FLUSH"));
         for (Compared each : Compared.values()) {
-            if (each.figure().equals(saved.path("comparedBy").asText())) {
+            if (each.figure().equals(saved.path("comparedBy").asString(""))) {
                 result.compared = each;
             }
         }
-        result.error = saved.path("error").textValue();
+        result.error = saved.path("error").stringValue(null);
         saved.path("kills").forEach(kill -> result.kills.add(json.convertValue(kill, Kill.class)));
         saved.path("variants")
                 .properties()
                 .forEach(variant ->
-                        result.variants.put(variant.getKey(), variant.getValue().asDouble()));
+                        result.variants.put(variant.getKey(), variant.getValue().asDouble(0)));
         Set<String> known = result.toMap().keySet();
         saved.properties().stream()
                 .filter(field -> !known.contains(field.getKey()))

@@ -1,6 +1,6 @@
 package io.triadmq.bench.report;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,7 +127,7 @@ public record Rounds(List<Round> all) {
         Map<String, Object> root = new LinkedHashMap<>();
         root.put("conditions", conditions);
         root.put("rows", rows.stream().map(Rounds::toMap).toList());
-        Files.write(file, new JsonMapper().writerWithDefaultPrettyPrinter().writeValueAsBytes(root));
+        Files.write(file, JsonMappers.plain().writerWithDefaultPrettyPrinter().writeValueAsBytes(root));
     }
 
     private Map<String, Object> toMap() {

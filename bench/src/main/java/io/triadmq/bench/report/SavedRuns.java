@@ -1,9 +1,7 @@
 package io.triadmq.bench.report;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.bench.measure.Floor;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -11,10 +9,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Reads files of {@code --json} back into one report. */
 public final class SavedRuns {
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonMapper JSON = JsonMappers.plain();
     private static final List<String> IDENTITY = List.of("system", "flush", "client", "row");
 
     private SavedRuns() {}
@@ -26,7 +27,7 @@ public final class SavedRuns {
         Map<Integer, Floor.Cost> floor = new LinkedHashMap<>();
         for (Path file : files) {
             try {
-                JsonNode run = JSON.readTree(file.toFile());
+                JsonNode run = read(file);
                 for (JsonNode result : run.required("results")) {
                     results.put(IDENTITY.stream().map(result::required).toList(), Result.fromJson(result, JSON));
                 }
@@ -34,7 +35,7 @@ public final class SavedRuns {
                         run.path("conditions").properties()) {
                     conditions
                             .computeIfAbsent(condition.getKey(), name -> new LinkedHashSet<>())
-                            .add(condition.getValue().asText());
+                            .add(condition.getValue().asString(""));
                 }
                 for (JsonNode line : run.path("floor")) {
                     Floor.Cost cost = JSON.treeToValue(line, Floor.Cost.class);
@@ -49,5 +50,13 @@ public final class SavedRuns {
         report.add(List.copyOf(results.values()));
         floor.values().forEach(report::addFloor);
         return report;
+    }
+
+    private static JsonNode read(Path file) throws IOException {
+        try {
+            return JSON.readTree(file);
+        } catch (JacksonException e) {
+            throw new IOException("cannot read " + file + ": " + e.getOriginalMessage(), e);
+        }
     }
 }

@@ -3,7 +3,7 @@ package io.triadmq.bench.load;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.zip.DeflaterOutputStream;
@@ -17,7 +17,7 @@ class JsonBodiesTest {
             for (int number = 0; number < 64; number++) {
                 byte[] body = JsonBodies.body(number, 1024);
                 assertEquals(1024, body.length);
-                assertFalse(new JsonMapper().readTree(body).path("items").isEmpty());
+                assertFalse(JsonMappers.plain().readTree(body).path("items").isEmpty());
                 out.write(body);
             }
         }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +78,9 @@ class ChartTest {
 
         assertEquals(
                 List.of("Async-1k, TLS and authentication", "Transactional, 128 threads, 1 KiB", "Async-1k"),
-                ChartPanel.throughput(new JsonMapper().valueToTree(run.toMap()).path("results")).stream()
+                ChartPanel.throughput(
+                                JsonMappers.plain().valueToTree(run.toMap()).path("results"))
+                        .stream()
                         .map(ChartPanel::title)
                         .toList());
     }

@@ -3,10 +3,9 @@ package io.triadmq.bench.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.bench.measure.CpuWindow;
 import io.triadmq.ops.load.Fields;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class ReportTest {
     @TempDir
@@ -35,8 +35,8 @@ class ReportTest {
 
         Path file = directory.resolve("report.json");
         report.writeJson(file);
-        JsonNode json = JsonMapper.builder().build().readTree(file.toFile());
-        assertEquals("test", json.at("/conditions/machine").asText());
+        JsonNode json = JsonMappers.plain().readTree(file.toFile());
+        assertEquals("test", json.at("/conditions/machine").asString(""));
         assertEquals(20_000, json.at("/results/0/messagesPerSecond").asDouble(), 1);
         assertEquals(4.0, json.at("/ratios/0/ratio").asDouble());
         String table = ReportTable.format(report);

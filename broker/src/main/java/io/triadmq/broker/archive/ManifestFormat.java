@@ -3,15 +3,15 @@ package io.triadmq.broker.archive;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Encodes a manifest: the line {@code triadmq-backup VERSION SHA256}, and then the JSON that has this SHA-256. */
 public final class ManifestFormat {
@@ -20,7 +20,7 @@ public final class ManifestFormat {
     private static final Pattern VERSION_FIELD = Pattern.compile("triadmq-backup (\\d{1,9})\\s");
     private static final Pattern FIRST_LINE = Pattern.compile("triadmq-backup [12] (" + Sha256.PATTERN + ")\n");
 
-    private static final JsonMapper MAPPER = JsonMapper.builder()
+    private static final JsonMapper MAPPER = JsonMappers.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
@@ -32,7 +32,7 @@ public final class ManifestFormat {
         try {
             String json = MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(manifest) + "\n";
             return ("triadmq-backup " + VERSION + " " + Sha256.of(json.getBytes(UTF_8)) + "\n" + json).getBytes(UTF_8);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("a manifest is plain data", e);
         }
     }
@@ -62,7 +62,7 @@ public final class ManifestFormat {
                 throw new BackupException("is invalid: it is empty");
             }
             // Release 0.2.0 wrote neither.
-            fields.putIfAbsent("groupId", fields.textNode(""));
+            fields.putIfAbsent("groupId", fields.stringNode(""));
             fields.putIfAbsent("addresses", fields.arrayNode());
             // Format 1 has no archives and no compression.
             fields.putIfAbsent("continuous", fields.booleanNode(false));
@@ -73,7 +73,7 @@ public final class ManifestFormat {
                 }
             }
             return MAPPER.treeToValue(fields, Manifest.class);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             String reason = e.getCause() instanceof IllegalArgumentException broken
                     ? String.valueOf(broken.getMessage())
                     : "its JSON is not a manifest";

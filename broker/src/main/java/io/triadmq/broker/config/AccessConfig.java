@@ -1,15 +1,15 @@
 package io.triadmq.broker.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.protocol.command.SecondSecret;
 import io.triadmq.protocol.internal.access.ServerSecurity.Authentication;
+import io.triadmq.protocol.json.JsonMappers;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The broker's authentication and authorization settings.
@@ -120,9 +120,9 @@ public record AccessConfig(
             return null;
         }
         try {
-            JsonNode json = JsonMapper.builder().build().readTree(text);
-            return SecondSecret.of(field -> json.path(field).asText(""));
-        } catch (JsonProcessingException e) {
+            JsonNode json = JsonMappers.plain().readTree(text);
+            return SecondSecret.of(field -> json.path(field).asString(""));
+        } catch (JacksonException e) {
             throw values.wrong(key, "...", "JSON");
         } catch (IllegalArgumentException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
@@ -144,13 +144,13 @@ public record AccessConfig(
             return null;
         }
         try {
-            JsonNode json = JsonMapper.builder().build().readTree(text);
-            String givenName = json.path(name).asText();
-            String givenSecret = json.path(secret).asText();
+            JsonNode json = JsonMappers.plain().readTree(text);
+            String givenName = json.path(name).asString("");
+            String givenSecret = json.path(secret).asString("");
             if (!givenName.isEmpty() && !givenSecret.isEmpty()) {
                 return new Login(givenName, givenSecret);
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw values.wrong(key, "...", "{\"" + name + "\":\"...\",\"" + secret + "\":\"...\"}");
         }
         throw values.wrong(key, "...", "{\"" + name + "\":\"...\",\"" + secret + "\":\"...\"}");

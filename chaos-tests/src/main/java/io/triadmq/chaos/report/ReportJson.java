@@ -1,21 +1,22 @@
 package io.triadmq.chaos.report;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.cfg.EnumFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.chaos.checker.fault.FaultWindows;
 import io.triadmq.chaos.run.result.Judgement;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Serializes a {@link Report} as JSON. */
 final class ReportJson {
-    private static final JsonMapper MAPPER = JsonMapper.builder()
+    private static final JsonMapper MAPPER = JsonMappers.builder()
             .enable(SerializationFeature.INDENT_OUTPUT)
             .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
             .build();
@@ -57,7 +58,7 @@ final class ReportJson {
     static byte[] bytes(Map<String, Object> json) {
         try {
             return MAPPER.writeValueAsBytes(json);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("maps of texts and numbers can always be written as JSON", e);
         }
     }

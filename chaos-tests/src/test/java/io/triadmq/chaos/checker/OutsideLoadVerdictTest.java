@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.chaos.checker.fault.Recovers;
 import io.triadmq.chaos.checker.node.NodeLogs;
 import io.triadmq.chaos.history.MicroOp;
@@ -17,6 +15,7 @@ import io.triadmq.chaos.report.Report;
 import io.triadmq.chaos.run.profile.Profiles;
 import io.triadmq.chaos.run.result.Judgement;
 import io.triadmq.chaos.run.result.RunLog;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the exit code and the headline of stored runs, with and without a record of outside load. */
 final class OutsideLoadVerdictTest {
@@ -100,7 +100,7 @@ final class OutsideLoadVerdictTest {
         load(OVERLOAD);
 
         assertVerdict(7, "messages were lost; ");
-        assertEquals("found", json().at("/safety/lost").asText());
+        assertEquals("found", json().at("/safety/lost").asString(""));
     }
 
     @Test
@@ -224,6 +224,6 @@ final class OutsideLoadVerdictTest {
     }
 
     private JsonNode json() throws IOException {
-        return new ObjectMapper().readTree(directory.resolve(Report.JSON).toFile());
+        return JsonMappers.plain().readTree(directory.resolve(Report.JSON).toFile());
     }
 }

@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.chaos.program.OwnProgram;
 import io.triadmq.chaos.report.Report;
 import io.triadmq.chaos.run.result.Verdict;
 import io.triadmq.chaos.soak.SoakRun;
 import io.triadmq.ops.cli.Triad;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the command in a process of its own, because a secure run sets system properties, and a soak measures its own JVM. */
 @Tag("system")
@@ -42,19 +42,19 @@ final class SoakIT {
                 triad("chaos", "run", "--profile", "soak", "--minutes", "1", "--seed", "1", "--dir", soak.toString());
 
         assertEquals(Verdict.WEAK.exitCode(), exitCode, output());
-        JsonNode report = new JsonMapper().readTree(soak.resolve(Report.JSON).toFile());
+        JsonNode report = JsonMappers.plain().readTree(soak.resolve(Report.JSON).toFile());
         assertEquals(LEAK_CHECKS.size(), report.get("weaknesses").size(), output());
         report.get("weaknesses")
-                .forEach(weakness -> assertTrue(weakness.asText().contains("-leak: too short to tell")));
+                .forEach(weakness -> assertTrue(weakness.asString("").contains("-leak: too short to tell")));
         for (JsonNode promise : report.get("promises")) {
-            String name = promise.get("promise").asText();
+            String name = promise.get("promise").asString("");
             if (!LEAK_CHECKS.contains(name) && !OF_SOME_FAULTS.contains(name)) {
-                assertEquals("held", promise.get("status").asText(), promise.toString());
+                assertEquals("held", promise.get("status").asString(""), promise.toString());
             }
         }
-        assertEquals("enforcing", report.at("/settings/raftTlsMode").asText());
-        assertEquals("true", report.at("/settings/authorizationEnabled").asText());
-        assertEquals("SYNC_FLUSH", report.at("/settings/flushDiskType").asText());
+        assertEquals("enforcing", report.at("/settings/raftTlsMode").asString(""));
+        assertEquals("true", report.at("/settings/authorizationEnabled").asString(""));
+        assertEquals("SYNC_FLUSH", report.at("/settings/flushDiskType").asString(""));
         assertMeasuredThroughout(report);
         assertOnlyTheLastRoundStays(soak);
     }
@@ -63,7 +63,7 @@ final class SoakIT {
         int rounds = report.get("rounds").asInt();
         assertTrue(rounds >= 2, "rounds: " + rounds);
         for (String process : List.of("broker-a-n0", "namesrv-0", "harness")) {
-            List<String> pids = report.at("/timelines/liveHeapBytes/" + process).findValuesAsText("pid");
+            List<String> pids = report.at("/timelines/liveHeapBytes/" + process).findValuesAsString("pid");
             assertEquals(rounds, pids.size(), process);
             assertEquals(1, Set.copyOf(pids).size(), process);
         }

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.chaos.checker.StoredRun;
 import io.triadmq.chaos.checker.fault.FaultWindows;
 import io.triadmq.chaos.history.MicroOp;
@@ -14,6 +12,7 @@ import io.triadmq.chaos.history.Operation;
 import io.triadmq.chaos.run.profile.Profiles;
 import io.triadmq.chaos.run.result.Judgement;
 import io.triadmq.chaos.run.result.Verdict;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The figures at the top of a report. */
 final class HeadlineTest {
@@ -46,7 +46,7 @@ final class HeadlineTest {
                 page.contains("<b>Nothing was lost, duplicated or reordered; " + expected + ".</b>"),
                 Headline.of(report));
         assertFalse(page.contains("very promise held"));
-        assertEquals("log", json().at("/notJudged/follower-slows-nobody/0").asText());
+        assertEquals("log", json().at("/notJudged/follower-slows-nobody/0").asString(""));
         Campaign campaign = new Campaign();
         campaign.add(report);
         assertTrue(campaign.lines().get(1).endsWith("held, 1 not judged"), campaign.lines()::toString);
@@ -56,7 +56,7 @@ final class HeadlineTest {
     void faultsOfTheProfileThatNeverRan_areNamed() throws IOException {
         Report report = report(new StoredRun(directory));
         String ran = report.runLog().faults().get(0).name();
-        assertEquals(ran, json().at("/coverage/faultsTried/0").asText());
+        assertEquals(ran, json().at("/coverage/faultsTried/0").asString(""));
         String line = Headline.facts(report).stream()
                 .filter(fact -> fact.startsWith("faults not tried: "))
                 .findFirst()
@@ -79,8 +79,8 @@ final class HeadlineTest {
         String page = Files.readString(directory.resolve(Report.HTML));
         assertTrue(page.contains("2020-02-03T04:05:06Z, commit 0123abcd"));
         assertTrue(page.contains("500 acknowledgements per second"), "5,000 in 10 s");
-        assertEquals("2020-02-03T04:05:06Z", json().get("started").asText());
-        assertEquals("0123abcd", json().get("commit").asText());
+        assertEquals("2020-02-03T04:05:06Z", json().get("started").asString(""));
+        assertEquals("0123abcd", json().get("commit").asString(""));
         assertEquals(500, json().get("acknowledgedPerSecond").asInt());
     }
 
@@ -133,6 +133,6 @@ final class HeadlineTest {
     }
 
     private JsonNode json() throws IOException {
-        return new ObjectMapper().readTree(directory.resolve(Report.JSON).toFile());
+        return JsonMappers.plain().readTree(directory.resolve(Report.JSON).toFile());
     }
 }

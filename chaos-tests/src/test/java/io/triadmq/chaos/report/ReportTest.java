@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.chaos.checker.StoredRun;
 import io.triadmq.chaos.checker.fault.FaultWindows;
 import io.triadmq.chaos.history.Keyword;
@@ -13,6 +12,7 @@ import io.triadmq.chaos.history.OpType;
 import io.triadmq.chaos.history.Operation;
 import io.triadmq.chaos.run.profile.Profiles;
 import io.triadmq.chaos.run.result.Judgement;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class ReportTest {
         List<Duration> waits = Collections.nCopies(FAULTS, Duration.ofSeconds(WAIT_SECONDS));
         assertTrue(page.contains(WaitBars.of(waits)), "the histogram of the waits");
         Map<?, ?> json =
-                new ObjectMapper().readValue(directory.resolve(Report.JSON).toFile(), Map.class);
+                JsonMappers.plain().readValue(directory.resolve(Report.JSON).toFile(), Map.class);
         // An acknowledgement takes one millisecond.
         int wait = WAIT_SECONDS * 1000 + 1;
         assertEquals(

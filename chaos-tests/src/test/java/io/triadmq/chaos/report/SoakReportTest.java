@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.chaos.checker.Anomaly;
 import io.triadmq.chaos.checker.Result;
 import io.triadmq.chaos.checker.Result.Status;
@@ -14,6 +12,7 @@ import io.triadmq.chaos.run.result.RunSpec;
 import io.triadmq.chaos.run.result.Verdict;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.ops.cluster.FlushMode;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 final class SoakReportTest {
     private static final RunSpec SPEC = new RunSpec(
@@ -106,7 +106,8 @@ final class SoakReportTest {
         Files.writeString(node.resolve("broker.conf"), "flushDiskType=SYNC_FLUSH\ninitAuthenticationUser=sesame\n");
         report(measured(60, Measure.THREADS, minute -> 0)).write(directory);
         String page = Files.readString(directory.resolve(Report.HTML));
-        JsonNode json = new JsonMapper().readTree(directory.resolve(Report.JSON).toFile());
+        JsonNode json =
+                JsonMappers.plain().readTree(directory.resolve(Report.JSON).toFile());
         for (Measure measure : Measure.values()) {
             assertTrue(page.contains(measure.title), measure.title);
             assertEquals(

@@ -1,6 +1,5 @@
 package io.triadmq.client.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.protocol.body.ConsumeType;
@@ -105,7 +104,7 @@ public final class MemberActivity {
             return number(ListenerProperty.MILLIS_PER_CALL).orElse(null);
         }
         return report.statusTable().values().stream()
-                        .mapToDouble(topic -> topic.path("consumeRT").asDouble() * rateOf(topic))
+                        .mapToDouble(topic -> figure(topic, "consumeRT") * rateOf(topic))
                         .sum()
                 / rate;
     }
@@ -125,9 +124,17 @@ public final class MemberActivity {
                 .sum();
     }
 
-    private static double rateOf(JsonNode topic) {
-        return topic.path("consumeOKTPS").asDouble()
-                + topic.path("consumeFailedTPS").asDouble();
+    private static double rateOf(Object topic) {
+        return figure(topic, "consumeOKTPS") + figure(topic, "consumeFailedTPS");
+    }
+
+    /** 0 if the figure is absent or malformed. */
+    private static double figure(Object topic, String name) {
+        return switch (topic instanceof Map<?, ?> figures ? figures.get(name) : null) {
+            case Number number -> number.doubleValue();
+            case String text when NUMBER.matcher(text).matches() -> Double.parseDouble(text);
+            case null, default -> 0;
+        };
     }
 
     /** The call that has been running longest; also null if no call is running. */

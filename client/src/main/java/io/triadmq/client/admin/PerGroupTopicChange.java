@@ -115,8 +115,10 @@ final class PerGroupTopicChange {
         String name = part.brokerName();
         String source = sites.sourceOf(name);
         if (source != null && !source.equals(name)) {
-            return () -> send(source, () -> putting(ClusterCode.PLACE_TOPIC, spec, part.before(), null)
-                    .with("brokerName", name));
+            return () -> send(
+                    source,
+                    () -> putting(ClusterCode.PLACE_TOPIC, spec, part.before(), null)
+                            .with("brokerName", name));
         }
         TopicConfig now = topics.get(spec.name(), name).orElse(null);
         Existing existing = new Existing();
@@ -131,11 +133,15 @@ final class PerGroupTopicChange {
         }
         return () -> {
             bringConsumers(name, spec.name(), existing);
-            send(name, () -> putting(RequestCode.UPDATE_AND_CREATE_TOPIC, spec, now, existing.topic)
-                    .with(TopicField.KEEP_ORDER, change.keyOrder() == TopicUpdate.KeyOrder.NEVER ? "false" : null)
-                    .with(
-                            TopicField.AWAITED_BY,
-                            existing.withOffsets.isEmpty() ? null : String.join(";", existing.withOffsets)));
+            send(
+                    name,
+                    () -> putting(RequestCode.UPDATE_AND_CREATE_TOPIC, spec, now, existing.topic)
+                            .with(
+                                    TopicField.KEEP_ORDER,
+                                    change.keyOrder() == TopicUpdate.KeyOrder.NEVER ? "false" : null)
+                            .with(
+                                    TopicField.AWAITED_BY,
+                                    existing.withOffsets.isEmpty() ? null : String.join(";", existing.withOffsets)));
         };
     }
 

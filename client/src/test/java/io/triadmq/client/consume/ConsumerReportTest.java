@@ -3,7 +3,6 @@ package io.triadmq.client.consume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -20,6 +19,7 @@ import io.triadmq.protocol.body.SubscriptionData;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.json.JsonMappers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 /** Tests how each kind of consumer answers the admin requests that a broker relays to it. */
 @Timeout(60)
@@ -76,8 +77,8 @@ final class ConsumerReportTest {
         return info;
     }
 
-    private static JsonNode state(Map<io.triadmq.protocol.body.MessageQueue, JsonNode> queues) {
-        return queues.get(new io.triadmq.protocol.body.MessageQueue(TOPIC, FakeCluster.GROUP, 0));
+    private static JsonNode state(Map<io.triadmq.protocol.body.MessageQueue, Object> queues) {
+        return JsonMappers.tree(queues.get(new io.triadmq.protocol.body.MessageQueue(TOPIC, FakeCluster.GROUP, 0)));
     }
 
     private static void assertType(String expected, ConsumerRunningInfo info) {
@@ -155,7 +156,7 @@ final class ConsumerReportTest {
         try (SharedConsumer consumer = subscribed(SharedConsumer.builder("g")).start(stuckAtTheLast)) {
             await(() -> {
                 JsonNode state = state(runningInfo(consumer.clientId()).mqPopTable());
-                return state != null && state.get("waitAckCount").intValue() == 1;
+                return state.path("waitAckCount").asInt() == 1;
             });
             assertType("CONSUME_POP", runningInfo(consumer.clientId()));
             assertEquals("CR_SUCCESS", tryMessage(consumer.clientId()));

@@ -1,16 +1,17 @@
 package io.triadmq.nameserver.access;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.protocol.command.SecondSecret;
 import io.triadmq.protocol.command.SecretProbe;
 import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.RequestHandler;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Whether a NameServer requires signatures, and the secret that it shares with the brokers.
@@ -86,20 +87,20 @@ public record AccessSettings(
     /** @throws IllegalArgumentException on a bad value; the message does not repeat it */
     public AccessSettings withCredentials(String json) {
         JsonNode tree = parse(json);
-        String name = tree.path("accessKey").asText();
-        String secret = tree.path("secretKey").asText();
+        String name = tree.path("accessKey").asString("");
+        String secret = tree.path("secretKey").asString("");
         if (name.isEmpty() || secret.isEmpty()) {
             throw new IllegalArgumentException(CREDENTIALS_KEY + " should be " + FORM + ", as on the brokers");
         }
-        SecondSecret second = SecondSecret.of(field -> tree.path(field).asText(""));
+        SecondSecret second = SecondSecret.of(field -> tree.path(field).asString(""));
         return new AccessSettings(enabled, name, secret, second, statedOff, authorizing, bindAddressUnset);
     }
 
     private static JsonNode parse(String json) {
-        JsonMapper mapper = JsonMapper.builder().build();
+        JsonMapper mapper = JsonMappers.plain();
         try {
             return mapper.readTree(json);
-        } catch (JsonProcessingException quotesTheSecret) {
+        } catch (JacksonException quotesTheSecret) {
             return mapper.missingNode();
         }
     }

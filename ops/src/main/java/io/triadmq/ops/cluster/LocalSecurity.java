@@ -1,8 +1,5 @@
 package io.triadmq.ops.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.Credentials;
 import io.triadmq.ops.deploy.OutputDirectory;
 import io.triadmq.ops.security.CertificateAuthority;
@@ -12,6 +9,7 @@ import io.triadmq.ops.security.SecureNode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Generates and reads the certificates and passwords of a secure local cluster. They are kept in the cluster's
@@ -69,11 +69,11 @@ final class LocalSecurity {
             return null;
         }
         try {
-            JsonNode user = new JsonMapper().readTree(text);
-            String name = user.path("username").asText();
-            String password = user.path("password").asText();
+            JsonNode user = JsonMappers.plain().readTree(text);
+            String name = user.path("username").asString("");
+            String password = user.path("password").asString("");
             return name.isEmpty() || password.isEmpty() ? null : new Credentials(name, password);
-        } catch (JsonProcessingException invalid) {
+        } catch (JacksonException invalid) {
             return null;
         }
     }

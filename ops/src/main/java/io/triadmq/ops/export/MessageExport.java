@@ -1,9 +1,9 @@
 package io.triadmq.ops.export;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.ProducerCommand;
 import io.triadmq.protocol.command.BadRequestException;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.message.SystemTopic;
@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Writes the messages after the fork as the JSON lines that {@code triad message import} reads, in the {@link QueueOrder}.
@@ -32,7 +33,7 @@ public final class MessageExport {
      */
     public record Counts(long written, long unresolved, long withdrawn, long internal) {}
 
-    private final JsonMapper json = JsonMapper.builder().build();
+    private final JsonMapper json = JsonMappers.plain();
     private final SendOutcomes outcomes = new SendOutcomes();
     private final String brokerGroup;
     private final QueueOrder order;

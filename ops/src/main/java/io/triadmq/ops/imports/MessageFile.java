@@ -1,9 +1,5 @@
 package io.triadmq.ops.imports;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.client.Message;
 import io.triadmq.protocol.message.PropertyName;
 import java.io.BufferedReader;
@@ -19,6 +15,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
 
 /** Streams the messages of a file: a dead-letter export, a listing in JSON or YAML, or objects that a user wrote. */
 public final class MessageFile {
@@ -71,14 +71,14 @@ public final class MessageFile {
                 }
                 consumer.accept(entry);
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw JsonOrYaml.withLine(e);
         }
     }
 
     private Message message(JsonNode entry, String where) {
         require(entry.isObject(), "expected a message such as {\"topic\":\"Orders\",\"body\":\"text\"}");
-        entry.fieldNames().forEachRemaining(key -> {
+        entry.propertyNames().forEach(key -> {
             if (!KEYS.contains(key) && !OF_ORIGINAL.contains(key)) {
                 findings.unknownKey(where, key, KEYS);
             }
@@ -94,8 +94,8 @@ public final class MessageFile {
                 .withTag(text(entry, "tag", text(properties, PropertyName.TAGS, "")))
                 .withKeys(keys(entry, text(properties, PropertyName.KEYS, "")))
                 .withShardingKey(text(entry, "shardingKey", text(properties, PropertyName.SHARDING_KEY, "")))
-                .withFlag(entry.path("flag").asInt());
-        properties.fieldNames().forEachRemaining(name -> copy(name, text(properties, name, ""), message));
+                .withFlag(entry.path("flag").asInt(0));
+        properties.propertyNames().forEach(name -> copy(name, text(properties, name, ""), message));
         return entry.hasNonNull("deliverAt") ? delayed(message, text(entry, "deliverAt", ""), properties) : message;
     }
 
@@ -107,11 +107,11 @@ public final class MessageFile {
         boolean deadLetter = entry.has("originalTopic");
         JsonNode queue = entry.path(deadLetter ? "originalQueue" : "queue");
         boolean listedWithKey = (deadLetter || entry.has("offset")) && message.shardingKey() != null;
-        return queue.isInt() && queue.asInt() >= 0 && message.name() == null && !listedWithKey
+        return queue.isInt() && queue.asInt(0) >= 0 && message.name() == null && !listedWithKey
                 ? new SourceQueue(
                         message.topic(),
-                        entry.path(deadLetter ? "originalBroker" : "broker").asText(""),
-                        queue.asInt())
+                        entry.path(deadLetter ? "originalBroker" : "broker").asString(""),
+                        queue.asInt(0))
                 : null;
     }
 
@@ -179,8 +179,8 @@ public final class MessageFile {
 
     /** Numbers are refused, because a parser changes them: {@code 1.10} to 1.1, and in YAML {@code 007} to 7. */
     private static String text(JsonNode value, String what) {
-        require(value.isTextual(), what + " must be a string; put it in quotes");
-        return Objects.requireNonNull(value.textValue());
+        require(value.isString(), what + " must be a string; put it in quotes");
+        return Objects.requireNonNull(value.stringValue(null));
     }
 
     private static void require(boolean condition, String problem) {

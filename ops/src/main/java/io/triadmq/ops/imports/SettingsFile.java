@@ -1,9 +1,5 @@
 package io.triadmq.ops.imports;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -14,6 +10,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The topics and consumer groups in a JSON or YAML file: an export of TriadMQ or RocketMQ, or a list that a user wrote. Entries may be
@@ -76,7 +76,7 @@ public final class SettingsFile {
             while (parser.nextToken() != null) {
                 file.collect(JsonOrYaml.tree(parser), "$", null);
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw JsonOrYaml.withLine(e);
         }
         return file;
@@ -99,7 +99,7 @@ public final class SettingsFile {
                 collect(node.get(i), path + "[" + i + "]", broker);
             }
         } else if (node.isObject()) {
-            String named = node.path("broker").textValue();
+            String named = node.path("broker").stringValue(null);
             node.properties()
                     .forEach(field ->
                             outerField(field.getKey(), field.getValue(), path, named == null ? broker : named));
@@ -135,7 +135,7 @@ public final class SettingsFile {
             if (!value.isEmpty()) {
                 findings.warn(key, "not imported: " + UNSUPPORTED.get(key));
             }
-        } else if (!BOOKKEEPING.contains(key) && value.isContainerNode()) {
+        } else if (!BOOKKEEPING.contains(key) && value.isContainer()) {
             collect(value, path + "." + key, broker);
         } else if (!BOOKKEEPING.contains(key) && !key.equals("broker") && !value.isNull()) {
             findings.unknownKey(path, key, OUTER_KEYS);
@@ -144,9 +144,9 @@ public final class SettingsFile {
 
     private void entry(SettingsSchema schema, JsonNode node, String path, @Nullable String broker) {
         JsonNode given = node.path(schema.nameKey());
-        String where = given.isValueNode() && !given.isNull() ? schema.kind() + " '" + given.asText() + "'" : path;
+        String where = given.isValueNode() && !given.isNull() ? schema.kind() + " '" + given.asString("") + "'" : path;
         ObjectNode settings = schema.check(node, where, findings);
-        String name = settings.path(schema.nameKey()).textValue();
+        String name = settings.path(schema.nameKey()).stringValue(null);
         if (name == null) {
             findings.error(where, "a " + schema.kind() + " needs the key " + schema.nameKey());
             return;
@@ -162,7 +162,7 @@ public final class SettingsFile {
     }
 
     private void warnOfMessageType(JsonNode node, String where) {
-        String type = node.path("topicMessageType").asText("NORMAL");
+        String type = node.path("topicMessageType").asString("NORMAL");
         JsonNode attributes = node.path("attributes");
         if (!type.equals("NORMAL")
                 && !type.equals("UNSPECIFIED")

@@ -1,11 +1,5 @@
 package io.triadmq.ops.imports;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import java.math.BigDecimal;
 import java.util.HashMap;
@@ -14,6 +8,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Validates the keys and value types of a topic or a consumer group in the file of {@code triad config import}. */
 record SettingsSchema(String kind, String nameKey, Map<String, Type> types) {
@@ -117,12 +117,12 @@ record SettingsSchema(String kind, String nameKey, Map<String, Type> types) {
         return switch (type) {
             case INT, LONG -> wholeNumber(type, value);
             case FLAG ->
-                switch (value.asText().strip().toLowerCase(Locale.ROOT)) {
+                switch (value.asString("").strip().toLowerCase(Locale.ROOT)) {
                     case "true", "1" -> BooleanNode.TRUE;
                     case "false", "0" -> BooleanNode.FALSE;
                     default -> null;
                 };
-            case TEXT -> value.isTextual() || value.isIntegralNumber() ? TextNode.valueOf(value.asText()) : null;
+            case TEXT -> value.isString() || value.isIntegralNumber() ? StringNode.valueOf(value.asString("")) : null;
             case ATTRIBUTES -> attributes(value);
             case RETRY_POLICY, DERIVED -> value.isObject() ? value : null;
         };
@@ -130,7 +130,7 @@ record SettingsSchema(String kind, String nameKey, Map<String, Type> types) {
 
     private static @Nullable JsonNode wholeNumber(Type type, JsonNode value) {
         try {
-            BigDecimal number = new BigDecimal(value.asText().strip());
+            BigDecimal number = new BigDecimal(value.asString("").strip());
             return LongNode.valueOf(type == Type.INT ? number.intValueExact() : number.longValueExact());
         } catch (NumberFormatException | ArithmeticException e) {
             return null;
@@ -143,11 +143,11 @@ record SettingsSchema(String kind, String nameKey, Map<String, Type> types) {
             // YAML reads the names 007 and no as 7 and false, which would send the alerts to another team.
             boolean teamIsNoText = field.getKey().replace("+", "").equals(GroupAttributes.TEAM.name())
                     && (field.getValue().isNumber() || field.getValue().isBoolean());
-            if (field.getValue().isContainerNode() || teamIsNoText) {
+            if (field.getValue().isContainer() || teamIsNoText) {
                 return null;
             }
             if (!field.getValue().isNull() || field.getKey().startsWith("-")) {
-                texts.put(field.getKey(), field.getValue().asText());
+                texts.put(field.getKey(), field.getValue().asString(""));
             }
         }
         return value.isObject() ? texts : null;

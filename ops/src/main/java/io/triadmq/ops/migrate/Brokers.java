@@ -1,6 +1,5 @@
 package io.triadmq.ops.migrate;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.ops.cluster.ClusterException;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BrokerData;
@@ -26,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads and changes the topics, consumer groups and settings of the broker groups on one side (cluster) of a migration.

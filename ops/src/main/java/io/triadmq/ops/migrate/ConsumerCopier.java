@@ -1,6 +1,5 @@
 package io.triadmq.ops.migrate;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.RequestModeRequest;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Copies a topic's consumer groups to the target cluster of a migration, with their retry topics, start offsets and POP
@@ -87,12 +87,12 @@ final class ConsumerCopier {
     }
 
     private void setMode(String topic, JsonNode mode) {
-        String consumerGroup = mode.path("consumerGroup").asText();
+        String consumerGroup = mode.path("consumerGroup").asString("");
         RequestModeRequest body = new RequestModeRequest(
                 consumerGroup,
                 topic,
-                mode.path("mode").asText(),
-                mode.path("popShareQueueNum").asInt());
+                mode.path("mode").asString(""),
+                mode.path("popShareQueueNum").asInt(0));
         Command request = Command.request(RequestCode.SET_MESSAGE_REQUEST_MODE).withBody(body.toJson());
         if (to.consumerGroups().containsKey(consumerGroup)) {
             to.names().forEach(group -> to.calls().change(group, request, "the consume mode of " + consumerGroup));

@@ -1,6 +1,5 @@
 package io.triadmq.ops.migrate;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.protocol.body.ClientConnection;
 import io.triadmq.protocol.body.ConsumeStats;
 import io.triadmq.protocol.body.ConsumeType;
@@ -13,6 +12,7 @@ import io.triadmq.protocol.body.TopicStatsTable.TopicOffset;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Finds the consumer groups of a topic on one side of a migration, and how far they have read. Not thread-safe. */
 final class Readers {
@@ -124,15 +125,14 @@ final class Readers {
 
     /** A queue that the member does not report counts as unread. */
     private long unreadBy(String topic, Optional<ConsumerRunningInfo> report) {
-        Map<MessageQueue, JsonNode> queues =
+        Map<MessageQueue, Object> queues =
                 report.map(ConsumerRunningInfo::mqTable).orElse(Map.of());
         long unread = 0;
         for (String holder : brokers.topic(topic).keySet()) {
             for (var range : brokers.ranges(holder, topic).entrySet()) {
-                JsonNode queue = queues.get(new MessageQueue(topic, holder, range.getKey()));
+                JsonNode queue = JsonMappers.tree(queues.get(new MessageQueue(topic, holder, range.getKey())));
                 long next = Math.max(
-                        queue == null ? 0 : queue.path("commitOffset").asLong(),
-                        range.getValue().minOffset());
+                        queue.path("commitOffset").asLong(0), range.getValue().minOffset());
                 unread += Math.max(0, range.getValue().maxOffset() - next);
             }
         }

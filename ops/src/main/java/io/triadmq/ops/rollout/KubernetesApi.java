@@ -1,7 +1,6 @@
 package io.triadmq.ops.rollout;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -26,12 +25,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Calls Kubernetes' API server from inside a pod, with the pod's service account and in its namespace. */
 public final class KubernetesApi {
     private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonMapper JSON = JsonMappers.plain();
 
     private final HttpClient http;
     private final String setsUrl;
@@ -67,7 +69,7 @@ public final class KubernetesApi {
         }
         JsonNode labels = set.at("/spec/selector/matchLabels");
         String selector = labels.properties().stream()
-                .map(label -> label.getKey() + "=" + label.getValue().asText())
+                .map(label -> label.getKey() + "=" + label.getValue().asString(""))
                 .collect(Collectors.joining(","));
         String url = podsUrl + "?labelSelector=" + URLEncoder.encode(selector, StandardCharsets.UTF_8);
         List<Pod> pods = new ArrayList<>();
@@ -78,7 +80,7 @@ public final class KubernetesApi {
         }
         return Optional.of(new PodSet(
                 labels.has("triadmq/broker-group"),
-                set.at("/spec/replicas").asInt(),
+                set.at("/spec/replicas").asInt(0),
                 set.at("/status/observedGeneration").equals(set.at("/metadata/generation")),
                 pods));
     }
@@ -120,7 +122,12 @@ public final class KubernetesApi {
             throw new IOException("Kubernetes refuses " + method + " " + url + ": "
                     + response.body().strip());
         }
-        return JSON.readTree(response.body());
+        try {
+            return JSON.readTree(response.body());
+        } catch (JacksonException e) {
+            throw new IOException(
+                    "Kubernetes answers " + method + " " + url + " with invalid JSON: " + e.getOriginalMessage(), e);
+        }
     }
 
     private static SSLContext trusting(Path caFile) throws IOException {

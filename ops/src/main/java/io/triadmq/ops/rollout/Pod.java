@@ -1,7 +1,7 @@
 package io.triadmq.ops.rollout;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A pod of a StatefulSet, as Kubernetes reports it.
@@ -24,9 +24,9 @@ record Pod(String name, String uid, String ip, boolean outdated, State state) {
 
     static Pod of(JsonNode pod, JsonNode set, Instant now) {
         return new Pod(
-                pod.at("/metadata/name").asText(),
-                pod.at("/metadata/uid").asText(),
-                pod.at("/status/podIP").asText(),
+                pod.at("/metadata/name").asString(""),
+                pod.at("/metadata/uid").asString(""),
+                pod.at("/status/podIP").asString(""),
                 !pod.at("/metadata/labels/controller-revision-hash").equals(set.at("/status/updateRevision")),
                 state(pod, set, now));
     }
@@ -39,11 +39,11 @@ record Pod(String name, String uid, String ip, boolean outdated, State state) {
             return State.UNSCHEDULED;
         }
         for (JsonNode condition : pod.at("/status/conditions")) {
-            if (condition.path("type").asText().equals("Ready")
-                    && condition.path("status").asText().equals("True")) {
+            if (condition.path("type").asString("").equals("Ready")
+                    && condition.path("status").asString("").equals("True")) {
                 Instant available = Instant.parse(
-                                condition.path("lastTransitionTime").asText())
-                        .plusSeconds(set.at("/spec/minReadySeconds").asLong());
+                                condition.path("lastTransitionTime").asString(""))
+                        .plusSeconds(set.at("/spec/minReadySeconds").asLong(0));
                 return now.isBefore(available) ? State.READY : State.AVAILABLE;
             }
         }

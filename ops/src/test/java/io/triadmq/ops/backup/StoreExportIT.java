@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.Broker;
 import io.triadmq.broker.archive.Sha256;
 import io.triadmq.client.Message;
@@ -15,6 +13,7 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.raftlog.jraft.base.DirectoryTrees;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A broker group goes on from a backup, and the export brings back what its old store took after that backup. */
 final class StoreExportIT {
@@ -75,8 +75,8 @@ final class StoreExportIT {
         List<String> lines = Files.readAllLines(file);
         List<String> keys = new ArrayList<>();
         for (String line : lines.subList(11, lines.size())) {
-            JsonNode fields = new JsonMapper().readTree(line);
-            keys.add(fields.path("keys").asText());
+            JsonNode fields = JsonMappers.plain().readTree(line);
+            keys.add(fields.path("keys").asString(""));
         }
         assertEquals(List.of("plain", "delayed", "replacement", "", "committed", "open"), keys);
         assertEquals(before, contentOf(fixture.store("old")));

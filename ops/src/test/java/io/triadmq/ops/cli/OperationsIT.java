@@ -74,7 +74,7 @@ final class OperationsIT extends OneBrokerFixture {
         assertTrue(now.consumeMessageOrderly());
         assertEquals(5, now.retryMaxTimes());
         assertEquals(Map.of("colour", "red"), now.attributes());
-        assertEquals("{\"type\":\"EXPONENTIAL\"}", String.valueOf(now.groupRetryPolicy()));
+        assertEquals(Map.of("type", "EXPONENTIAL"), now.groupRetryPolicy());
         assertEquals(2, now.brokerId());
         assertEquals(3, now.whichBrokerWhenConsumeSlowly());
 

@@ -4,16 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.broker.NodeStatusFixture;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
+import io.triadmq.protocol.json.JsonMappers;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 final class StopSafetyTest {
     private static final long TERM = 4;
@@ -70,7 +71,7 @@ final class StopSafetyTest {
     @Test
     void learner_canBeStopped_andMakesNoMajority() {
         members = 4;
-        ObjectNode json = new JsonMapper().valueToTree(node("n0", "LEADER", TERM, "n0", COMMITTED, null));
+        ObjectNode json = JsonMappers.plain().valueToTree(node("n0", "LEADER", TERM, "n0", COMMITTED, null));
         ((ObjectNode) json.get("roster").get(3)).put("voter", false);
         NodeStatus leader = NodeStatus.fromJson(json.toString().getBytes(StandardCharsets.UTF_8));
         Map<String, NodeStatus> statuses = Map.of("n0", leader, "n1", follower("n1"), "n3", follower("n3"));
@@ -103,7 +104,7 @@ final class StopSafetyTest {
     }
 
     private NodeStatus with(NodeCondition condition, String id) {
-        JsonMapper mapper = new JsonMapper();
+        JsonMapper mapper = JsonMappers.plain();
         ObjectNode json = mapper.valueToTree(follower(id));
         json.putArray("conditions").add(mapper.valueToTree(condition));
         return NodeStatus.fromJson(json.toString().getBytes(StandardCharsets.UTF_8));

@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.Message;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.jdbc.JdbcUrl;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.testing.Waiter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The answer for a key names the places that the search cannot see. */
 @Tag("system")
@@ -66,7 +66,7 @@ final class ConsoleSearchGapsIT {
                 message.path("producerGroup"),
                 answer.path("outboxProducerGroups").path(0));
         operator.open("/explain?q=order-1")
-                .shows(UNSENT, message.path("producerGroup").asText());
+                .shows(UNSENT, message.path("producerGroup").asString(""));
 
         assertEquals(0, cluster.run("explain", "order-2"), cluster.err());
         assertFalse(cluster.out().contains("outbox"), cluster.out());
@@ -122,6 +122,6 @@ final class ConsoleSearchGapsIT {
 
     private JsonNode json(String key) throws IOException {
         assertEquals(0, cluster.run("explain", key, "-o", "json"), cluster.err());
-        return new JsonMapper().readTree(cluster.out());
+        return JsonMappers.plain().readTree(cluster.out());
     }
 }

@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.broker.fixture.TestCluster;
 import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.broker.fixture.TestNode;
 import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.raftlog.jraft.base.DirectoryTrees;
 import io.triadmq.testing.TestPorts;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The commands, the console and the metrics on real broker groups with zones. */
 @Tag("system")
@@ -48,11 +48,11 @@ final class ZonesIT {
             triad.await("status -o yaml", ExitCode.FAILED, "lost-messages");
             triad.await("status -o json", ExitCode.FAILED, LACKS_N3);
             Map<String, JsonNode> rows = new HashMap<>();
-            new ObjectMapper()
+            JsonMappers.plain()
                     .readTree(triad.printed())
-                    .forEach(row -> rows.put(row.get("node").asText(), row));
-            assertEquals("n3", rows.get("n0").at("/zoneLoss/proofLacks/0").asText());
-            assertEquals("takeover", rows.get("n2").at("/zoneLoss/outcome").asText());
+                    .forEach(row -> rows.put(row.get("node").asString(""), row));
+            assertEquals("n3", rows.get("n0").at("/zoneLoss/proofLacks/0").asString(""));
+            assertEquals("takeover", rows.get("n2").at("/zoneLoss/outcome").asString(""));
             assertTrue(rows.get("n3").get("zone").isNull());
             try (Console console = Console.start(new ConsoleConfig("127.0.0.1", 0, null, cluster.nameServers()));
                     Operator operator = new Operator(console.address())) {

@@ -3,12 +3,10 @@ package io.triadmq.ops.rollout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.broker.NodeStatusFixture;
 import io.triadmq.ops.rollout.RolloutRules.Step;
 import io.triadmq.protocol.command.NodeStatus;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,10 +19,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A pod is written as "old" or "new", with its state unless it is available. Node n0 leads. */
 final class RolloutRulesTest {
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonMapper JSON = JsonMappers.plain();
 
     @ParameterizedTest
     @CsvSource({

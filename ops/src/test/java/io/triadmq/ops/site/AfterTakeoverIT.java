@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.archive.objects.ObjectStore;
 import io.triadmq.broker.archive.objects.StoreUrl;
 import io.triadmq.broker.fixture.TestGroup;
@@ -34,6 +33,7 @@ import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode.LockField;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.TagExpression;
 import io.triadmq.protocol.transport.RpcClient;
 import io.triadmq.testing.Waiter;
@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the archive, the queue locks and the export of lost messages through takeovers of real nodes. */
 @Tag("release")
@@ -132,7 +133,7 @@ final class AfterTakeoverIT {
 
     private List<String> export(String file, String store) throws IOException {
         triad.ok("store export " + store + " --file " + root.resolve(file));
-        JsonMapper json = new JsonMapper();
+        JsonMapper json = JsonMappers.plain();
         List<String> bodies = new ArrayList<>();
         for (String line : Files.readAllLines(root.resolve(file))) {
             bodies.add(new String(json.readTree(line).path("bodyBase64").binaryValue(), UTF_8));

@@ -1,19 +1,20 @@
 package io.triadmq.protocol.body;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.triadmq.protocol.command.BadRequestException;
-import java.io.IOException;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Reads and writes bodies (docs/reference/protocol.md#json-bodies). Writes standard JSON with sorted fields and without nulls, except that maps
@@ -21,21 +22,20 @@ import org.jspecify.annotations.Nullable;
  * write: bare integer or object keys, single quotes, unknown and missing fields, nulls, text after the end.
  */
 public final class BodyCodec {
-    static final JsonMapper MAPPER = JsonMapper.builder()
-            .enable(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES)
+    static final JsonMapper MAPPER = JsonMappers.builder()
+            .enable(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES)
             .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES)
             .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+            .enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
             // Go clients say BroadCasting where Java clients say BROADCASTING.
             .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
             // Keep the sender's order: what is logged, compared or passed on looks as it came.
             .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
-            .addModule(ForeignJsonTrees.moduleIfNeeded())
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
             .disable(MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+            .changeDefaultPropertyInclusion(
+                    _ -> JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
             .build();
 
     private BodyCodec() {}
@@ -43,7 +43,7 @@ public final class BodyCodec {
     static byte[] encode(Body body) {
         try {
             return MAPPER.writeValueAsBytes(body);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("a body of our own types can always be written: " + body, e);
         }
     }
@@ -74,7 +74,7 @@ public final class BodyCodec {
         T body;
         try {
             body = MAPPER.readValue(ObjectKeys.quote(bytes), type);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new BadRequestException("body is not a valid " + name + ": " + e.getMessage(), e);
         }
         if (body == null) {

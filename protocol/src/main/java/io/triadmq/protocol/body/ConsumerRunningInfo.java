@@ -1,14 +1,13 @@
 package io.triadmq.protocol.body;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
 
 /**
- * Answer of a client to GET_CONSUMER_RUNNING_INFO. The states of queues and topics are kept unparsed: tools read them,
+ * Answer of a client to GET_CONSUMER_RUNNING_INFO. The states of queues and topics are kept as maps, lists and scalars: tools read them,
  * brokers only pass them on.
  *
  * @param properties names with the prefix {@code PROP_}
@@ -23,12 +22,12 @@ public record ConsumerRunningInfo(
         Set<SubscriptionData> subscriptionSet,
 
         @JsonSerialize(using = QueueMapWriter.class) @JsonDeserialize(keyUsing = MessageQueue.FromKey.class)
-        Map<MessageQueue, JsonNode> mqTable,
+        Map<MessageQueue, Object> mqTable,
 
         @JsonSerialize(using = QueueMapWriter.class) @JsonDeserialize(keyUsing = MessageQueue.FromKey.class)
-        Map<MessageQueue, JsonNode> mqPopTable,
+        Map<MessageQueue, Object> mqPopTable,
 
-        Map<String, JsonNode> statusTable,
+        Map<String, Object> statusTable,
         @Nullable Map<String, String> userConsumerInfo,
         @Nullable String jstack)
         implements Body {

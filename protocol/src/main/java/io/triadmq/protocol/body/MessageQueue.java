@@ -1,11 +1,10 @@
 package io.triadmq.protocol.body;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.KeyDeserializer;
-import java.io.IOException;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.KeyDeserializer;
 
 /**
  * One queue of a topic. Ordered by topic, broker name, queue id, which is the order that allocation strategies need.
@@ -32,10 +31,10 @@ public record MessageQueue(String topic, String brokerName, int queueId) impleme
     /** Reads the key of a map from the text of its object. */
     static final class FromKey extends KeyDeserializer {
         @Override
-        public @Nullable Object deserializeKey(String key, DeserializationContext context) throws IOException {
+        public @Nullable Object deserializeKey(String key, DeserializationContext context) {
             try {
                 return BodyCodec.MAPPER.readValue(key, MessageQueue.class);
-            } catch (JsonProcessingException e) {
+            } catch (JacksonException e) {
                 return context.handleWeirdKey(MessageQueue.class, key, "expected a queue as JSON object");
             }
         }

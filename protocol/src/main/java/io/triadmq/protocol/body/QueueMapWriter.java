@@ -1,16 +1,14 @@
 package io.triadmq.protocol.body;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import java.io.IOException;
 import java.util.Map;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 
 /** Writes a map keyed by queues with bare objects as keys: {@code {{"brokerName":…}:value,…}}. */
-final class QueueMapWriter extends JsonSerializer<Map<MessageQueue, ?>> {
+final class QueueMapWriter extends ValueSerializer<Map<MessageQueue, ?>> {
     @Override
-    public void serialize(Map<MessageQueue, ?> map, JsonGenerator generator, SerializerProvider provider)
-            throws IOException {
+    public void serialize(Map<MessageQueue, ?> map, JsonGenerator generator, SerializationContext provider) {
         StringBuilder text = new StringBuilder(2 + 96 * map.size()).append('{');
         for (Map.Entry<MessageQueue, ?> entry : map.entrySet()) {
             text.append(text.length() > 1 ? "," : "")

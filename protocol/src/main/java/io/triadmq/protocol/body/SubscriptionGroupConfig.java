@@ -2,7 +2,6 @@ package io.triadmq.protocol.body;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param consumeFromMinEnable a group without offsets may begin at the first message
  * @param retryQueueNums queues of its retry topic
  * @param retryMaxTimes deliveries before a message goes to the dead-letter topic
- * @param groupRetryPolicy of 5.x, kept unparsed; null when absent
+ * @param groupRetryPolicy of 5.x, as maps, lists and scalars; null when absent
  * @param brokerId id of the broker to pull from
  * @param whichBrokerWhenConsumeSlowly broker id to suggest to a group that lags
  * @param consumeTimeoutMinute minutes after which a message in flight counts as failed
@@ -25,7 +24,7 @@ public record SubscriptionGroupConfig(
         boolean consumeMessageOrderly,
         int retryQueueNums,
         int retryMaxTimes,
-        @Nullable JsonNode groupRetryPolicy,
+        @Nullable Object groupRetryPolicy,
         long brokerId,
         long whichBrokerWhenConsumeSlowly,
         boolean notifyConsumerIdsChangedEnable,
@@ -59,7 +58,7 @@ public record SubscriptionGroupConfig(
             @JsonProperty("consumeMessageOrderly") boolean consumeMessageOrderly,
             @JsonProperty("retryQueueNums") @Nullable Integer retryQueueNums,
             @JsonProperty("retryMaxTimes") @Nullable Integer retryMaxTimes,
-            @JsonProperty("groupRetryPolicy") @Nullable JsonNode groupRetryPolicy,
+            @JsonProperty("groupRetryPolicy") @Nullable Object groupRetryPolicy,
             @JsonProperty("brokerId") long brokerId,
             @JsonProperty("whichBrokerWhenConsumeSlowly") @Nullable Long whichBrokerWhenConsumeSlowly,
             @JsonProperty("notifyConsumerIdsChangedEnable") @Nullable Boolean notifyConsumerIdsChangedEnable,
@@ -74,7 +73,7 @@ public record SubscriptionGroupConfig(
                 consumeMessageOrderly,
                 ConsumerData.or(retryQueueNums, 1),
                 ConsumerData.or(retryMaxTimes, DEFAULT_RETRIES),
-                groupRetryPolicy == null || groupRetryPolicy.isNull() ? null : groupRetryPolicy,
+                groupRetryPolicy,
                 brokerId,
                 ConsumerData.or(whichBrokerWhenConsumeSlowly, 1L),
                 ConsumerData.or(notifyConsumerIdsChangedEnable, true),

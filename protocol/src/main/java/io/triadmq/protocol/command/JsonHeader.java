@@ -1,18 +1,20 @@
 package io.triadmq.protocol.command;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
+import io.triadmq.protocol.json.JsonMappers;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The JSON form of a header. Reading is lenient, because clients in other languages leave fields out, reorder them,
  * add their own and write numbers where Java writes strings.
  */
 final class JsonHeader {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY = JsonMappers.factory();
 
     private static final byte[] CODE = ascii("{\"code\":");
     private static final byte[] FIELDS = ascii(",\"extFields\":{");
@@ -68,14 +70,14 @@ final class JsonHeader {
 
     /** The slow way, which accepts everything that is JSON. */
     static Command decodeAny(byte[] header, int length) throws MalformedFrameException {
-        try (JsonParser parser = FACTORY.createParser(header, 0, length)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), header, 0, length)) {
             return decode(parser);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new MalformedFrameException("JSON header: " + firstLine(e), e);
         }
     }
 
-    private static Command decode(JsonParser parser) throws IOException, MalformedFrameException {
+    private static Command decode(JsonParser parser) throws MalformedFrameException {
         if (parser.nextToken() != JsonToken.START_OBJECT) {
             throw new MalformedFrameException("JSON header should be an object");
         }
@@ -87,7 +89,7 @@ final class JsonHeader {
         String remark = null;
         HeaderFields fields = HeaderFields.forDecoding();
         String name;
-        while ((name = parser.nextFieldName()) != null) {
+        while ((name = parser.nextName()) != null) {
             JsonToken token = parser.nextToken();
             switch (name) {
                 case "code" -> code = parser.getValueAsInt();
@@ -112,13 +114,13 @@ final class JsonHeader {
                 .withFields(fields);
     }
 
-    private static void decodeFields(JsonParser parser, JsonToken token, HeaderFields fields) throws IOException {
+    private static void decodeFields(JsonParser parser, JsonToken token, HeaderFields fields) {
         if (token != JsonToken.START_OBJECT) {
             parser.skipChildren();
             return;
         }
         String name;
-        while ((name = parser.nextFieldName()) != null) {
+        while ((name = parser.nextName()) != null) {
             String value = scalar(parser, parser.nextToken());
             if (value != null) {
                 fields.append(name, value);
@@ -127,18 +129,18 @@ final class JsonHeader {
     }
 
     /** The text of a string, number or boolean; null for null; arrays and objects are skipped. */
-    private static @Nullable String scalar(JsonParser parser, @Nullable JsonToken token) throws IOException {
+    private static @Nullable String scalar(JsonParser parser, @Nullable JsonToken token) {
         if (token == JsonToken.VALUE_NULL) {
             return null;
         }
         if (token != null && token.isScalarValue()) {
-            return parser.getText();
+            return parser.getString();
         }
         parser.skipChildren();
         return null;
     }
 
-    private static String firstLine(IOException e) {
+    private static String firstLine(JacksonException e) {
         String text = String.valueOf(e.getMessage());
         int end = text.indexOf('\n');
         return end < 0 ? text : text.substring(0, end);

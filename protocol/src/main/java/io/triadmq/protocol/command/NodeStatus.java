@@ -2,14 +2,14 @@ package io.triadmq.protocol.command;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.protocol.identity.GroupIdentity;
-import java.io.IOException;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The status of one node: the JSON body of the answer to {@link TriadCode#NODE_STATUS}. Indexes are log indexes, positions
@@ -114,7 +114,7 @@ public record NodeStatus(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String zone,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean consumerStates,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean byRights) {
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+    private static final JsonMapper MAPPER = JsonMappers.plain();
 
     public NodeStatus {
         conditions = conditions == null ? List.of() : List.copyOf(conditions);
@@ -214,7 +214,7 @@ public record NodeStatus(
     public byte[] toJson() {
         try {
             return MAPPER.writeValueAsBytes(this);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("a NodeStatus can always be written as JSON", e);
         }
     }
@@ -223,7 +223,7 @@ public record NodeStatus(
     public static NodeStatus fromJson(byte[] body) {
         try {
             return MAPPER.readValue(body, NodeStatus.class);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new BadRequestException("expected the JSON of a node status: " + e.getMessage(), e);
         }
     }

@@ -3,9 +3,6 @@ package io.triadmq.protocol.body;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.protocol.vectors.CapturedFrames;
 import io.triadmq.protocol.vectors.CapturedFrames.Frame;
 import java.io.IOException;
@@ -16,6 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** JSON bodies as stock 4.3.2, 4.9.8 and 5.5.0 peers wrote them. */
 class CapturedBodiesTest {
@@ -49,8 +49,9 @@ class CapturedBodiesTest {
             new Type(321, false, QueryConsumeQueueResult.class));
 
     static Stream<Arguments> bodies() {
-        return TYPES.stream().flatMap(type -> CapturedFrames.withBody(type.code, type.isRequest)
-                .map(frame -> Arguments.of(frame, type.body)));
+        return TYPES.stream()
+                .flatMap(type -> CapturedFrames.withBody(type.code, type.isRequest)
+                        .map(frame -> Arguments.of(frame, type.body)));
     }
 
     @ParameterizedTest
@@ -84,7 +85,7 @@ class CapturedBodiesTest {
                 }
             }
         } else {
-            assertEquals(captured.asText(), encoded.asText(), path);
+            assertEquals(captured.asString(""), encoded.asString(""), path);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.triadmq.protocol.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,10 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A frame that a stock client, tool or server really sent, with what it says. */
 public record CapturedFrame(String name, SerializeType serializeType, JsonNode header, int bodyBytes, byte[] frame) {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final ObjectMapper MAPPER = JsonMappers.plain();
 
     public static List<CapturedFrame> all() {
         InputStream resource = CapturedFrame.class.getResourceAsStream("/frames/captured.tsv");
@@ -31,16 +32,12 @@ public record CapturedFrame(String name, SerializeType serializeType, JsonNode h
 
     private static CapturedFrame parse(String line) {
         String[] parts = line.split("\t", -1);
-        try {
-            return new CapturedFrame(
-                    parts[0],
-                    parts[1].equals("0") ? SerializeType.JSON : SerializeType.BINARY,
-                    MAPPER.readTree(parts[2]),
-                    Integer.parseInt(parts[3]),
-                    HexFormat.of().parseHex(parts[4]));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new CapturedFrame(
+                parts[0],
+                parts[1].equals("0") ? SerializeType.JSON : SerializeType.BINARY,
+                MAPPER.readTree(parts[2]),
+                Integer.parseInt(parts[3]),
+                HexFormat.of().parseHex(parts[4]));
     }
 
     @Override

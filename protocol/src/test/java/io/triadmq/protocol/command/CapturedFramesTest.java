@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 final class CapturedFramesTest {
     static List<CapturedFrame> frames() {
@@ -34,15 +34,15 @@ final class CapturedFramesTest {
         assertEquals(header.get("opaque").asInt(), command.opaque());
         assertEquals(header.get("flag").asInt(), command.flag());
         assertEquals(header.get("version").asInt(), command.version());
-        assertEquals(header.get("language").asText(), command.language().name());
+        assertEquals(header.get("language").asString(""), command.language().name());
         assertEquals(captured.serializeType(), command.serializeType());
-        String remark = header.path("remark").asText("");
+        String remark = header.path("remark").asString("");
         assertEquals(remark, command.remark() == null ? "" : command.remark());
         JsonNode fields = header.path("extFields");
         assertEquals(fields.size(), command.fields().size());
-        fields.fields()
-                .forEachRemaining(field ->
-                        assertEquals(field.getValue().asText(), command.fields().get(field.getKey()), field.getKey()));
+        fields.properties()
+                .forEach(field -> assertEquals(
+                        field.getValue().asString(""), command.fields().get(field.getKey()), field.getKey()));
         byte[] body = command.body();
         assertEquals(captured.bodyBytes(), body == null ? 0 : body.length);
     }

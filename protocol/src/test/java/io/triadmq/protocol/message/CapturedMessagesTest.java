@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.protocol.vectors.CapturedFrames;
 import io.triadmq.protocol.vectors.CapturedFrames.Frame;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Bodies of records and batches as stock 4.9.8 and 5.5.0 clients and brokers wrote them. */
 class CapturedMessagesTest {
@@ -46,16 +46,17 @@ class CapturedMessagesTest {
         assertEquals(expected.get("physicalOffset").asLong(), message.position());
         assertEquals(expected.get("sysFlag").asInt(), message.sysFlag());
         assertEquals(expected.get("bornTimestamp").asLong(), message.bornTimestamp());
-        assertEquals(expected.get("bornHost").asText(), message.bornHost().toString());
+        assertEquals(expected.get("bornHost").asString(""), message.bornHost().toString());
         assertEquals(expected.get("storeTimestamp").asLong(), message.storeTimestamp());
-        assertEquals(expected.get("storeHost").asText(), message.storeHost().toString());
+        assertEquals(expected.get("storeHost").asString(""), message.storeHost().toString());
         assertEquals(expected.get("reconsumeTimes").asInt(), message.reconsumeTimes());
         assertEquals(expected.get("preparedTransactionOffset").asLong(), message.preparedTransactionOffset());
-        assertEquals(expected.get("topic").asText(), message.topic());
+        assertEquals(expected.get("topic").asString(""), message.topic());
         assertEquals(pairs(expected.get("properties")), message.properties());
         message.properties().forEach((name, value) -> assertEquals(value, message.property(name)));
         if (expected.has("bodyText") && !SysFlag.isCompressed(message.sysFlag())) {
-            assertEquals(expected.get("bodyText").asText(), new String(message.body(1 << 20), StandardCharsets.UTF_8));
+            assertEquals(
+                    expected.get("bodyText").asString(""), new String(message.body(1 << 20), StandardCharsets.UTF_8));
         }
         assertTrue(message.isIntact());
     }
@@ -98,7 +99,8 @@ class CapturedMessagesTest {
         for (int i = 0; i < messages.size(); i++) {
             BatchBody.Inner inner = messages.get(i);
             assertEquals(
-                    expected.get(i).get("bodyText").asText(), text(inner.data(), inner.bodyAt(), inner.bodyLength()));
+                    expected.get(i).get("bodyText").asString(""),
+                    text(inner.data(), inner.bodyAt(), inner.bodyLength()));
             String properties = text(inner.data(), inner.propertiesAt(), inner.propertiesLength());
             assertEquals(pairs(expected.get(i).get("properties")), MessageProperties.parse(properties));
         }
@@ -113,7 +115,7 @@ class CapturedMessagesTest {
     private static Map<String, String> pairs(JsonNode object) {
         Map<String, String> pairs = new HashMap<>();
         object.properties()
-                .forEach(field -> pairs.put(field.getKey(), field.getValue().asText()));
+                .forEach(field -> pairs.put(field.getKey(), field.getValue().asString("")));
         return pairs;
     }
 }

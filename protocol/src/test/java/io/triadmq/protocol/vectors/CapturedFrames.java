@@ -1,7 +1,6 @@
 package io.triadmq.protocol.vectors;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Frames that stock clients and servers exchanged; {@code vectors/INDEX.md} says which. */
 public final class CapturedFrames {
@@ -48,11 +48,11 @@ public final class CapturedFrames {
         List<Frame> frames = new ArrayList<>();
         try {
             Map<String, String> hex = frameHex();
-            for (JsonNode entry : JsonMapper.builder().build().readTree(resource("/vectors/index.json"))) {
+            for (JsonNode entry : JsonMappers.plain().readTree(resource("/vectors/index.json"))) {
                 for (String side : List.of("request", "response")) {
                     JsonNode frame = entry.get(side);
                     if (frame != null && frame.hasNonNull("file")) {
-                        String file = frame.get("file").asText();
+                        String file = frame.get("file").asString("");
                         String name = file.substring(0, file.length() - ".hex".length());
                         frames.add(new Frame(
                                 file,

@@ -203,15 +203,15 @@ final class HouseRulesTest {
                 .resideInAnyPackage("io.grpc..", "apache.rocketmq.v2.."));
     }
 
-    /** An application may have any version of Jackson, and the client gets that one. */
+    /** The published client has no Jackson: the protocol's copy is relocated. */
     @Test
-    void client_usesOnlyJacksonsTree() {
+    void client_usesNoJackson() {
         check(noClasses()
                 .that()
                 .resideInAPackage("io.triadmq.client..")
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("com[.]fasterxml[.](?!jackson[.]databind[.](JsonNode|node[.])).*"));
+                .resideInAnyPackage("com.fasterxml.jackson..", "tools.jackson.."));
     }
 
     /**

@@ -1,7 +1,5 @@
 package io.triadmq.broker.remoting.access;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.broker.service.access.Caller;
 import io.triadmq.broker.service.access.Need;
 import io.triadmq.broker.service.access.Resources;
@@ -11,12 +9,13 @@ import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.ProblemScope;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Removes the names of topics, consumer groups and clients from a node's status, for a sender without Get on the
@@ -36,7 +35,7 @@ final class AnonymousStatus {
             "it concerns no topic or consumer group that your user may see; the option --team leaves"
                     + " it out. For the details, your user needs Get on the cluster";
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+    private static final JsonMapper MAPPER = JsonMappers.plain();
 
     private AnonymousStatus() {}
 
@@ -75,20 +74,16 @@ final class AnonymousStatus {
         if (body == null) {
             return answer;
         }
-        try {
-            ObjectNode status = (ObjectNode) MAPPER.readTree(body);
-            status.put("restricted", true).put("byRights", byRights);
-            List<NodeCondition> shown = filter.apply(NodeStatus.fromJson(body).conditions().stream())
-                    .distinct()
-                    .toList();
-            status.remove("conditions");
-            if (!shown.isEmpty()) {
-                status.set("conditions", MAPPER.valueToTree(shown));
-            }
-            return answer.withBody(MAPPER.writeValueAsBytes(status));
-        } catch (IOException e) {
-            throw new UncheckedIOException("a node can read its own status", e);
+        ObjectNode status = (ObjectNode) MAPPER.readTree(body);
+        status.put("restricted", true).put("byRights", byRights);
+        List<NodeCondition> shown = filter.apply(NodeStatus.fromJson(body).conditions().stream())
+                .distinct()
+                .toList();
+        status.remove("conditions");
+        if (!shown.isEmpty()) {
+            status.set("conditions", MAPPER.valueToTree(shown));
         }
+        return answer.withBody(MAPPER.writeValueAsBytes(status));
     }
 
     private static NodeCondition withoutNames(NodeCondition condition) {

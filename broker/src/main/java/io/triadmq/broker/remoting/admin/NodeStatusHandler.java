@@ -1,8 +1,5 @@
 package io.triadmq.broker.remoting.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.broker.service.access.Logins;
 import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.messaging.health.ConsumerHealth;
@@ -14,22 +11,24 @@ import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.RequestSignature;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.condition.ConditionKind;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Handles NODE_STATUS: returns the receiving node's own status. A listener's exception may quote its message, so only a user who
  * may read that message gets it. For a sender without a valid signature, the gate removes the whole text.
  */
 public final class NodeStatusHandler implements RequestHandler {
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+    private static final JsonMapper MAPPER = JsonMappers.plain();
 
     private final Supplier<NodeStatus> status;
     private final StalledListeners stalls;
@@ -78,20 +77,16 @@ public final class NodeStatusHandler implements RequestHandler {
     }
 
     private static byte[] withErrors(byte[] body, Map<Key, String> errors) {
-        try {
-            JsonNode status = MAPPER.readTree(body);
-            for (JsonNode condition : status.path("conditions")) {
-                String error = errors.get(new Key(
-                        condition.path("kind").asText(),
-                        condition.path("subject").asText()));
-                if (error != null) {
-                    ((ObjectNode) condition)
-                            .put("problem", condition.path("problem").asText() + ", last with " + error);
-                }
+        JsonNode status = MAPPER.readTree(body);
+        for (JsonNode condition : status.path("conditions")) {
+            String error = errors.get(new Key(
+                    condition.path("kind").asString(""),
+                    condition.path("subject").asString("")));
+            if (error != null) {
+                ((ObjectNode) condition)
+                        .put("problem", condition.path("problem").asString("") + ", last with " + error);
             }
-            return MAPPER.writeValueAsBytes(status);
-        } catch (IOException e) {
-            throw new UncheckedIOException("a node can read its own status", e);
         }
+        return MAPPER.writeValueAsBytes(status);
     }
 }

@@ -1,7 +1,6 @@
 package io.triadmq.broker.remoting.base;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.broker.service.catalog.setting.IgnoredSettings;
 import io.triadmq.broker.service.catalog.setting.SettingSupport.Scope;
 import io.triadmq.broker.service.catalog.setting.SettingSupport.Treatment;
@@ -16,6 +15,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Warns about the RocketMQ settings of consumer groups or topics that TriadMQ accepts but ignores. A harmless value is
@@ -91,11 +91,11 @@ public enum SettingWarnings {
             return List.of();
         }
         NodeCondition condition = IgnoredSettings.condition(subject(entry), warnings);
-        String name = entry.path(nameKey).asText();
+        String name = entry.path(nameKey).asString("");
         return List.of(scope == Scope.TOPIC ? condition.withTopic(name) : condition.withConsumerGroup(name));
     }
 
     private String subject(JsonNode entry) {
-        return noun + entry.path(nameKey).asText();
+        return noun + entry.path(nameKey).asString("");
     }
 }

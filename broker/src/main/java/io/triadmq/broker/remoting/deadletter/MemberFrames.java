@@ -1,6 +1,5 @@
 package io.triadmq.broker.remoting.deadletter;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.broker.remoting.base.RemotingSession;
 import io.triadmq.broker.service.messaging.deadletter.MemberCalls;
 import io.triadmq.broker.service.messaging.deadletter.QueuedMessage;
@@ -18,12 +17,14 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.deadletter.DeadLetterCode;
 import io.triadmq.protocol.deadletter.SkipAnswer;
 import io.triadmq.protocol.internal.ListenerProperty;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.Connection;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Sends the requests to consumers that the leader needs to find and to skip a blocking message. It implements {@link
@@ -72,13 +73,13 @@ public final class MemberFrames implements MemberCalls {
     static Optional<Work> workIn(ConsumerRunningInfo info, String brokerName) {
         long cached = 0;
         long stamps = 0;
-        for (Map.Entry<MessageQueue, JsonNode> entry : info.mqTable().entrySet()) {
-            JsonNode state = entry.getValue();
+        for (Map.Entry<MessageQueue, Object> entry : info.mqTable().entrySet()) {
+            JsonNode state = JsonMappers.tree(entry.getValue());
             // A sum, because old C++ clients give an idle queue an arbitrary stamp, which would hide the others.
-            stamps += state.path("lastConsumeTimestamp").asLong();
+            stamps += state.path("lastConsumeTimestamp").asLong(0);
             if (entry.getKey().brokerName().equals(brokerName)) {
-                cached += state.path("cachedMsgCount").asLong()
-                        + state.path("transactionMsgCount").asLong();
+                cached += state.path("cachedMsgCount").asLong(0)
+                        + state.path("transactionMsgCount").asLong(0);
             }
         }
         Map<String, String> properties = info.properties();
@@ -113,29 +114,30 @@ public final class MemberFrames implements MemberCalls {
         if (!Boolean.parseBoolean(info.properties().get("PROP_CONSUMEORDERLY"))) {
             return new Heads(heads, /* busy= */ false);
         }
-        for (Map.Entry<MessageQueue, JsonNode> entry : info.mqTable().entrySet()) {
-            JsonNode state = entry.getValue();
+        for (Map.Entry<MessageQueue, Object> entry : info.mqTable().entrySet()) {
+            JsonNode state = JsonMappers.tree(entry.getValue());
             if (!entry.getKey().brokerName().equals(brokerName)
-                    || state.path("droped").asBoolean()) {
+                    || state.path("droped").asBoolean(false)) {
                 continue;
             }
             Queue queue = new Queue(entry.getKey().topic(), entry.getKey().queueId());
-            long lastCallMillis = state.path("lastConsumeTimestamp").asLong();
+            long lastCallMillis = state.path("lastConsumeTimestamp").asLong(0);
             if (isInCall(state)) {
                 heads.put(
                         queue,
-                        new Head(state.path("transactionMsgMinOffset").asLong(), /* running= */ true, lastCallMillis));
-            } else if (state.path("cachedMsgCount").asLong() > 0) {
+                        new Head(state.path("transactionMsgMinOffset").asLong(0), /* running= */ true, lastCallMillis));
+            } else if (state.path("cachedMsgCount").asLong(0) > 0) {
                 heads.put(
                         queue,
-                        new Head(state.path("cachedMsgMinOffset").asLong(), /* running= */ false, lastCallMillis));
+                        new Head(state.path("cachedMsgMinOffset").asLong(0), /* running= */ false, lastCallMillis));
             }
         }
-        return new Heads(heads, info.mqTable().values().stream().anyMatch(MemberFrames::isInCall));
+        return new Heads(
+                heads, info.mqTable().values().stream().map(JsonMappers::tree).anyMatch(MemberFrames::isInCall));
     }
 
     private static boolean isInCall(JsonNode queueState) {
-        return queueState.path("transactionMsgCount").asLong() > 0;
+        return queueState.path("transactionMsgCount").asLong(0) > 0;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.triadmq.broker.remoting.explain;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.broker.remoting.base.RemotingSession;
 import io.triadmq.broker.service.messaging.explain.GroupMessage;
 import io.triadmq.broker.service.messaging.explain.MemberInspection;
@@ -15,12 +14,14 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.explain.Attempts;
 import io.triadmq.protocol.internal.explain.ExplainCode;
 import io.triadmq.protocol.internal.explain.ListenerProgress;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.Connection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
 
 /** Asks consumers about a message over this node's remoting connections. For RocketMQ's consumers it reads their running info. */
 public final class InspectionFrames implements MemberInspection {
@@ -99,20 +100,20 @@ public final class InspectionFrames implements MemberInspection {
 
     /** RocketMQ's clients call the messages of a running orderly call a transaction. Older TriadMQ clients do not report that field. */
     private Optional<ListenerProgress> progressIn(ConsumerRunningInfo info, String clientId, GroupMessage message) {
-        JsonNode queue = info.mqTable()
+        JsonNode queue = JsonMappers.tree(info.mqTable()
                 .get(new MessageQueue(
-                        message.topic(), brokerName, message.queue().number()));
-        if (queue == null || queue.path("droped").asBoolean() || !queue.has("transactionMsgCount")) {
+                        message.topic(), brokerName, message.queue().number())));
+        if (queue.path("droped").asBoolean(false) || !queue.has("transactionMsgCount")) {
             return Optional.empty();
         }
-        if (queue.path("commitOffset").asLong() > message.offset()) {
+        if (queue.path("commitOffset").asLong(0) > message.offset()) {
             return Optional.of(ListenerProgress.FINISHED);
         }
         boolean orderly = Boolean.parseBoolean(info.properties().get("PROP_CONSUMEORDERLY"));
-        boolean inCall = queue.path("transactionMsgCount").asLong() > 0;
+        boolean inCall = queue.path("transactionMsgCount").asLong(0) > 0;
         long first = queue.path(inCall ? "transactionMsgMinOffset" : "cachedMsgMinOffset")
-                .asLong();
-        boolean idle = !inCall && queue.path("cachedMsgCount").asLong() == 0;
+                .asLong(0);
+        boolean idle = !inCall && queue.path("cachedMsgCount").asLong(0) == 0;
         if (idle || (!orderly && first != message.offset())) {
             return Optional.empty();
         }

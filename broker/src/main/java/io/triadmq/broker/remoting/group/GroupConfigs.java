@@ -1,15 +1,15 @@
 package io.triadmq.broker.remoting.group;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
+import io.triadmq.protocol.json.JsonMappers;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts consumer group settings to their wire format. */
 public final class GroupConfigs {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final JsonMapper JSON = JsonMappers.plain();
 
     private GroupConfigs() {}
 
@@ -31,10 +31,10 @@ public final class GroupConfigs {
                 group.attributes());
     }
 
-    private static @Nullable JsonNode json(@Nullable String text) {
+    private static @Nullable Object json(@Nullable String text) {
         try {
-            return text == null ? null : JSON.readTree(text);
-        } catch (JsonProcessingException e) {
+            return text == null ? null : JSON.readValue(text, Object.class);
+        } catch (JacksonException e) {
             throw new IllegalStateException("the stored value is not valid JSON: " + text, e);
         }
     }

@@ -1,7 +1,5 @@
 package io.triadmq.ops.cli.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.broker.remoting.topic.SettingsCheck;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
@@ -48,6 +46,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Implements {@code triad config import}, which creates or updates topics and consumer groups from a file. */
 @Command(
@@ -289,7 +289,7 @@ final class ConfigImportCommand implements Callable<Integer> {
             return change;
         }
         int queues = named.has(READ_QUEUES) ? wanted.readQueueNums() : wanted.writeQueueNums();
-        ObjectNode both = named.deepCopy();
+        ObjectNode both = (ObjectNode) named.deepCopy();
         return SettingsChange.of(null, both.put(READ_QUEUES, queues).put(WRITE_QUEUES, queues), TopicConfig.class);
     }
 

@@ -1,8 +1,5 @@
 package io.triadmq.ops.cli.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.ops.cli.output.Json;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.Body;
@@ -14,6 +11,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The settings of a topic or a consumer group before and after a partial update.
@@ -51,7 +51,7 @@ record SettingsChange<T extends Body>(@Nullable T now, T wanted) {
                 attributes.set(name.startsWith("+") ? name.substring(1) : name, change.getValue());
             }
         }
-        if (attributes.path(TEAM).asText().isEmpty()) {
+        if (attributes.path(TEAM).asString("").isEmpty()) {
             attributes.remove(TEAM);
         }
     }

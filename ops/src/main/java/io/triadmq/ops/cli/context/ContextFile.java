@@ -1,18 +1,10 @@
 package io.triadmq.ops.cli.context;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.FileErrors;
 import io.triadmq.protocol.internal.PrivateFiles;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.text.TextFile;
 import io.triadmq.raftlog.segment.file.Directories;
 import java.io.IOException;
@@ -28,6 +20,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and writes the JSON file with a user's contexts.
@@ -67,9 +67,9 @@ final class ContextFile {
         }
         try {
             return parse(TextFile.read(path));
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             // The parser's own message quotes the text, and the variable may name a secret's file by mistake.
-            JsonLocation at = e.getLocation();
+            TokenStreamLocation at = e.getLocation();
             throw unusable("invalid JSON or a duplicate key"
                     + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()));
         } catch (IOException e) {
@@ -110,8 +110,8 @@ final class ContextFile {
         }
     }
 
-    private static Contexts parse(String text) throws JsonProcessingException {
-        JsonNode root = JsonMapper.builder()
+    private static Contexts parse(String text) throws JacksonException {
+        JsonNode root = JsonMappers.builder()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
@@ -120,7 +120,7 @@ final class ContextFile {
         if (!root.path(CONTEXTS).isObject()) {
             throw new IllegalArgumentException("the object '" + CONTEXTS + "' is missing");
         }
-        root.fieldNames().forEachRemaining(key -> {
+        root.propertyNames().forEach(key -> {
             if (!key.equals(CURRENT) && !key.equals(CONTEXTS)) {
                 throw new IllegalArgumentException("unknown key '" + key + "'");
             }
@@ -135,7 +135,7 @@ final class ContextFile {
     private static ClusterContext context(String name, JsonNode object) {
         try {
             Map<ContextKey, String> settings = new EnumMap<>(ContextKey.class);
-            object.fieldNames().forEachRemaining(key -> settings.put(ContextKey.named(key), string(object, key)));
+            object.propertyNames().forEach(key -> settings.put(ContextKey.named(key), string(object, key)));
             return new ClusterContext(name, settings);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("context '" + name + "': " + e.getMessage(), e);
@@ -143,10 +143,10 @@ final class ContextFile {
     }
 
     private static String string(JsonNode object, String key) {
-        if (!object.path(key).isTextual()) {
+        if (!object.path(key).isString()) {
             throw new IllegalArgumentException(key + " must be a string in quotes");
         }
-        return object.path(key).asText();
+        return object.path(key).asString("");
     }
 
     private static String format(Contexts contexts) {

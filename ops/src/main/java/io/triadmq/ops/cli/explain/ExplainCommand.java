@@ -1,7 +1,5 @@
 package io.triadmq.ops.cli.explain;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.KeyStory;
 import io.triadmq.ops.cli.input.Moments;
@@ -15,6 +13,7 @@ import io.triadmq.protocol.explain.GroupStory;
 import io.triadmq.protocol.explain.MessageRef;
 import io.triadmq.protocol.explain.MessageStory;
 import io.triadmq.protocol.internal.ShellWords;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,6 +23,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Implements {@code triad explain}, which prints the timeline of a key. */
 @Command(
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
         footer = {"triad explain order-17", "triad explain order-17 --topic Orders -o json"},
         mixinStandardHelpOptions = true)
 public final class ExplainCommand implements Callable<Integer> {
-    private static final JsonMapper MAPPER = new JsonMapper();
+    private static final JsonMapper MAPPER = JsonMappers.plain();
     private static final List<String> REASONS_FOR_A_MISS = List.of(
             "If you expected a message:",
             "  Give the whole key: 17 does not find order-17. Bodies are not searched.",

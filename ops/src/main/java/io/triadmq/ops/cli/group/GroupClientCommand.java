@@ -10,6 +10,7 @@ import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.protocol.body.ConsumerRunningInfo;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.internal.ShellWords;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -50,8 +51,10 @@ final class GroupClientCommand implements Callable<Integer> {
             info.subscriptionSet().forEach(each -> listing.row("subscription", each.topic(), each.subString()));
             info.mqTable()
                     .forEach((queue, state) -> listing.row(
-                            "queue", queue.topic() + " " + queue.brokerName() + " " + queue.queueId(), state));
-            info.statusTable().forEach((topic, rates) -> listing.row("rates", topic, rates));
+                            "queue",
+                            queue.topic() + " " + queue.brokerName() + " " + queue.queueId(),
+                            JsonMappers.tree(state)));
+            info.statusTable().forEach((topic, rates) -> listing.row("rates", topic, JsonMappers.tree(rates)));
             Objects.requireNonNullElse(info.jstack(), "").lines().forEach(line -> listing.row("stack", null, line));
             output.show(listing);
         }

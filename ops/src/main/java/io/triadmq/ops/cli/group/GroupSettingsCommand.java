@@ -1,6 +1,5 @@
 package io.triadmq.ops.cli.group;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.ExitCode;
@@ -11,6 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** Shows all settings of a consumer group. */
 @Command(
@@ -32,9 +32,11 @@ final class GroupSettingsCommand implements Callable<Integer> {
     public Integer call() {
         try (Admin admin = nameServers.admin()) {
             Listing listing = new Listing("broker", "name", "value");
-            admin.consumerGroups().settingsOf(group).forEach((broker, settings) -> Json.of(settings)
-                    .properties()
-                    .forEach(each -> listing.row(broker, each.getKey(), plain(each.getValue()))));
+            admin.consumerGroups()
+                    .settingsOf(group)
+                    .forEach((broker, settings) -> Json.of(settings)
+                            .properties()
+                            .forEach(each -> listing.row(broker, each.getKey(), plain(each.getValue()))));
             if (listing.isEmpty()) {
                 throw KnownGroup.missing(group);
             }
@@ -45,6 +47,6 @@ final class GroupSettingsCommand implements Callable<Integer> {
 
     /** Unwraps a JSON string, so that it prints without quotes. */
     private static Object plain(JsonNode value) {
-        return value.isTextual() ? value.textValue() : value;
+        return value.isString() ? value.stringValue(null) : value;
     }
 }

@@ -1,7 +1,5 @@
 package io.triadmq.ops.cli.message;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.TriadClientException;
@@ -25,6 +23,7 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.internal.LateResend;
 import io.triadmq.protocol.internal.PrivateFiles;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.CodecUnavailableException;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SystemTopic;
@@ -48,6 +47,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Implements {@code triad dlq}, which lists, resends, exports and deletes the dead letters of consumer groups. */
 @Command(
@@ -373,7 +374,7 @@ public final class DeadLetterCommand {
 
     private int write(Admin admin, String group, Path file) throws IOException {
         int[] count = {0};
-        JsonMapper mapper = JsonMapper.builder().build();
+        JsonMapper mapper = JsonMappers.plain();
         try (PrintWriter lines = new PrintWriter(Files.newBufferedWriter(PrivateFiles.prepare(file)))) {
             TopicScan scan = scan(admin, group, letter -> {
                 lines.println(line(mapper, letter));
@@ -409,7 +410,7 @@ public final class DeadLetterCommand {
         }
         try {
             return mapper.writeValueAsString(fields);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("texts, numbers and bytes can always be written", e);
         }
     }

@@ -1,14 +1,14 @@
 package io.triadmq.ops.cli.output;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+import tools.jackson.dataformat.yaml.YAMLWriteFeature;
+import tools.jackson.dataformat.yaml.util.StringQuotingChecker;
 
 /** Serializes command output as JSON or YAML, without a trailing newline. */
 final class StructuredOutput {
@@ -23,31 +23,33 @@ final class StructuredOutput {
     }
 
     static String json(Object value) {
-        return write(new JsonMapper().writerWithDefaultPrettyPrinter(), value);
+        return write(JsonMappers.plain().writerWithDefaultPrettyPrinter(), value);
     }
 
     static String jsonLine(Object value) {
-        return write(Compact.WRITER, value);
-    }
-
-    /** Created on first use, because most commands print no JSON. */
-    private static final class Compact {
-        static final ObjectWriter WRITER = new JsonMapper().writer();
+        return write(JsonMappers.plain().writer(), value);
     }
 
     static String yaml(Object value) {
         YAMLFactory factory = YAMLFactory.builder()
-                .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-                .disable(YAMLGenerator.Feature.SPLIT_LINES)
+                .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER)
+                .disable(YAMLWriteFeature.SPLIT_LINES)
                 .stringQuotingChecker(new NamesStayTexts())
                 .build();
-        return write(new YAMLMapper(factory).writer(), value).stripTrailing();
+        String text =
+                write(YAMLMapper.builder(factory).configureForJackson2().build().writer(), value);
+        // Jackson writes YAML 1.2. A reader of YAML 1.1 takes these characters as line breaks. They occur only in
+        // double quotes.
+        return text.replace("\u0085", "\\N")
+                .replace("\u2028", "\\L")
+                .replace("\u2029", "\\P")
+                .stripTrailing();
     }
 
     private static String write(ObjectWriter writer, Object value) {
         try {
             return writer.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("rows hold numbers, texts and booleans only", e);
         }
     }

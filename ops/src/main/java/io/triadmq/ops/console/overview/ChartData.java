@@ -1,7 +1,5 @@
 package io.triadmq.ops.console.overview;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.ops.console.history.Metric;
 import io.triadmq.ops.console.history.Samples;
 import io.triadmq.ops.console.history.Samples.Sample;
@@ -9,19 +7,22 @@ import io.triadmq.ops.console.web.ConsoleRequest;
 import io.triadmq.ops.console.web.Page;
 import io.triadmq.ops.console.web.Problem;
 import io.triadmq.ops.console.web.Reply;
+import io.triadmq.protocol.json.JsonMappers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The series of a chart as JSON, for {@code charts.js}. */
 public final class ChartData implements Page {
     /** More lines than this cannot be told apart. A chart keeps those with the highest peaks. */
     private static final int MAX_SERIES = 6;
 
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final JsonMapper JSON = JsonMappers.plain();
 
     /** @param values null where there is no sample */
     record Series(String name, List<@Nullable Double> values) {}
@@ -37,21 +38,20 @@ public final class ChartData implements Page {
                 Duration.ofMinutes(Math.max(1, request.number("minutes"))).toMillis());
         List<Sample> samples = request.cluster().sampler().samples().since(now - span);
         String subject = request.pathSegment(2);
-        List<Series> series =
-                switch (request.pathSegment(1)) {
-                    case "rates" ->
-                        List.of(
-                                series(samples, request.say("sent"), Metric.SENT, ""),
-                                series(samples, request.say("delivered"), Metric.DELIVERED, ""));
-                    case "disk" -> highest(samples, Metric.DISK);
-                    case "lag" ->
-                        subject.isEmpty()
-                                ? highest(samples, Metric.LAG)
-                                : List.of(series(samples, subject, Metric.LAG, subject));
-                    case "topic" -> List.of(series(samples, subject, Metric.TOPIC_SENT, subject));
-                    case "group" -> List.of(series(samples, subject, Metric.GROUP_CONSUMED, subject));
-                    default -> throw Problem.notFound("noSuchPage", "/charts/" + request.pathSegment(1));
-                };
+        List<Series> series = switch (request.pathSegment(1)) {
+            case "rates" ->
+                List.of(
+                        series(samples, request.say("sent"), Metric.SENT, ""),
+                        series(samples, request.say("delivered"), Metric.DELIVERED, ""));
+            case "disk" -> highest(samples, Metric.DISK);
+            case "lag" ->
+                subject.isEmpty()
+                        ? highest(samples, Metric.LAG)
+                        : List.of(series(samples, subject, Metric.LAG, subject));
+            case "topic" -> List.of(series(samples, subject, Metric.TOPIC_SENT, subject));
+            case "group" -> List.of(series(samples, subject, Metric.GROUP_CONSUMED, subject));
+            default -> throw Problem.notFound("noSuchPage", "/charts/" + request.pathSegment(1));
+        };
         List<Long> times =
                 samples.stream().map(sample -> sample.timeMillis() / 1000).toList();
         try {
@@ -60,7 +60,7 @@ public final class ChartData implements Page {
                     "application/json",
                     JSON.writeValueAsBytes(new Chart((now - span) / 1000, now / 1000, times, series)),
                     Map.of());
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("a chart can always be written as JSON", e);
         }
     }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.Broker;
 import io.triadmq.broker.fixture.TestGroup;
 import io.triadmq.broker.fixture.TestNameServer;
@@ -38,6 +37,7 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.RequestSignature;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.RpcClient;
 import io.triadmq.testing.Waiter;
 import java.nio.charset.StandardCharsets;
@@ -285,7 +285,7 @@ final class AuditIT {
         for (String line : lines) {
             assertFalse(Pattern.compile("[\\p{Cc}\u2028\u202e]").matcher(line).find(), line);
             assertNotEquals(
-                    "forged", new JsonMapper().readTree(line).get("action").asText());
+                    "forged", JsonMappers.plain().readTree(line).get("action").asString(""));
         }
     }
 

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -16,6 +14,7 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.testing.Waiter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** {@code triad quota} and TriadMQ's client against a real broker. */
 @Tag("system")
@@ -62,8 +62,8 @@ final class QuotaCommandIT {
                         .find(),
                 cluster.out());
         assertEquals(0, cluster.run("quota", "list", "-o", "json"));
-        JsonNode rows = new ObjectMapper().readTree(cluster.out());
-        assertEquals(List.of("Paced", "*"), rows.findValuesAsText("name"));
+        JsonNode rows = JsonMappers.plain().readTree(cluster.out());
+        assertEquals(List.of("Paced", "*"), rows.findValuesAsString("name"));
 
         assertEquals(0, cluster.run("quota", "delete", "user", "*"));
         assertEquals(1, cluster.run("quota", "delete", "user", "*"));

@@ -3,9 +3,9 @@ package io.triadmq.ops.cli.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.protocol.json.JsonMappers;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +42,11 @@ final class SendOnlyUserIT {
             assertEquals(
                     ExitCode.OK, cluster.run("message", "cancel", "Timeouts", "order-42", "-o", "json"), cluster::err);
             assertTrue(
-                    new ObjectMapper().readTree(cluster.out()).get("wasPending").isNull(), cluster::out);
+                    JsonMappers.plain()
+                            .readTree(cluster.out())
+                            .get("wasPending")
+                            .isNull(),
+                    cluster::out);
             assertEquals(1, cluster.run("message", "cancel", "Foreign", "order-42"));
             assertTrue(cluster.err().contains("has no right to"), cluster::err);
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.fixture.TestCluster;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Credentials;
@@ -27,6 +26,7 @@ import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import io.triadmq.protocol.transport.RpcClient;
@@ -290,9 +290,9 @@ final class CatalogCommandsIT {
         triad.until(
                 "the backlog",
                 () -> triad.run("group show " + group + " -o json") == ExitCode.OK
-                        && new JsonMapper()
+                        && JsonMappers.plain()
                                 .readTree(triad.printed())
-                                .findValuesAsText("left")
+                                .findValuesAsString("left")
                                 .contains("10"));
         triad.until("the drain's item", () -> {
             triad.run("broker drain b --check");

@@ -57,7 +57,7 @@ final class ImportIT {
             {"groupName":"g","attributes":{"team":7}}              # a team in quotes
             {"groupName":"g","attributes":{"team":"Team A"}}       # up to 63 characters
             {"groupName":"g","retryQueueNums":-1}                  # retryQueueNums is -1
-            {"topicName":"A","perm":6,"perm":4}                    # Duplicate field 'perm'
+            {"topicName":"A","perm":6,"perm":4}                    # Duplicate Object property "perm"
             {"topicName":"First","perm":4}                         # appears twice
             {"topicName":"A","readQueueNums":4,"writeQueueNums":8} # above readQueueNums 4
             {"topicName":"Existing","writeQueueNums":8}            # above readQueueNums 4

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Filter;
 import io.triadmq.client.Message;
@@ -44,6 +42,7 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.explain.MessageState;
 import io.triadmq.protocol.explain.MessageStory;
 import io.triadmq.protocol.internal.explain.FailureReport;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.TagExpression;
 import io.triadmq.protocol.transport.RpcClient;
@@ -68,6 +67,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Stages incidents, and finds each cause from the key alone. Each case has its own topic, consumer groups and keys. */
 @Tag("system")
@@ -587,7 +587,7 @@ final class ExplainIT {
                 cluster.run(
                         Stream.concat(Stream.of(words), Stream.of("-o", "json")).toArray(String[]::new)),
                 cluster.err());
-        return new JsonMapper().readTree(cluster.out());
+        return JsonMappers.plain().readTree(cluster.out());
     }
 
     private static void explains(String key, String... texts) {

@@ -3,8 +3,6 @@ package io.triadmq.ops.cli.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.ReceivedMessage;
@@ -14,6 +12,7 @@ import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.testing.Waiter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests that {@code triad group show} lists the consumers of each queue, with real consumers. */
 final class GroupShowIT {
@@ -126,7 +126,7 @@ final class GroupShowIT {
             assertEquals(1, load.get("busy").asInt(), cluster.out());
             assertEquals(1, load.get("threads").asInt(), cluster.out());
             assertTrue(load.get("msPerCall").isNumber(), cluster.out());
-            assertEquals(kind + " broker-a 0 1", load.get("longestCallAt").asText());
+            assertEquals(kind + " broker-a 0 1", load.get("longestCallAt").asString(""));
 
             JsonNode queue = firstRow("group show " + kind + " --clients --topic " + kind);
             assertEquals(load.get("client"), queue.get("clients").get(0));
@@ -147,7 +147,7 @@ final class GroupShowIT {
 
     private static JsonNode firstRow(String line) throws Exception {
         cluster.runUntilDone((line + " -o json").split(" ", -1));
-        return new JsonMapper().readTree(cluster.out()).get(0);
+        return JsonMappers.plain().readTree(cluster.out()).get(0);
     }
 
     /** The kind of consumer is also the name of its consumer group and of its topic. */
@@ -186,15 +186,17 @@ final class GroupShowIT {
 
     private static void awaitClients(String group, List<List<String>> byQueue) throws Exception {
         Waiter.within(TIMEOUT)
-                .until(() -> "expected " + byQueue + ": " + cluster.out() + cluster.err(), () -> clients(group)
-                        .equals(byQueue));
+                .until(
+                        () -> "expected " + byQueue + ": " + cluster.out() + cluster.err(),
+                        () -> clients(group).equals(byQueue));
     }
 
     private static List<List<String>> clients(String group) throws Exception {
         cluster.runUntilDone("group", "show", group, "--topic", "Orders", "--clients", "-o", "json");
         List<List<String>> byQueue = new ArrayList<>();
-        for (JsonNode queue : new JsonMapper().readTree(cluster.out())) {
-            byQueue.add(queue.get("clients").valueStream().map(JsonNode::asText).toList());
+        for (JsonNode queue : JsonMappers.plain().readTree(cluster.out())) {
+            byQueue.add(
+                    queue.get("clients").valueStream().map(JsonNode::asString).toList());
         }
         return byQueue;
     }

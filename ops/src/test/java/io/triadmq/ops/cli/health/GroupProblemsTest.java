@@ -2,19 +2,20 @@ package io.triadmq.ops.cli.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.triadmq.ops.cluster.GroupProblems;
 import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.cluster.NodeSite;
 import io.triadmq.ops.cluster.NodeView;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
+import io.triadmq.protocol.json.JsonMappers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 final class GroupProblemsTest {
     @Test
@@ -33,7 +34,7 @@ final class GroupProblemsTest {
 
     @Test
     void nodeThatMayHaveLostData_saysWhatItWaitsFor_andWhatHelps() throws Exception {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = JsonMappers.plain();
         ObjectNode fields = json.valueToTree(FakeNode.status("n2", "LEARNER", List.of("n0"), null));
         fields.put("lastIndex", 10)
                 .putPOJO(

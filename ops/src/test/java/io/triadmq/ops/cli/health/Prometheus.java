@@ -4,9 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.ops.cli.MonitoredGroup;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URLEncoder;
@@ -15,10 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A real Prometheus process that scrapes and evaluates twice a second. */
 final class Prometheus implements AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonMappers.plain();
 
     private final String address;
     private final Path log;
@@ -77,7 +78,7 @@ final class Prometheus implements AutoCloseable {
         assertEquals(200, answer.statusCode(), promql + ": " + answer.body());
         List<Double> values = new ArrayList<>();
         for (JsonNode series : JSON.readTree(answer.body()).at("/data/result")) {
-            values.add(Double.parseDouble(series.at("/value/1").asText().replace("Inf", "Infinity")));
+            values.add(Double.parseDouble(series.at("/value/1").asString("").replace("Inf", "Infinity")));
         }
         values.removeIf(value -> value.isNaN());
         return values;
@@ -86,7 +87,7 @@ final class Prometheus implements AutoCloseable {
     /** The errors of the rules' last evaluation. */
     List<String> ruleErrors() throws Exception {
         return JSON.readTree(MonitoredGroup.get(address, "/api/v1/rules").body())
-                .findValuesAsText("lastError");
+                .findValuesAsString("lastError");
     }
 
     @Override

@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -20,6 +17,7 @@ import io.triadmq.ops.cli.MonitoredGroup;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.condition.ProblemScope;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.RpcClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The shipped dashboard and alert rules against a real Prometheus and a real broker group. */
 @Tag("system")
@@ -64,8 +64,8 @@ final class PrometheusIT {
 
         assertFalse(rules.isEmpty());
         for (JsonNode rule : rules) {
-            assertTrue(ProblemScope.find(rule.at("/labels/scope").asText()).isPresent(), rule::toString);
-            assertTrue(rule.at("/annotations/runbook_url").asText().contains(".md"), rule::toString);
+            assertTrue(ProblemScope.find(rule.at("/labels/scope").asString("")).isPresent(), rule::toString);
+            assertTrue(rule.at("/annotations/runbook_url").asString("").contains(".md"), rule::toString);
         }
     }
 
@@ -118,9 +118,12 @@ final class PrometheusIT {
         awaitAlert("TriadDeadLetters", "consumer_group='billing'");
         run("dlq", "discard", "billing", "--all");
         // The disk is the test machine's, and the consumer may have left messages.
-        until(() -> "a healthy group without alerts", () -> prometheus
-                .query("ALERTS{alertname!~'TriadDisk.*|TriadConsumerLag|TriadSlowSends|TriadFrequentElections'}")
-                .isEmpty());
+        until(
+                () -> "a healthy group without alerts",
+                () -> prometheus
+                        .query(
+                                "ALERTS{alertname!~'TriadDisk.*|TriadConsumerLag|TriadSlowSends|TriadFrequentElections'}")
+                        .isEmpty());
     }
 
     private void consumerFaultsFire(Producer producer) throws Exception {
@@ -190,13 +193,13 @@ final class PrometheusIT {
 
     /** The queries of the panels and of the variables, as Grafana sends them when every variable is "All". */
     private static List<String> dashboardQueries() throws IOException {
-        JsonNode dashboard = new ObjectMapper()
+        JsonNode dashboard = JsonMappers.plain()
                 .readTree(SHIPPED.resolve("triadmq-dashboard.json").toFile());
-        List<String> queries = new ArrayList<>(dashboard.findValuesAsText("expr"));
+        List<String> queries = new ArrayList<>(dashboard.findValuesAsString("expr"));
         for (JsonNode variable : dashboard.at("/templating/list")) {
-            if (variable.get("type").asText().equals("query")) {
+            if (variable.get("type").asString("").equals("query")) {
                 queries.add(variable.get("query")
-                        .asText()
+                        .asString("")
                         .replaceAll("label_values\\((.*), (\\w+)\\)", "$1 and on ($2) {$2=~'.+'}"));
             }
         }

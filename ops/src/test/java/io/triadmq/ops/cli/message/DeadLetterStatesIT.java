@@ -3,12 +3,12 @@ package io.triadmq.ops.cli.message;
 import static io.triadmq.ops.cli.MonitoredGroup.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.ConcurrentListener.Result;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.ops.cli.OneBrokerFixture;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.protocol.json.JsonMappers;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -73,10 +73,9 @@ final class DeadLetterStatesIT extends OneBrokerFixture {
         done("dlq", "list", "work", "-o", "json");
         assertEquals(
                 List.of("discarded", "discarded", "discarded", "resent", "resent"),
-                new JsonMapper()
-                        .readTree(cluster.out()).findValuesAsText("state").stream()
-                                .sorted()
-                                .toList());
+                JsonMappers.plain().readTree(cluster.out()).findValuesAsString("state").stream()
+                        .sorted()
+                        .toList());
         until(
                 cluster::out,
                 () -> cluster.run("status") == ExitCode.OK && !cluster.out().contains("consumer group work has"));

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.SendResult;
@@ -22,6 +20,7 @@ import io.triadmq.ops.cli.MonitoredGroup;
 import io.triadmq.ops.cli.OneBrokerFixture;
 import io.triadmq.ops.cli.input.Moments;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.protocol.json.JsonMappers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The message and dead-letter commands, against a real broker. */
 final class MessageCommandsIT extends OneBrokerFixture {
@@ -104,22 +104,23 @@ final class MessageCommandsIT extends OneBrokerFixture {
     void script_sendsAMessage_andReadsItAsOneObject() throws Exception {
         done("topic", "create", "Scripted", "--queues", "1");
         done("message", "send", "Scripted", "two\nlines", "--tag", "sh", "-o", "json");
-        String id = new JsonMapper().readTree(cluster.out()).get("id").asText();
+        String id = JsonMappers.plain().readTree(cluster.out()).get("id").asString("");
 
         done("message", "show", id, "-o", "json");
-        JsonNode shown = new JsonMapper().readTree(cluster.out());
-        assertEquals("two\nlines", shown.get("body").asText());
-        assertEquals("sh", shown.at("/properties/TAGS").asText());
-        shown.fieldNames().forEachRemaining(name -> assertTrue(name.matches("[a-z]\\w*"), name));
+        JsonNode shown = JsonMappers.plain().readTree(cluster.out());
+        assertEquals("two\nlines", shown.get("body").asString(""));
+        assertEquals("sh", shown.at("/properties/TAGS").asString(""));
+        shown.propertyNames().forEach(name -> assertTrue(name.matches("[a-z]\\w*"), name));
         done("message", "at", "Scripted", "broker-a", "0", "0", "-o", "yaml");
         assertSaid("\nid: \"" + id + "\"\n");
 
         giveUp("scripts", "Scripted", id);
         done("dlq", "resend", "scripts", "--all", "--dry-run", "-o", "json");
-        assertEquals(1, new JsonMapper().readTree(cluster.out()).get("letters").asInt());
+        assertEquals(
+                1, JsonMappers.plain().readTree(cluster.out()).get("letters").asInt());
 
         assertEquals(ExitCode.FAILED, cluster.run("dlq", "resend", "scripts", id, "nobody", "-o", "json"));
-        JsonNode partly = new JsonMapper().readTree(cluster.out());
+        JsonNode partly = JsonMappers.plain().readTree(cluster.out());
         assertEquals(1, partly.get("letters").asInt());
         assertEquals("[\"nobody\"]", partly.get("idsLeft").toString());
     }
@@ -131,9 +132,9 @@ final class MessageCommandsIT extends OneBrokerFixture {
         String id = producer.send(new Message("Binary", "", "B-1", body)).msgId();
 
         done("message", "show", id, "-o", "json");
-        JsonNode shown = new JsonMapper().readTree(cluster.out());
+        JsonNode shown = JsonMappers.plain().readTree(cluster.out());
         done("message", "find", "Binary", "B-1", "-o", "json");
-        JsonNode listed = new JsonMapper().readTree(cluster.out()).get(0);
+        JsonNode listed = JsonMappers.plain().readTree(cluster.out()).get(0);
 
         for (JsonNode message : List.of(shown, listed)) {
             assertTrue(message.get("body").isNull(), message.toString());
@@ -242,11 +243,10 @@ final class MessageCommandsIT extends OneBrokerFixture {
         assertSaid("wrote 2 dead letter(s) of post to " + file);
         List<String> lines = Files.readAllLines(file);
         assertEquals(2, lines.size());
-        JsonNode exported =
-                JsonMapper.builder().build().readTree(lines.get(lines.get(0).contains(first) ? 0 : 1));
-        assertEquals(first, exported.get("id").textValue());
-        assertEquals("Letters", exported.get("topic").textValue());
-        assertEquals("L-1", exported.get("properties").get("KEYS").textValue());
+        JsonNode exported = JsonMappers.plain().readTree(lines.get(lines.get(0).contains(first) ? 0 : 1));
+        assertEquals(first, exported.get("id").stringValue(null));
+        assertEquals("Letters", exported.get("topic").stringValue(null));
+        assertEquals("L-1", exported.get("properties").get("KEYS").stringValue(null));
         assertArrayEquals(new byte[] {1, -1}, exported.get("body").binaryValue());
 
         done("dlq", "purge", "post", "--dry-run");

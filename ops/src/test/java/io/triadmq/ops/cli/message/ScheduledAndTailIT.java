@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.Admin;
@@ -14,6 +13,7 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.cli.Triad;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.testing.Waiter;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -179,7 +179,7 @@ final class ScheduledAndTailIT {
         assertEquals(ExitCode.OK, tail.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         List<String> bodies = new ArrayList<>();
         for (String printed : out.toString().lines().toList()) {
-            bodies.add(new JsonMapper().readTree(printed).get("body").asText());
+            bodies.add(JsonMappers.plain().readTree(printed).get("body").asString(""));
         }
         assertEquals(List.of("first", "second"), bodies);
         assertEquals(Set.of(), admin.consumersOf("Live"));
@@ -194,7 +194,7 @@ final class ScheduledAndTailIT {
 
     private static List<String> names(String line) throws Exception {
         cluster.runUntilDone((line + " -o json").split(" ", -1));
-        return new JsonMapper().readTree(cluster.out()).findValuesAsText("name");
+        return JsonMappers.plain().readTree(cluster.out()).findValuesAsString("name");
     }
 
     private static Message delayed(String topic, int second, int bytes) {

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.admin.QueueProgress;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
@@ -13,6 +11,7 @@ import io.triadmq.ops.cli.OneBrokerFixture;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.perf.PerfResources;
 import io.triadmq.ops.perf.PerfSpec;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** {@code triad perf} against a real broker. */
 @Tag("system")
@@ -133,7 +133,7 @@ final class PerfCommandIT extends OneBrokerFixture {
 
     private JsonNode perf(int exitCode, String arguments) throws IOException {
         assertEquals(exitCode, cluster.run(("perf " + arguments + " -o json").split(" ", -1)), cluster.err());
-        return new JsonMapper().readTree(cluster.out());
+        return JsonMappers.plain().readTree(cluster.out());
     }
 
     private static List<Integer> outcomes(JsonNode result) {

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.broker.Broker;
 import io.triadmq.broker.config.ConfigException;
 import io.triadmq.broker.lifecycle.StoreRestore;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The three backup commands on one node. Each test gets a copy of a backup with two restore points: 25 and 27 messages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -225,7 +225,7 @@ final class BackupCommandIT {
 
         assertEquals(0, create(backup, "--keep", "1"), err::toString);
         assertEquals(0, run("verify", backup, "-o", "json"), err::toString);
-        assertEquals(List.of("4"), json().findValuesAsText("point"));
+        assertEquals(List.of("4"), json().findValuesAsString("point"));
         String manifest = Files.readString(backup.resolve("points/000000004.manifest"));
         for (Path file : files(backup.resolve("state"))) {
             assertTrue(manifest.contains(file.getFileName().toString()), file::toString);

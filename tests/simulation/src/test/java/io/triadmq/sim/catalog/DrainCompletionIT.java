@@ -3,8 +3,6 @@ package io.triadmq.sim.catalog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -20,6 +18,7 @@ import io.triadmq.client.produce.TransactionCheck;
 import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.protocol.cluster.DrainStatus;
+import io.triadmq.protocol.json.JsonMappers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
@@ -30,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What the drain of broker group b waits for, while broker group a stays. {@code BrokerDrainIT} drains through a real failover. */
 @Tag("system")
@@ -56,8 +56,8 @@ final class DrainCompletionIT extends CatalogFixture {
     private Set<String> items() throws Exception {
         exitCode("triad broker drain b --check -o json");
         Set<String> items = new TreeSet<>();
-        for (JsonNode item : new JsonMapper().readTree(standardOutput()).path("items")) {
-            items.add(item.get("kind").asText() + " " + item.get("topic").asText() + " " + item.get("count")
+        for (JsonNode item : JsonMappers.plain().readTree(standardOutput()).path("items")) {
+            items.add(item.get("kind").asString("") + " " + item.get("topic").asString("") + " " + item.get("count")
                     + (item.get("blocks").asBoolean() ? "!" : ""));
         }
         return items;

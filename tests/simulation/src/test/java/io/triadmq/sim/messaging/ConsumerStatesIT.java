@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -23,6 +21,7 @@ import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.sim.Cluster.Node;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The states of sick consumer groups, and of healthy ones that look alike. A message's tag tells a listener to succeed, to fail or to hang. */
 final class ConsumerStatesIT extends MessagingFixture {
@@ -380,9 +380,9 @@ final class ConsumerStatesIT extends MessagingFixture {
     private Map<String, String> states() throws IOException {
         succeed("triad group list -o json");
         Map<String, String> states = new TreeMap<>();
-        for (JsonNode row : new JsonMapper().readTree(standardOutput())) {
+        for (JsonNode row : JsonMappers.plain().readTree(standardOutput())) {
             if (row.get("internal").isNull()) {
-                states.put(row.get("group").asText(), row.get("state").asText());
+                states.put(row.get("group").asString(""), row.get("state").asString(""));
             }
         }
         return states;

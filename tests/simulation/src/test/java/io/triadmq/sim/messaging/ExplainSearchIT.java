@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.Message;
 import io.triadmq.client.SharedListener;
 import io.triadmq.client.StartPosition;
@@ -17,6 +15,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.explain.GroupState;
 import io.triadmq.protocol.explain.MessageStory;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.BodyCompression;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SysFlag;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** What {@code triad explain} and {@code triad status} say when the brokers know only a part of the story. */
 @Tag("release")
@@ -285,13 +285,13 @@ final class ExplainSearchIT extends MessagingFixture {
 
     private JsonNode json(String key) throws IOException {
         exitCode("triad explain " + key + " -o json");
-        return new JsonMapper().readTree(standardOutput());
+        return JsonMappers.plain().readTree(standardOutput());
     }
 
     private void assertIncomplete(String key, String gap) throws IOException {
         JsonNode answer = json(key);
         assertFalse(answer.path("complete").asBoolean(true), output());
-        assertEquals(gap, answer.path("mainGap").asText(), output());
+        assertEquals(gap, answer.path("mainGap").asString(""), output());
     }
 
     private void assertLacks(String... texts) {

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
@@ -32,6 +30,7 @@ import io.triadmq.protocol.command.RequestSignature;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.SendField;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.OffsetMessageId;
 import io.triadmq.testing.Waiter;
 import java.io.IOException;
@@ -59,6 +58,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Starts a secure cluster on loopback and checks the guard of each of its ports: without credentials, no message and no secret is
@@ -110,9 +110,10 @@ final class LockedPortsIT {
         withoutCertificate = Caller.overTls("TLS without a certificate", ca, null);
         withCertificate = Caller.overTls(
                 "TLS without a user", ca, Path.of(access.environment().getOrDefault("TRIAD_TLS_CERT", "")));
-        JsonNode login = new ObjectMapper().readTree(setting(brokers().get(0), "innerClientAuthenticationCredentials"));
+        JsonNode login =
+                JsonMappers.plain().readTree(setting(brokers().get(0), "innerClientAuthenticationCredentials"));
         node = new Credentials(
-                login.path("accessKey").asText(), login.path("secretKey").asText());
+                login.path("accessKey").asString(""), login.path("secretKey").asString(""));
         secrets = List.of(
                 MESSAGE,
                 PASSWORD,

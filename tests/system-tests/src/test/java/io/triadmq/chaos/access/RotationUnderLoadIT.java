@@ -3,8 +3,6 @@ package io.triadmq.chaos.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.broker.config.syntax.PropertiesFile;
 import io.triadmq.client.Credentials;
 import io.triadmq.client.Message;
@@ -23,6 +21,7 @@ import io.triadmq.ops.security.ClientAccess;
 import io.triadmq.ops.security.ClusterSecrets;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.RpcClient;
 import io.triadmq.testing.Waiter;
 import java.io.IOException;
@@ -50,6 +49,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Follows "Rotating secrets" on the processes of a secure cluster with two broker groups of three nodes. It changes the passwords of an
@@ -265,11 +265,11 @@ final class RotationUnderLoadIT {
     }
 
     private Credentials nodeCredentials() throws IOException {
-        JsonNode login = new ObjectMapper()
+        JsonNode login = JsonMappers.plain()
                 .readTree(
                         PropertiesFile.read(cluster.nodes().get(0).configFile()).get(CREDENTIALS));
         return new Credentials(
-                login.path("accessKey").asText(), login.path("secretKey").asText());
+                login.path("accessKey").asString(""), login.path("secretKey").asString(""));
     }
 
     private static void signAs(Credentials user) {

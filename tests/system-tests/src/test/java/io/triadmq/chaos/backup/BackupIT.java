@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendResult;
@@ -24,6 +22,7 @@ import io.triadmq.ops.cluster.JvmSpec;
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.testing.Waiter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -40,6 +39,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Backs a broker group up under load, deletes all its stores, and restores it at other addresses while its clients run on. */
 final class BackupIT {
@@ -166,7 +166,7 @@ final class BackupIT {
         for (int node = 0; node < group.nodes(); node++) {
             groupIds.add(triad("restore", backup(), "-c", group.file(node))
                     .get("groupId")
-                    .asText());
+                    .asString(""));
         }
         assertEquals(1, groupIds.size());
         for (int node = 0; node < group.nodes(); node++) {
@@ -201,7 +201,7 @@ final class BackupIT {
                         .filter(line -> !line.startsWith("namesrvAddr"))
                         .toList());
         JsonNode other = triad("restore", backup(), "-c", offline, "--point", 1);
-        assertNotEquals(groupId, other.get("groupId").asText());
+        assertNotEquals(groupId, other.get("groupId").asString(""));
         group.start(2);
         long lastIndex = group.status(2).lastIndex();
         WAIT.until(
@@ -270,6 +270,6 @@ final class BackupIT {
             process.destroyForcibly();
         }
         assertEquals(0, process.exitValue(), Files.readString(output));
-        return new JsonMapper().readTree(result.toFile());
+        return JsonMappers.plain().readTree(result.toFile());
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -211,7 +211,7 @@ final class AwkwardHostIT {
         String output = ask(List.of(broker), "message", "list", "Invoices", "--output=json");
         // The JVM first prints the options that it takes from the environment.
         String json = output.substring(output.indexOf('['));
-        assertEquals(Set.of(TEXT), Set.copyOf(new JsonMapper().readTree(json).findValuesAsText("body")));
+        assertEquals(Set.of(TEXT), Set.copyOf(JsonMappers.plain().readTree(json).findValuesAsString("body")));
     }
 
     private void triad(String... arguments) throws Exception {

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The services that {@code docker compose config} renders form a monitored group. */
 @Tag("release")
@@ -39,17 +39,17 @@ final class ComposeIT {
     @Test
     void imageIsThisRelease_mountedFilesExist_andPortsArePublishedOnLoopback() throws IOException {
         JsonNode build = services.at("/namesrv-0/build");
-        assertEquals(release.home(), Path.of(build.get("context").asText()));
+        assertEquals(release.home(), Path.of(build.get("context").asString("")));
         String dockerfile =
-                Files.readString(release.resolve(build.get("dockerfile").asText()));
+                Files.readString(release.resolve(build.get("dockerfile").asString("")));
         assertTrue(dockerfile.contains("/context/triadmq-" + release.version() + ".tar.gz"));
         assertEquals(
-                "triadmq:" + release.version(), services.at("/broker-n0/image").asText());
+                "triadmq:" + release.version(), services.at("/broker-n0/image").asString(""));
         for (JsonNode service : services) {
             mounts(service).values().forEach(source -> assertTrue(Files.isRegularFile(source), source::toString));
             service.get("ports")
                     .forEach(port ->
-                            assertEquals("127.0.0.1", port.get("host_ip").asText()));
+                            assertEquals("127.0.0.1", port.get("host_ip").asString("")));
         }
     }
 
@@ -64,10 +64,10 @@ final class ComposeIT {
 
         assertEquals(
                 release.resolve("deploy/monitoring/triadmq-dashboard.json"),
-                mounts.get(provider.at("/providers/0/options/path").asText() + "/triadmq.json"));
+                mounts.get(provider.at("/providers/0/options/path").asString("") + "/triadmq.json"));
         assertEquals(
                 "http://prometheus:" + services.at("/prometheus/ports/0/target"),
-                source.at("/datasources/0/url").asText());
+                source.at("/datasources/0/url").asString(""));
     }
 
     @Test
@@ -96,7 +96,7 @@ final class ComposeIT {
             Program.await("5 targets", all, () -> lan.host().shell(query).contains(",\"5\"]"));
             assertTrue(Files.isDirectory(project.container("broker-n0")
                     .machine()
-                    .file(services.at("/broker-n0/volumes/0/target").asText() + "/commitlog")));
+                    .file(services.at("/broker-n0/volumes/0/target").asString("") + "/commitlog")));
         }
     }
 
@@ -110,8 +110,8 @@ final class ComposeIT {
                 published
                         .get(service)
                         .get("environment")
-                        .forEachEntry((name, value) -> variables.put(name, value.asText()));
-                String command = published.get(service).at("/command/0").asText();
+                        .forEachEntry((name, value) -> variables.put(name, value.asString("")));
+                String command = published.get(service).at("/command/0").asString("");
 
                 String refusal = new Container(lan.add(service), variables)
                         .run(List.of(command))
@@ -185,10 +185,10 @@ final class ComposeIT {
     private static Map<String, Path> mounts(JsonNode service) {
         Map<String, Path> mounts = new HashMap<>();
         for (JsonNode volume : service.path("volumes")) {
-            if (volume.get("type").asText().equals("bind")) {
+            if (volume.get("type").asString("").equals("bind")) {
                 mounts.put(
-                        volume.get("target").asText(),
-                        Path.of(volume.get("source").asText()));
+                        volume.get("target").asString(""),
+                        Path.of(volume.get("source").asString("")));
             }
         }
         return mounts;

@@ -1,7 +1,6 @@
 package io.triadmq.chaos.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the services of a Compose file that use TriadMQ's image, each in a {@link Container}. Relays play the published ports. */
 final class ComposeProject {
@@ -39,14 +39,14 @@ final class ComposeProject {
         files.forEach(file -> command.add("--file=" + file));
         command.addAll(List.of("config", "--format", "json"));
         String json = Program.start(directory, command).succeed();
-        return new ObjectMapper().readTree(json).get("services");
+        return JsonMappers.plain().readTree(json).get("services");
     }
 
     /** Starts the services, and waits until their health checks pass. */
     void up() throws Exception {
-        String image = services.at("/namesrv-0/image").asText();
+        String image = services.at("/namesrv-0/image").asString("");
         for (Map.Entry<String, JsonNode> service : services.properties()) {
-            if (service.getValue().get("image").asText().equals(image)) {
+            if (service.getValue().get("image").asString("").equals(image)) {
                 String name = service.getKey();
                 containers.put(name, new Container(addMachine(name), environment(service.getValue())));
                 mountDirectories(container(name).machine(), service.getValue());
@@ -68,7 +68,8 @@ final class ComposeProject {
         for (JsonNode port : services.get(service).get("ports")) {
             String listen = "TCP4-LISTEN:%s,bind=%s,fork,reuseaddr,nodelay"
                     .formatted(
-                            port.get("published").asText(), port.get("host_ip").asText());
+                            port.get("published").asString(""),
+                            port.get("host_ip").asString(""));
             lan.host().start("socat", listen, "TCP4:" + lan.addressOf(machine) + ":" + port.get("target") + ",nodelay");
         }
         return machine;
@@ -96,13 +97,13 @@ final class ComposeProject {
 
     private static void mountDirectories(Machine machine, JsonNode service) throws IOException, InterruptedException {
         for (JsonNode volume : service.path("volumes")) {
-            if (volume.get("type").asText().equals("bind")) {
-                Path target = machine.file(volume.get("target").asText());
+            if (volume.get("type").asString("").equals("bind")) {
+                Path target = machine.file(volume.get("target").asString(""));
                 Program.start(
                                 machine.file("/tmp"),
                                 "cp",
                                 "-aT",
-                                volume.get("source").asText(),
+                                volume.get("source").asString(""),
                                 target.toString())
                         .succeed();
             }
@@ -113,13 +114,13 @@ final class ComposeProject {
         Map<String, String> variables = new HashMap<>(extraVariables);
         service.get("environment")
                 .properties()
-                .forEach(entry -> variables.put(entry.getKey(), entry.getValue().asText()));
+                .forEach(entry -> variables.put(entry.getKey(), entry.getValue().asString("")));
         return variables;
     }
 
     private static List<String> texts(JsonNode array) {
         List<String> texts = new ArrayList<>();
-        array.forEach(element -> texts.add(element.asText()));
+        array.forEach(element -> texts.add(element.asString("")));
         return texts;
     }
 }

@@ -1,6 +1,6 @@
 package io.triadmq.chaos.deploy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -57,6 +57,6 @@ final class Container {
     }
 
     private List<String> words(String instruction) throws IOException {
-        return List.of(new ObjectMapper().readValue(instructions.get(instruction), String[].class));
+        return List.of(JsonMappers.plain().readValue(instructions.get(instruction), String[].class));
     }
 }

@@ -1,13 +1,14 @@
 package io.triadmq.chaos.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs etcd, Kubernetes' API server and its controllers on the host of a {@link Lan}. They end with the Lan. */
 final class ControlPlane {
@@ -16,7 +17,7 @@ final class ControlPlane {
     static final String CORE = "/api/v1/namespaces/default/";
 
     private static final String URL = "https://" + HOST + ":" + PORT;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonMappers.plain();
 
     private final Machine host;
     private final Path directory;

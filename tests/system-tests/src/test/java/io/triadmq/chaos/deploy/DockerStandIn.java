@@ -3,7 +3,6 @@ package io.triadmq.chaos.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.testing.Waiter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Plays the {@code docker} command on the host of a {@link Lan}, with a {@link ComposeProject} as its containers. It builds no image.
@@ -117,7 +117,7 @@ final class DockerStandIn {
         switch (arguments.get(0)) {
             case "up" -> {
                 JsonNode services = ComposeProject.render(directory, file);
-                assertEquals(projectName, services.at("/broker-n0/image").asText());
+                assertEquals(projectName, services.at("/broker-n0/image").asString(""));
                 project = new ComposeProject(lan, services, SETTINGS);
                 project.up();
             }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.triadmq.ops.cli.Triad;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The chart renders, and its pods form a group. No Kubernetes runs, so the test starts and probes the pods itself. */
 @Tag("release")
@@ -60,20 +60,20 @@ final class HelmIT {
                     objects.get("PodDisruptionBudget/mq-triadmq-" + group).get("spec");
             JsonNode selector = set.get("selector");
             assertEquals(
-                    group, selector.at("/matchLabels/triadmq~1broker-group").asText());
+                    group, selector.at("/matchLabels/triadmq~1broker-group").asString(""));
             assertEquals(selector, budget.get("selector"));
             assertEquals(1, budget.get("maxUnavailable").asInt());
             JsonNode apart = set.at("/template/spec/affinity/podAntiAffinity");
             assertEquals(selector, apart.at("/requiredDuringSchedulingIgnoredDuringExecution/0/labelSelector"));
             assertEquals(
-                    "store", set.at("/volumeClaimTemplates/0/metadata/name").asText());
-            assertEquals("v1", set.at("/volumeClaimTemplates/0/apiVersion").asText());
+                    "store", set.at("/volumeClaimTemplates/0/metadata/name").asString(""));
+            assertEquals("v1", set.at("/volumeClaimTemplates/0/apiVersion").asString(""));
             assertEquals(
                     "PersistentVolumeClaim",
-                    set.at("/volumeClaimTemplates/0/kind").asText());
+                    set.at("/volumeClaimTemplates/0/kind").asString(""));
             assertEquals(
                     "triadmq:" + release.version(),
-                    set.at("/template/spec/containers/0/image").asText());
+                    set.at("/template/spec/containers/0/image").asString(""));
         }
         assertTrue(objects.containsKey("PodMonitor/mq-triadmq"));
     }
@@ -99,9 +99,9 @@ final class HelmIT {
                 });
         assertEquals(
                 List.of("disk", "topology.kubernetes.io/zone"),
-                brokers.at("/spec/template/spec/" + terms).findValuesAsText("key"));
+                brokers.at("/spec/template/spec/" + terms).findValuesAsString("key"));
         assertTrue(container(brokers)
-                .findValuesAsText("fieldPath")
+                .findValuesAsString("fieldPath")
                 .contains("metadata.labels['topology.kubernetes.io/zone']"));
     }
 
@@ -137,11 +137,11 @@ final class HelmIT {
                 environment(objects, shop, "pod").get("TRIAD_JDBC_URL"));
         assertEquals(
                 List.of("logs", "tmp", "security", "drivers"),
-                container(shop).get("volumeMounts").findValuesAsText("name"));
-        assertEquals("shop", shop.at("/spec/template/metadata/labels/team").asText());
+                container(shop).get("volumeMounts").findValuesAsString("name"));
+        assertEquals("shop", shop.at("/spec/template/metadata/labels/team").asString(""));
         assertEquals(2, shop.at("/spec/replicas").asInt());
         JsonNode paused = objects.get("Deployment/mq-triadmq-outbox-paused");
-        assertEquals("0", paused.at("/spec/replicas").asText());
+        assertEquals("0", paused.at("/spec/replicas").asString(""));
         assertTrue(arguments(container(paused)).contains("--group=Other_Shop"));
     }
 
@@ -169,14 +169,14 @@ final class HelmIT {
                         + "[0].topologyKey=rack");
 
         JsonNode pod = objects.get(broker).at("/spec/template");
-        assertEquals("7", pod.at("/metadata/labels/team").textValue());
-        assertEquals("false", pod.at("/metadata/annotations/inject").textValue());
-        assertEquals("5557", pod.at("/metadata/annotations/prometheus.io~1port").textValue());
-        assertEquals("high", pod.at("/spec/priorityClassName").asText());
-        assertEquals("ssd", pod.at("/spec/nodeSelector/disk").asText());
+        assertEquals("7", pod.at("/metadata/labels/team").stringValue(null));
+        assertEquals("false", pod.at("/metadata/annotations/inject").stringValue(null));
+        assertEquals("5557", pod.at("/metadata/annotations/prometheus.io~1port").stringValue(null));
+        assertEquals("high", pod.at("/spec/priorityClassName").asString(""));
+        assertEquals("ssd", pod.at("/spec/nodeSelector/disk").asString(""));
         assertEquals(
                 List.of("kubernetes.io/hostname", "rack"),
-                pod.at("/spec/affinity/podAntiAffinity/" + apart).findValuesAsText("topologyKey"));
+                pod.at("/spec/affinity/podAntiAffinity/" + apart).findValuesAsString("topologyKey"));
         for (String field : List.of("/spec/selector", "/spec/volumeClaimTemplates")) {
             assertEquals(plain.get(broker).at(field), objects.get(broker).at(field));
         }
@@ -200,7 +200,7 @@ final class HelmIT {
         assertEquals(
                 objects.get("Service/mq-triadmq-namesrv-external")
                         .at("/spec/ports/0/port")
-                        .asText(),
+                        .asString(""),
                 environment(objects, objects.get("StatefulSet/mq-triadmq-namesrv"), "pod")
                         .get("TRIAD_CONF_externalListenPort"));
     }
@@ -215,7 +215,7 @@ final class HelmIT {
                         .get("TRIAD_CONF_grpcPort"),
                 objects.get("Service/mq-triadmq-broker-b-clients")
                         .at("/spec/ports/2/port")
-                        .asText());
+                        .asString(""));
         JsonNode first = objects.get("Service/mq-triadmq-broker-a-external").at("/spec/ports");
         JsonNode second = objects.get("Service/mq-triadmq-broker-b-external").at("/spec/ports");
         assertEquals(30081, first.at("/1/nodePort").asInt());
@@ -237,7 +237,7 @@ final class HelmIT {
                         hook,
                         objects.get(name)
                                 .at("/metadata/annotations/argocd.argoproj.io~1hook")
-                                .asText()));
+                                .asString("")));
         assertTrue(objects.get("StatefulSet/mq-triadmq-broker-a")
                 .at("/spec/template/spec/shareProcessNamespace")
                 .asBoolean());
@@ -268,16 +268,16 @@ final class HelmIT {
                         "c")
                 .forEach((name, secret) -> {
                     JsonNode pod = objects.get(name).at("/spec/template/spec");
-                    assertEquals(secret, pod.at("/volumes/2/secret/secretName").asText());
+                    assertEquals(secret, pod.at("/volumes/2/secret/secretName").asString(""));
                     assertEquals(
                             "/etc/triadmq",
-                            pod.at("/containers/0/volumeMounts/2/mountPath").asText());
+                            pod.at("/containers/0/volumeMounts/2/mountPath").asString(""));
                 });
         assertEquals(
                 "/etc/triadmq/broker.security.properties",
                 objects.get("StatefulSet/mq-triadmq-broker-a")
                         .at("/spec/template/spec/containers/0/args/2")
-                        .asText());
+                        .asString(""));
     }
 
     @Test
@@ -316,7 +316,7 @@ final class HelmIT {
         for (String name : List.of("StatefulSet/mq-triadmq-broker-a", "StatefulSet/mq-triadmq-namesrv")) {
             JsonNode set = small.get(name);
             assertEquals(set.at("/spec/template"), large.get(name).at("/spec/template"));
-            assertEquals("OnDelete", set.at("/spec/updateStrategy/type").asText());
+            assertEquals("OnDelete", set.at("/spec/updateStrategy/type").asString(""));
             String preStop =
                     container(set).at("/lifecycle/preStop/exec/command").toString();
             assertTrue(preStop.contains("sleep"), preStop);
@@ -324,7 +324,7 @@ final class HelmIT {
         }
         assertEquals(
                 "triadmq:" + release.version(),
-                container(small.get("Job/mq-triadmq-rollout")).get("image").asText());
+                container(small.get("Job/mq-triadmq-rollout")).get("image").asString(""));
         assertFalse(large.containsKey("Role/mq-triadmq-rollout"));
     }
 
@@ -356,7 +356,7 @@ final class HelmIT {
                             + "|--config=/etc/triadmq/broker.security.properties",
                     String.join("|", arguments(restore)));
             assertEquals(container(set).get("volumeMounts"), restore.get("volumeMounts"));
-            assertEquals("keys", restore.at("/envFrom/0/secretRef/name").asText());
+            assertEquals("keys", restore.at("/envFrom/0/secretRef/name").asString(""));
             assertTrue(Kubelet.environment(restore, "pod", objects.get("ConfigMap/mq-triadmq-topology"))
                     .entrySet()
                     .containsAll(environment(objects, set, "pod").entrySet()));
@@ -555,8 +555,8 @@ final class HelmIT {
                 .<JsonNode>readValues(Program.start(directory, command).succeed())
                 .readAll()) {
             objects.put(
-                    object.path("kind").asText() + "/"
-                            + object.at("/metadata/name").asText(),
+                    object.path("kind").asString("") + "/"
+                            + object.at("/metadata/name").asString(""),
                     object);
         }
         return objects;
@@ -564,8 +564,8 @@ final class HelmIT {
 
     private static Container pod(Lan lan, Map<String, JsonNode> objects, JsonNode set, int ordinal)
             throws IOException, InterruptedException {
-        String name = set.at("/metadata/name").asText() + "-" + ordinal;
-        String dnsName = name + "." + set.at("/spec/serviceName").asText() + ".queues.svc.cluster.local";
+        String name = set.at("/metadata/name").asString("") + "-" + ordinal;
+        String dnsName = name + "." + set.at("/spec/serviceName").asString("") + ".queues.svc.cluster.local";
         Container pod = new Container(lan.add(name, dnsName), environment(objects, set, name));
         // The root file system is read-only, so only the volumes below this directory can be written.
         pod.machine().shell("chown 0:0 /home/rocketmq");
@@ -578,7 +578,7 @@ final class HelmIT {
 
     private static List<String> arguments(JsonNode container) {
         List<String> arguments = new ArrayList<>();
-        container.get("args").forEach(argument -> arguments.add(argument.asText()));
+        container.get("args").forEach(argument -> arguments.add(argument.asString("")));
         return arguments;
     }
 
@@ -589,7 +589,7 @@ final class HelmIT {
                 String address = lan.addressOf(pod.machine()) + ":" + port.get("containerPort");
                 return lan.host()
                                 .httpStatus(
-                                        "http://" + address + get.get("path").asText())
+                                        "http://" + address + get.get("path").asString(""))
                         == 200;
             }
         }

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Renders the chart's optional parts, with the values that the manual shows. */
 @Tag("release")
@@ -65,7 +65,7 @@ final class HelmOptionsIT {
         assertEquals(policy.get("podSelector"), policy.at("/ingress/0/from/0/podSelector"));
         Map<String, String> sourceOfPort = new HashMap<>();
         for (JsonNode rule : policy.get("ingress")) {
-            rule.findValuesAsText("port")
+            rule.findValuesAsString("port")
                     .forEach(port -> sourceOfPort.put(port, rule.get("from").toString()));
         }
         List<JsonNode> pods = all.values().stream()
@@ -80,9 +80,9 @@ final class HelmOptionsIT {
                     .containsAll(policy.at("/podSelector/matchLabels").properties()));
             for (JsonNode port : pod.findParents("containerPort")) {
                 String source =
-                        sourceOfPort.getOrDefault(port.get("containerPort").asText(), "nobody");
+                        sourceOfPort.getOrDefault(port.get("containerPort").asString(""), "nobody");
                 assertTrue(
-                        source.contains(expected.getOrDefault(port.get("name").asText(), "triadmq-client")),
+                        source.contains(expected.getOrDefault(port.get("name").asString(""), "triadmq-client")),
                         port + source);
             }
         }
@@ -97,12 +97,12 @@ final class HelmOptionsIT {
         JsonNode rules = objects.get(POLICY).at("/spec/ingress");
         List<String> nodePortTargets = objects.values().stream()
                 .flatMap(object -> object.findParents("nodePort").stream())
-                .map(port -> port.get("port").asText())
+                .map(port -> port.get("port").asString(""))
                 .toList();
 
         assertEquals(2, rules.size());
-        assertEquals("10.2.0.0/16", rules.at("/0/from/1/ipBlock/cidr").asText());
-        assertEquals(Set.copyOf(nodePortTargets), Set.copyOf(rules.get(1).findValuesAsText("port")));
+        assertEquals("10.2.0.0/16", rules.at("/0/from/1/ipBlock/cidr").asString(""));
+        assertEquals(Set.copyOf(nodePortTargets), Set.copyOf(rules.get(1).findValuesAsString("port")));
     }
 
     @Test
@@ -112,7 +112,7 @@ final class HelmOptionsIT {
         assertEquals(
                 new YAMLMapper().readTree(own.resolveSibling("alerts.yml").toFile()),
                 all.get(rule).get("spec"));
-        assertEquals("prometheus", all.get(rule).at("/metadata/labels/release").asText());
+        assertEquals("prometheus", all.get(rule).at("/metadata/labels/release").asString(""));
         assertEquals(
                 new YAMLMapper().readTree(own.toFile()),
                 render("--set=prometheusRule.enabled=true", "--set-file=prometheusRule.rules=" + own)
@@ -124,16 +124,17 @@ final class HelmOptionsIT {
     void ingress_leadsToTheConsole_whichFindsItsSignOnFile() {
         JsonNode ingress = all.get("Ingress/mq-triadmq-console").get("spec");
         JsonNode backend = ingress.findValue("service");
-        assertEquals("mq.example.com", ingress.at("/rules/0/host").asText());
+        assertEquals("mq.example.com", ingress.at("/rules/0/host").asString(""));
         assertEquals(ingress.at("/rules/0/host"), ingress.at("/tls/0/hosts/0"));
         assertEquals(
-                all.get("Service/" + backend.get("name").asText()).at("/spec/ports/0/name"), backend.at("/port/name"));
+                all.get("Service/" + backend.get("name").asString("")).at("/spec/ports/0/name"),
+                backend.at("/port/name"));
 
         JsonNode console = all.get("Deployment/mq-triadmq-console").at("/spec/template/spec/containers/0");
         assertEquals(
                 "[\"console\",\"--sso\",\"/etc/triadmq-sso/sso.yaml\"]",
                 console.get("args").toString());
-        assertTrue(console.findValuesAsText("mountPath").contains("/etc/triadmq-sso"));
+        assertTrue(console.findValuesAsString("mountPath").contains("/etc/triadmq-sso"));
         assertEquals(
                 30, console.at("/readinessProbe/timeoutSeconds").asInt(), "a busy console must stay in the Ingress");
     }
@@ -173,15 +174,15 @@ final class HelmOptionsIT {
     @Test
     void podMonitor_givesOnlyServersTheJobThatTriadNodeDownWatches() {
         Matcher watched = Pattern.compile("up\\{job=~\"(.*?)\"")
-                .matcher(String.join("\n", all.get("PrometheusRule/mq-triadmq").findValuesAsText("expr")));
+                .matcher(String.join("\n", all.get("PrometheusRule/mq-triadmq").findValuesAsString("expr")));
         assertTrue(watched.find());
         Map<String, Boolean> isWatched = new HashMap<>();
         for (JsonNode object : all.values()) {
             JsonNode pod = object.at("/spec/template");
-            if (pod.findValuesAsText("name").contains("metrics")) {
+            if (pod.findValuesAsString("name").contains("metrics")) {
                 JsonNode labels = pod.at("/metadata/labels");
                 isWatched.put(
-                        labels.get("app.kubernetes.io/component").asText(),
+                        labels.get("app.kubernetes.io/component").asString(""),
                         jobOf(labels).matches(watched.group(1)));
             }
         }
@@ -197,14 +198,14 @@ final class HelmOptionsIT {
                 .properties()
                 .forEach(label -> labels.put(
                         "__meta_kubernetes_pod_label_" + label.getKey().replaceAll("\\W", "_"),
-                        label.getValue().asText()));
-        labels.put("job", podLabels.get(monitor.get("jobLabel").asText()).asText());
+                        label.getValue().asString("")));
+        labels.put("job", podLabels.get(monitor.get("jobLabel").asString("")).asString(""));
         for (JsonNode rule : monitor.at("/podMetricsEndpoints/0/relabelings")) {
-            if (labels.get(rule.at("/sourceLabels/0").asText())
-                    .matches(rule.get("regex").asText())) {
+            if (labels.get(rule.at("/sourceLabels/0").asString(""))
+                    .matches(rule.get("regex").asString(""))) {
                 labels.put(
-                        rule.get("targetLabel").asText(),
-                        rule.get("replacement").asText());
+                        rule.get("targetLabel").asString(""),
+                        rule.get("replacement").asString(""));
             }
         }
         return labels.get("job");
@@ -221,10 +222,10 @@ final class HelmOptionsIT {
         int lists = 0;
         for (JsonNode object : render(options.toArray(String[]::new)).values()) {
             String component =
-                    object.at("/metadata/labels/app.kubernetes.io~1component").asText();
+                    object.at("/metadata/labels/app.kubernetes.io~1component").asString("");
             for (String field : List.of("volumes", "volumeMounts")) {
                 for (JsonNode list : object.findValues(field)) {
-                    assertTrue(list.findValuesAsText("name").contains(component), list::toString);
+                    assertTrue(list.findValuesAsString("name").contains(component), list::toString);
                     lists++;
                 }
             }

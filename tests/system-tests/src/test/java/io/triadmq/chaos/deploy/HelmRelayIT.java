@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Renders the chart's outbox relays, and runs their alert with promtool. */
 @Tag("release")
@@ -40,11 +40,11 @@ final class HelmRelayIT {
         JsonNode spec = render(RELAY).get(DEPLOYMENT).get("spec");
         JsonNode relay = spec.at("/template/spec/containers/0");
 
-        assertEquals("0", spec.at("/strategy/rollingUpdate/maxUnavailable").asText());
+        assertEquals("0", spec.at("/strategy/rollingUpdate/maxUnavailable").asString(""));
         assertEquals(
-                "/healthz?started", relay.at("/readinessProbe/httpGet/path").asText());
-        assertEquals("/healthz", relay.at("/startupProbe/httpGet/path").asText());
-        assertEquals("/healthz", relay.at("/livenessProbe/httpGet/path").asText());
+                "/healthz?started", relay.at("/readinessProbe/httpGet/path").asString(""));
+        assertEquals("/healthz", relay.at("/startupProbe/httpGet/path").asString(""));
+        assertEquals("/healthz", relay.at("/livenessProbe/httpGet/path").asString(""));
     }
 
     @Test
@@ -60,12 +60,12 @@ final class HelmRelayIT {
         String values = "--values=" + Files.writeString(directory.resolve("values.yaml"), example);
 
         JsonNode pod = render(values).get(DEPLOYMENT).at("/spec/template/spec");
-        assertEquals("shop-relay", pod.get("serviceAccountName").asText());
+        assertEquals("shop-relay", pod.get("serviceAccountName").asString(""));
         assertFalse(pod.get("automountServiceAccountToken").asBoolean());
-        assertEquals("driver", pod.at("/initContainers/0/name").asText());
-        assertEquals("relay", pod.at("/containers/0/name").asText());
-        assertEquals("proxy", pod.at("/containers/1/name").asText());
-        assertEquals(List.of("logs", "tmp", "drivers"), pod.get("volumes").findValuesAsText("name"));
+        assertEquals("driver", pod.at("/initContainers/0/name").asString(""));
+        assertEquals("relay", pod.at("/containers/0/name").asString(""));
+        assertEquals("proxy", pod.at("/containers/1/name").asString(""));
+        assertEquals(List.of("logs", "tmp", "drivers"), pod.get("volumes").findValuesAsString("name"));
         assertTrue(render(values, "--set=outboxRelays.shop.automountServiceAccountToken=true")
                 .get(DEPLOYMENT)
                 .at("/spec/template/spec/automountServiceAccountToken")
@@ -78,7 +78,7 @@ final class HelmRelayIT {
 
         assertEquals(
                 "prometheus",
-                render(RELAY, rules).get(RULE).at("/metadata/labels/release").asText());
+                render(RELAY, rules).get(RULE).at("/metadata/labels/release").asString(""));
         assertTrue(render(RELAY, "--set=outboxRelays.shop.alert=true,prometheusRule=null")
                 .containsKey(RULE));
         assertFalse(render(RELAY).containsKey(RULE));

@@ -4,7 +4,6 @@ import static io.triadmq.chaos.upgrade.Release.V0_8_0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.testing.Waiter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Upgrades releases with Helm, against Kubernetes' API server and controllers. Checks every stop of a server. */
 @Tag("long")
@@ -119,7 +119,7 @@ final class HelmRolloutIT {
         List<String> zones = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             JsonNode pod = kubernetes.get(ControlPlane.CORE + "pods/" + BROKERS + "-" + i);
-            zones.add(Kubelet.zoneOf(pod.at("/spec/nodeName").asText()));
+            zones.add(Kubelet.zoneOf(pod.at("/spec/nodeName").asString("")));
         }
         assertEquals(List.of("main", "main", "main", "far", "far", "far"), zones);
         assertEquals(Set.of(POD_0, BROKERS + "-1", BROKERS + "-2"), Set.copyOf(stoppedBrokers));
@@ -148,7 +148,7 @@ final class HelmRolloutIT {
             JsonNode answer = kubernetes.call(
                     "POST", ControlPlane.CORE + "pods/" + pod + "/eviction?dryRun=All", """
                     {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "%s"}}""".formatted(pod));
-            assertEquals("Success", answer.path("status").asText(), answer::toString);
+            assertEquals("Success", answer.path("status").asString(""), answer::toString);
         }
         kubernetes.call("PATCH", budget, "{\"spec\":{\"maxUnavailable\":1}}");
     }
@@ -229,8 +229,8 @@ final class HelmRolloutIT {
 
         assertEquals(
                 "triadmq:0.8.0",
-                brokerSet().at("/spec/template/spec/containers/0/image").asText());
-        assertEquals("OnDelete", brokerSet().at("/spec/updateStrategy/type").asText());
+                brokerSet().at("/spec/template/spec/containers/0/image").asString(""));
+        assertEquals("OnDelete", brokerSet().at("/spec/updateStrategy/type").asString(""));
     }
 
     private void checkStop(Lan lan, String pod) throws Exception {

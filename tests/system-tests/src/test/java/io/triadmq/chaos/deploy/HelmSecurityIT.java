@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.chaos.upgrade.Release;
 import io.triadmq.testing.Waiter;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Installs a secure release as the manual says, and upgrades an open one, against Kubernetes' API server and controllers. */
 @Tag("long")
@@ -156,7 +156,7 @@ final class HelmSecurityIT {
                     kubernetes.get(CORE + "secrets/" + name).get("data").properties()) {
                 Files.write(
                         secret.resolve(file.getKey()),
-                        Base64.getDecoder().decode(file.getValue().asText()));
+                        Base64.getDecoder().decode(file.getValue().asString("")));
             }
         }
         return secrets;

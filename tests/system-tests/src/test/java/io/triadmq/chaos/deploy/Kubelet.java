@@ -2,7 +2,6 @@ package io.triadmq.chaos.deploy;
 
 import static io.triadmq.chaos.deploy.ControlPlane.CORE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Plays the kubelet, and the scheduler unless told otherwise: runs each pod in a {@link Container}, and reports its status. A pod's name keeps its machine,
@@ -58,26 +58,28 @@ final class Kubelet {
         Map<String, String> variables = new LinkedHashMap<>();
         for (JsonNode variable : container.get("env")) {
             String value;
-            if (variable.at("/valueFrom/fieldRef/fieldPath").asText().equals("metadata.name")) {
+            if (variable.at("/valueFrom/fieldRef/fieldPath").asString("").equals("metadata.name")) {
                 value = podName;
-            } else if (variable.at("/valueFrom/fieldRef/fieldPath").asText().equals("spec.nodeName")) {
+            } else if (variable.at("/valueFrom/fieldRef/fieldPath").asString("").equals("spec.nodeName")) {
                 value = machine;
-            } else if (variable.at("/valueFrom/fieldRef/fieldPath").asText().contains("topology.kubernetes.io/zone")) {
+            } else if (variable.at("/valueFrom/fieldRef/fieldPath")
+                    .asString("")
+                    .contains("topology.kubernetes.io/zone")) {
                 value = zoneOf(machine);
             } else if (variable.at("/valueFrom/configMapKeyRef/name")
-                    .asText("none")
-                    .equals(configMap.at("/metadata/name").asText())) {
+                    .asString("none")
+                    .equals(configMap.at("/metadata/name").asString(""))) {
                 value = configMap
                         .get("data")
-                        .get(variable.at("/valueFrom/configMapKeyRef/key").asText())
-                        .textValue();
+                        .get(variable.at("/valueFrom/configMapKeyRef/key").asString(""))
+                        .stringValue(null);
             } else {
                 value = REFERENCE
-                        .matcher(variable.get("value").textValue())
+                        .matcher(variable.get("value").stringValue(null))
                         .replaceAll(match ->
                                 Matcher.quoteReplacement(match.group(1) == null ? "$" : variables.get(match.group(1))));
             }
-            variables.put(variable.get("name").asText(), value);
+            variables.put(variable.get("name").asString(""), value);
         }
         return variables;
     }
@@ -94,7 +96,7 @@ final class Kubelet {
     /** Acts once on every pod. */
     void sync() throws Exception {
         for (JsonNode pod : api.get(CORE + "pods").get("items")) {
-            String name = pod.at("/metadata/name").asText();
+            String name = pod.at("/metadata/name").asString("");
             Run run = runs.get(name);
             if (pod.get("metadata").has("deletionTimestamp")) {
                 stop(name, run);
@@ -125,7 +127,7 @@ final class Kubelet {
         Map<String, String> images = new TreeMap<>();
         runs.forEach((name, run) -> {
             if (run.ready && !run.stopping) {
-                images.put(name, run.container.get("image").asText());
+                images.put(name, run.container.get("image").asString(""));
             }
         });
         return images;
@@ -161,17 +163,17 @@ final class Kubelet {
         if (containers.containsKey(name)) {
             lan.renumber(containers.get(name).machine());
         } else {
-            String dnsName = name + "." + pod.at("/spec/subdomain").asText("job") + ".default.svc.cluster.local";
+            String dnsName = name + "." + pod.at("/spec/subdomain").asString("job") + ".default.svc.cluster.local";
             containers.put(name, new Container(lan.add(name, dnsName), Map.of()));
         }
         Machine machine = containers.get(name).machine();
-        String tag = spec.get("image").asText().replaceFirst(".*:", "");
+        String tag = spec.get("image").asString("").replaceFirst(".*:", "");
         machine.shell("ln -sfn lib-" + tag + " /opt/triadmq/lib");
         mountSecrets(machine, pod.get("spec"));
         Map<String, String> variables = environment(
                 spec,
                 name,
-                pod.at("/spec/nodeName").asText("worker"),
+                pod.at("/spec/nodeName").asString("worker"),
                 api.get(CORE + "configmaps/mq-triadmq-topology"));
         variables.put("KUBERNETES_SERVICE_HOST", ControlPlane.HOST);
         variables.put("KUBERNETES_SERVICE_PORT", ControlPlane.PORT);
@@ -181,12 +183,12 @@ final class Kubelet {
         // A test may give an older image its own entrypoint.
         String older = "/opt/triadmq/deploy/docker/entrypoint-" + tag + ".sh";
         command.add(Files.exists(machine.file(older)) ? older : "/opt/triadmq/deploy/docker/entrypoint.sh");
-        spec.get("args").forEach(argument -> command.add(argument.asText()));
+        spec.get("args").forEach(argument -> command.add(argument.asString("")));
         runs.put(name, new Run(containers.get(name).exec(command), pod, withVariables));
     }
 
     private void mountSecrets(Machine machine, JsonNode spec) throws Exception {
-        for (String secret : spec.findValuesAsText("secretName")) {
+        for (String secret : spec.findValuesAsString("secretName")) {
             Program.start(
                             secrets,
                             "cp",
@@ -198,13 +200,13 @@ final class Kubelet {
         }
         if (spec.path("automountServiceAccountToken").asBoolean()) {
             String account =
-                    CORE + "serviceaccounts/" + spec.get("serviceAccountName").asText();
+                    CORE + "serviceaccounts/" + spec.get("serviceAccountName").asString("");
             machine.shell("mkdir -p " + ACCOUNT);
             Files.writeString(
                     machine.file(ACCOUNT + "/token"),
                     api.call("POST", account + "/token", "{}")
                             .at("/status/token")
-                            .asText());
+                            .asString(""));
             Files.writeString(machine.file(ACCOUNT + "/namespace"), "default");
             Files.copy(api.certificate(), machine.file(ACCOUNT + "/ca.crt"));
             machine.shell("chmod -R a+rX /run/secrets");
@@ -242,9 +244,9 @@ final class Kubelet {
     }
 
     private boolean passesProbe(String name, JsonNode container) throws Exception {
-        String path = container.at("/readinessProbe/httpGet/path").asText("/healthz"); // stands in for a TCP probe
+        String path = container.at("/readinessProbe/httpGet/path").asString("/healthz"); // stands in for a TCP probe
         for (JsonNode port : container.get("ports")) {
-            if (port.get("name").asText().equals("metrics")) {
+            if (port.get("name").asString("").equals("metrics")) {
                 return lan.host().httpStatus("http://" + address(name) + ":" + port.get("containerPort") + path) == 200;
             }
         }
@@ -276,7 +278,7 @@ final class Kubelet {
             this.program = program;
             this.withVariables = withVariables;
             this.container = pod.at("/spec/containers/0");
-            this.job = pod.at("/spec/restartPolicy").asText().equals("Never");
+            this.job = pod.at("/spec/restartPolicy").asString("").equals("Never");
         }
     }
 }

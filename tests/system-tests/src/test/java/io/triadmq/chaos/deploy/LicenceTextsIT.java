@@ -102,8 +102,8 @@ final class LicenceTextsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "protocol-shaded, com.fasterxml.jackson.core/jackson-core, FastDoubleParser",
-        "protocol-shaded, com.fasterxml.jackson.core/jackson-databind, Jackson JSON processor",
+        "protocol-shaded, tools.jackson.core/jackson-core, FastDoubleParser",
+        "protocol-shaded, tools.jackson.core/jackson-databind, Jackson JSON processor",
         "protocol-shaded, io.netty/netty-tcnative-boringssl-static, This product contains code from boringssl",
         "protocol-shaded, io.netty/netty-transport-native-epoll, The Netty Project",
         "testkit, com.google.protobuf/protobuf-java, Copyright 2008 Google Inc.",

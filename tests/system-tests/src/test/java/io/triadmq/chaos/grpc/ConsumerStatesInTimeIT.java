@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.chaos.program.LineProcess;
 import io.triadmq.chaos.stock.StockProcess;
 import io.triadmq.chaos.stock.StockVersion;
@@ -30,6 +29,7 @@ import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.cluster.Overview;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.internal.ConsumerState;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.transport.RpcClient;
 import io.triadmq.testing.TestPorts;
 import io.triadmq.testing.Waiter;
@@ -349,7 +349,7 @@ final class ConsumerStatesInTimeIT {
         URI uri = URI.create("http://" + prometheus + "/api/v1/query?query=" + URLEncoder.encode(query, UTF_8));
         await(query, () -> {
             try (InputStream answer = uri.toURL().openStream()) {
-                return Set.copyOf(new JsonMapper().readTree(answer).findValuesAsText("consumer_group"))
+                return Set.copyOf(JsonMappers.plain().readTree(answer).findValuesAsString("consumer_group"))
                         .equals(Set.copyOf(groups));
             }
         });

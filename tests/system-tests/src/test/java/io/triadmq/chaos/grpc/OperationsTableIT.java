@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.client.Message;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.QueueProgress;
@@ -14,6 +12,7 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.InProcessTriad;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.LocalCluster;
+import io.triadmq.protocol.json.JsonMappers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs each operation of the {@code triad} command against each {@link ConsumerKind}, and asserts what arrives. All cells run
@@ -236,7 +236,7 @@ final class OperationsTableIT {
         }
         long expected = cell.kind.acknowledges() && !cell.kind.isOrdered() ? 1 : 4;
         cell.awaitBacklog(expected);
-        JsonNode shown = new JsonMapper().readTree(cell.triad("group show NAME --topic NAME -o json"));
+        JsonNode shown = JsonMappers.plain().readTree(cell.triad("group show NAME --topic NAME -o json"));
         assertEquals(expected, shown.get(0).get("left").asLong());
         cell.blocked = cell.kind.isOrdered();
     }

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.client.Message;
 import io.triadmq.client.RequestFailedException;
@@ -22,6 +20,7 @@ import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.members.MemberChanges;
 import io.triadmq.protocol.command.NodeStatus;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.testing.Waiter;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Follows {@code docs/operate/membership.md} with real processes. */
 @Timeout(600)
@@ -180,8 +180,8 @@ final class MembershipIT {
 
             Ended added = triad("", "node", "add", GROUP, second.peer(), third.peer(), "-o", "json");
             assertEquals(0, added.code(), added.err());
-            JsonNode rows = new JsonMapper().readTree(added.out());
-            assertEquals(List.of("leader", "voter", "voter"), rows.findValuesAsText("role"), added.out());
+            JsonNode rows = JsonMappers.plain().readTree(added.out());
+            assertEquals(List.of("leader", "voter", "voter"), rows.findValuesAsString("role"), added.out());
             assertMembersAreThePlannedNodes(3);
             awaitSends(load, "1 to 3");
             assertNothingLostOrFailed(load);

@@ -3,8 +3,6 @@ package io.triadmq.chaos.memory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.triadmq.broker.cluster.messaging.nameserver.TopicConfigList;
 import io.triadmq.ops.cli.Triad;
 import io.triadmq.ops.cluster.ClusterSpec;
@@ -39,6 +37,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Three brokers and a NameServer as processes, with the means to read their budgets and their heap. */
 final class SiteCluster implements AutoCloseable {
@@ -76,7 +76,7 @@ final class SiteCluster implements AutoCloseable {
     }
 
     private static int mebibytes(JsonNode size) {
-        Matcher parts = Pattern.compile("(\\d+)(?:(m|Mi)|g|Gi)").matcher(size.asText());
+        Matcher parts = Pattern.compile("(\\d+)(?:(m|Mi)|g|Gi)").matcher(size.asString(""));
         assertTrue(parts.matches(), "not a size: " + size);
         return Integer.parseInt(parts.group(1)) * (parts.group(2) == null ? 1024 : 1);
     }

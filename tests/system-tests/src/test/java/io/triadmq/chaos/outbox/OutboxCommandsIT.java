@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.triadmq.chaos.program.OwnProgram;
 import io.triadmq.client.Message;
 import io.triadmq.client.admin.Admin;
@@ -23,6 +21,7 @@ import io.triadmq.ops.cli.Triad;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.jdbc.JdbcUrl;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.testing.TestPorts;
 import io.triadmq.testing.Waiter;
 import java.io.IOException;
@@ -45,6 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs {@code triad outbox relay} and {@code status} on PostgreSQL and one broker. Each test has its own tables. */
 final class OutboxCommandsIT {
@@ -119,15 +119,15 @@ final class OutboxCommandsIT {
             awaitPage(port, "/metrics", 200, "triadmq_outbox_held{group=\"shop\"} 2.0");
             awaitPage(port, "/readyz", 503, topic);
             JsonNode held = status(1, "--group=shop", "--namespace=eu");
-            assertEquals("held", held.at("/groups/0/state").asText());
-            assertTrue(held.at("/rows/0/error").asText().contains(topic), held::toString);
+            assertEquals("held", held.at("/groups/0/state").asString(""));
+            assertTrue(held.at("/rows/0/error").asString("").contains(topic), held::toString);
 
             createTopic("eu%" + topic);
             awaitPage(port, "/readyz", 200, "0 row(s)");
             awaitPage(port, "/metrics", 200, "triadmq_outbox_oldest_age_seconds{group=\"shop\"} 0.0");
             insert("eu%shop", "17", 1);
             assertEquals(
-                    "ok", status(0, "--group=eu%shop").at("/groups/0/state").asText());
+                    "ok", status(0, "--group=eu%shop").at("/groups/0/state").asString(""));
             relay.terminate();
             assertTrue(
                     relay.output().contains("the relay has stopped")
@@ -181,7 +181,7 @@ final class OutboxCommandsIT {
                 assertFails(drain(cluster, "--wait=1"), "the brokers do not confirm");
                 relay.awaitOutput("the relay has started");
                 insert("shop", "17", 1);
-                assertTrue(status(1).at("/groups/0/state").asText().matches("stalled|held"));
+                assertTrue(status(1).at("/groups/0/state").asString("").matches("stalled|held"));
             } finally {
                 cluster.startNode(broker);
                 cluster.awaitReady(TIMEOUT);
@@ -189,7 +189,7 @@ final class OutboxCommandsIT {
             WAITER.until(relay::output, () -> stored(topic) == 1);
         }
         insert("shop", "17", 1);
-        assertEquals("no-relay", status(1).at("/groups/0/state").asText());
+        assertEquals("no-relay", status(1).at("/groups/0/state").asString(""));
     }
 
     @Test
@@ -208,7 +208,8 @@ final class OutboxCommandsIT {
                 relay.assertExit(0);
             }
         }
-        assertTrue(status(0, "--group=shop").at("/groups/0/boundTo").asText().startsWith("cluster "));
+        assertTrue(
+                status(0, "--group=shop").at("/groups/0/boundTo").asString("").startsWith("cluster "));
         assertFails(drain(cluster, "--wait=1"), "is bound to cluster");
     }
 
@@ -221,11 +222,11 @@ final class OutboxCommandsIT {
                 + "outbox SET held_key = octet_length(sharding_key), last_error = 'of ' || sharding_key");
 
         JsonNode all = status(1, "--limit=2");
-        assertEquals("no-relay", all.at("/groups/0/state").asText());
+        assertEquals("no-relay", all.at("/groups/0/state").asString(""));
         assertEquals(10_000, all.at("/groups/0/rows").asInt());
         assertTrue(all.at("/groups/0/capped").asBoolean() && all.get("more").asBoolean());
-        assertEquals(List.of("of 17", "of 订单"), all.get("rows").findValuesAsText("error"));
-        assertEquals(List.of("订单", "订单"), status(1, "--key=订单").get("rows").findValuesAsText("key"));
+        assertEquals(List.of("of 17", "of 订单"), all.get("rows").findValuesAsString("error"));
+        assertEquals(List.of("订单", "订单"), status(1, "--key=订单").get("rows").findValuesAsString("key"));
         assertEquals(0, status(1, "--key=' OR ''='").get("rows").size());
         assertFails(
                 outbox("status", "--url=" + urlOf("reader"), "--table-prefix=" + prefix, "--group=shpo"),
@@ -387,7 +388,7 @@ final class OutboxCommandsIT {
                 concat(List.of("--url=" + urlOf("reader"), "--table-prefix=" + prefix, "--output=json"), more));
         assertEquals(exitCode, result.exitCode(), result::toString);
         assertFalse(result.out().isEmpty(), result::toString);
-        return new ObjectMapper().readTree(result.out());
+        return JsonMappers.plain().readTree(result.out());
     }
 
     private static Result outbox(String verb, String... options) {

@@ -94,8 +94,9 @@ final class PublishedClientIT {
     }
 
     @Test
-    void client_bringsNoNetty_andNoClassUnderAnotherProjectsName() throws IOException {
+    void client_bringsNoNettyOrJackson_andNoClassUnderAnotherProjectsName() throws IOException {
         assertFalse(maven.classPath("alone").contains("/io/netty/"), maven.classPath("alone"));
+        assertFalse(maven.classPath("alone").contains("/jackson/"), maven.classPath("alone"));
         try (ZipFile jar = new ZipFile(maven.jar("protocol-shaded").toFile())) {
             assertEquals(
                     List.of(),

@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.chaos.upgrade.MixedGroup.Ended;
 import io.triadmq.chaos.upgrade.MixedGroup.Version;
@@ -23,6 +21,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.raftlog.CommitLogConfig.FlushMode;
 import io.triadmq.raftlog.segment.SegmentedLog;
@@ -39,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Follows {@code docs/operate/upgrading.md} from a release to this version, under load.
@@ -373,15 +373,15 @@ final class RollingUpgradeIT {
     private void assertFinalize(MixedGroup target, String result, String... options) throws Exception {
         String line = String.join(" ", "upgrade finalize -o json", target.name(), String.join(" ", options));
         JsonNode row = json(line.strip().split(" ")).get(0);
-        assertEquals(result, row.get("result").asText());
+        assertEquals(result, row.get("result").asString(""));
         assertEquals(FeatureLevel.KNOWN, row.get("level").asInt());
     }
 
     private void assertStatusShowsTheLevel() throws Exception {
         JsonNode nodes = json("status", "-o", "json");
         List<String> known = Collections.nCopies(NODES * cluster.size(), Integer.toString(FeatureLevel.KNOWN));
-        assertEquals(known, nodes.findValuesAsText("level"));
-        assertEquals(known, nodes.findValuesAsText("knownLevel"));
+        assertEquals(known, nodes.findValuesAsString("level"));
+        assertEquals(known, nodes.findValuesAsString("knownLevel"));
     }
 
     /** Repeats a command until it succeeds: a restarted node needs a moment to register. */
@@ -393,7 +393,7 @@ final class RollingUpgradeIT {
             System.out.print(ended.exitCode() == 0 ? "" : ended.output());
             return ended.exitCode() == 0;
         });
-        return new JsonMapper().readTree(output[0].substring(output[0].indexOf("[ {")));
+        return JsonMappers.plain().readTree(output[0].substring(output[0].indexOf("[ {")));
     }
 
     private void assertLevel(int level) throws Exception {

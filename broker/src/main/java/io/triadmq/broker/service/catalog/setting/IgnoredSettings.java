@@ -1,6 +1,5 @@
 package io.triadmq.broker.service.catalog.setting;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.broker.service.catalog.setting.SettingSupport.Scope;
 import io.triadmq.broker.service.catalog.setting.SettingSupport.Treatment;
 import io.triadmq.protocol.command.NodeCondition;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Finds the RocketMQ settings of a consumer group or a topic that TriadMQ accepts but ignores, so that the operator
@@ -27,7 +27,7 @@ public final class IgnoredSettings {
         for (SettingSupport row : SettingSupport.of(scope)) {
             if (row.treatment() == treatment) {
                 JsonNode value = settings.path(row.name());
-                row.warning(value.isContainerNode() ? value.toString() : value.asText(""))
+                row.warning(value.isContainer() ? value.toString() : value.asString(""))
                         .ifPresent(found::add);
             }
         }
@@ -37,7 +37,7 @@ public final class IgnoredSettings {
             SettingSupport row =
                     SettingSupport.ofAttribute(attributes, attribute.getKey().replace("+", ""));
             if (row.treatment() == treatment) {
-                row.warning(attribute.getValue().asText("")).ifPresent(found::add);
+                row.warning(attribute.getValue().asString("")).ifPresent(found::add);
             }
         }
         String policy = RetryBackoff.problemOf(settings.path("groupRetryPolicy"));

@@ -1,9 +1,7 @@
 package io.triadmq.broker.service.catalog.setting;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.store.model.GroupSettings;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.DelayLevels;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The pauses before the retries of a failed message, read from a consumer group's {@code groupRetryPolicy}.
@@ -27,7 +28,7 @@ public record RetryBackoff(List<Duration> pauses) {
     private static final String EXPONENTIAL = "exponentialRetryPolicy";
     private static final List<Duration> ROCKETMQ_DEFAULT =
             DelayLevels.defaults().delays();
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final JsonMapper JSON = JsonMappers.plain();
 
     public RetryBackoff {
         pauses = pauses.stream()
@@ -64,7 +65,7 @@ public record RetryBackoff(List<Duration> pauses) {
         String policy = group.retryPolicy();
         try {
             return policy == null ? null : parse(JSON.readTree(policy));
-        } catch (JsonProcessingException | IllegalArgumentException e) {
+        } catch (JacksonException | IllegalArgumentException e) {
             return null; // IgnoredSettings reports it
         }
     }
@@ -82,7 +83,7 @@ public record RetryBackoff(List<Duration> pauses) {
     private static @Nullable RetryBackoff parse(JsonNode policy) {
         // Some versions of RocketMQ repeat the chosen part as retryPolicy.
         requireKeys(policy, List.of("type", LIST, EXPONENTIAL, "retryPolicy"));
-        String type = policy.path("type").asText("CUSTOMIZED");
+        String type = text(policy, "type", "CUSTOMIZED");
         boolean exponential = type.equalsIgnoreCase("EXPONENTIAL");
         if (!exponential && !type.equalsIgnoreCase("CUSTOMIZED")) {
             throw wrong("the type '" + type + "'", "CUSTOMIZED or EXPONENTIAL");
@@ -105,22 +106,27 @@ public record RetryBackoff(List<Duration> pauses) {
             throw wrong("an unusable value for next", "a list of 1 to " + MAX_PAUSES + " pauses in milliseconds");
         }
         List<Duration> pauses = new ArrayList<>();
-        next.forEach(pause -> pauses.add(Duration.ofMillis(number("the pause", pause.asText(), 0))));
+        next.forEach(pause -> pauses.add(Duration.ofMillis(number("the pause", pause.asString(""), 0))));
         return new RetryBackoff(pauses);
     }
 
     /** The defaults are RocketMQ's. */
     private static RetryBackoff exponential(JsonNode part) {
         requireKeys(part, List.of("initial", "max", "multiplier"));
-        long max = number("max", part.path("max").asText("7200000"), 0);
-        long multiplier = number("multiplier", part.path("multiplier").asText("2"), 1);
-        long pause = Math.min(max, number("initial", part.path("initial").asText("5000"), 0));
+        long max = number("max", text(part, "max", "7200000"), 0);
+        long multiplier = number("multiplier", text(part, "multiplier", "2"), 1);
+        long pause = Math.min(max, number("initial", text(part, "initial", "5000"), 0));
         List<Duration> pauses = new ArrayList<>();
         for (long last = -1; pause > last; pause = Math.min(max, pause * multiplier)) {
             pauses.add(Duration.ofMillis(pause));
             last = pause;
         }
         return new RetryBackoff(pauses);
+    }
+
+    /** An array or an object gives an empty text, which is invalid, and not the default. */
+    private static String text(JsonNode part, String key, String otherwise) {
+        return part.hasNonNull(key) ? part.path(key).asString("") : otherwise;
     }
 
     private static long number(String name, String text, long least) {

@@ -3,7 +3,6 @@ package io.triadmq.broker.service.catalog.topic;
 import static io.triadmq.protocol.attribute.GroupAttributes.ORDER_PER_KEY;
 import static io.triadmq.protocol.attribute.GroupAttributes.TEAM;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.triadmq.broker.service.catalog.setting.RetryBackoff;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.model.GroupSettings;
@@ -11,12 +10,14 @@ import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.internal.GroupChoices;
+import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.NameRules;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Validates the names and settings of consumer groups. Every method throws {@link RefusedException} for an invalid value. */
 public final class GroupValidator {
@@ -47,7 +48,7 @@ public final class GroupValidator {
             throw RefusedException.invalid("retryMaxTimes is " + config.retryMaxTimes()
                     + ", which would allow no retry; expected 0 or more, and " + Integer.MAX_VALUE + " for no limit");
         }
-        JsonNode retryPolicy = config.groupRetryPolicy();
+        JsonNode retryPolicy = config.groupRetryPolicy() == null ? null : JsonMappers.tree(config.groupRetryPolicy());
         // Check the policy only if it changes. Earlier releases stored policies without validation, and tools send the
         // stored policy back with every update. A malformed old policy must not block a change of another setting.
         if (retryPolicy != null && (before == null || !retryPolicy.toString().equals(before.retryPolicy()))) {

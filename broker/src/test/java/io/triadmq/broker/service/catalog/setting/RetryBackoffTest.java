@@ -4,19 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.triadmq.broker.remoting.group.GroupConfigs;
 import io.triadmq.broker.service.catalog.topic.GroupValidator;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 final class RetryBackoffTest {
     private static GroupSettings stored(String policy) {
@@ -72,7 +72,7 @@ final class RetryBackoffTest {
             assertThrows(RefusedException.class, () -> GroupValidator.checked(null, config), policy);
             assertEquals(before, GroupValidator.checked(before, config));
             assertNull(RetryBackoff.of(before));
-            JsonNode json = new JsonMapper().readTree(config.toJson());
+            JsonNode json = JsonMappers.plain().readTree(config.toJson());
             assertEquals(
                     1,
                     IgnoredSettings.in(SettingSupport.Scope.GROUP, json, SettingSupport.Treatment.CONDITION)

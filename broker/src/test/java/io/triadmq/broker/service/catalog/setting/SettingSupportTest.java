@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Settings;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.triadmq.broker.service.catalog.setting.SettingSupport.Scope;
 import io.triadmq.broker.service.catalog.setting.SettingSupport.Treatment;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.TopicConfig;
+import io.triadmq.protocol.json.JsonMappers;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
@@ -23,6 +22,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Fails for a field without a row. {@code RocketMqFieldsTest} does the same with RocketMQ's own classes. */
 final class SettingSupportTest {
@@ -62,7 +62,7 @@ final class SettingSupportTest {
                 boolean attribute = row.scope() == Scope.GROUP_ATTRIBUTE || row.scope() == Scope.TOPIC_ATTRIBUTE;
                 Scope owner =
                         row.scope() == Scope.GROUP || row.scope() == Scope.GROUP_ATTRIBUTE ? Scope.GROUP : Scope.TOPIC;
-                JsonNode json = new JsonMapper().valueToTree(attribute ? Map.of("attributes", field) : field);
+                JsonNode json = JsonMappers.plain().valueToTree(attribute ? Map.of("attributes", field) : field);
                 assertEquals(
                         List.of(row.name() + "=-7 has no effect: " + row.instead()),
                         IgnoredSettings.in(owner, json, row.treatment()));
@@ -72,8 +72,8 @@ final class SettingSupportTest {
 
     @Test
     void defaults_causeNoWarning() throws IOException {
-        JsonNode json =
-                new JsonMapper().readTree(SubscriptionGroupConfig.defaults("g").toJson());
+        JsonNode json = JsonMappers.plain()
+                .readTree(SubscriptionGroupConfig.defaults("g").toJson());
         for (Treatment treatment : Treatment.values()) {
             assertEquals(List.of(), IgnoredSettings.in(Scope.GROUP, json, treatment));
         }

@@ -1,7 +1,5 @@
 package io.triadmq.client.consume.internal.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.internal.assignment.AssignedQueue;
@@ -48,7 +46,7 @@ public final class ConsumerReport {
     private final ClientRuntime runtime;
     private final @Nullable WorkPool listenerPool;
     private final Supplier<HeartbeatData> member;
-    private final Supplier<Map<MessageQueue, JsonNode>> queues;
+    private final Supplier<Map<MessageQueue, Object>> queues;
     private final boolean orderly;
     private final long startMillis = Environment.current().currentTimeMillis();
 
@@ -67,7 +65,7 @@ public final class ConsumerReport {
             ClientRuntime runtime,
             @Nullable WorkPool listenerPool,
             Supplier<HeartbeatData> member,
-            Supplier<Map<MessageQueue, JsonNode>> queues,
+            Supplier<Map<MessageQueue, Object>> queues,
             boolean orderly) {
         this.runtime = runtime;
         this.listenerPool = listenerPool;
@@ -115,7 +113,7 @@ public final class ConsumerReport {
         if (listenerPool != null) {
             addLoad(listenerPool, properties);
         }
-        Map<io.triadmq.protocol.body.MessageQueue, JsonNode> states = new LinkedHashMap<>();
+        Map<io.triadmq.protocol.body.MessageQueue, Object> states = new LinkedHashMap<>();
         queues.get().forEach((queue, state) -> states.put(runtime.namespace().onWire(queue), state));
         boolean shares = self.consumeType() == ConsumeType.CONSUME_POP;
         boolean withStacks = request.fields().booleanOr("jstackEnable", false);
@@ -156,22 +154,22 @@ public final class ConsumerReport {
     }
 
     /** Returns the state of each assigned queue. */
-    public static Map<MessageQueue, JsonNode> states(AssignedQueues taken) {
-        Map<MessageQueue, JsonNode> states = new LinkedHashMap<>();
+    public static Map<MessageQueue, Object> states(AssignedQueues taken) {
+        Map<MessageQueue, Object> states = new LinkedHashMap<>();
         taken.all().forEach(queue -> states.put(queue.queue(), state(queue)));
         return states;
     }
 
-    private static JsonNode state(AssignedQueue queue) {
+    private static Map<String, Object> state(AssignedQueue queue) {
         long done = queue.doneBefore();
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("commitOffset", Math.max(0, queue.saved()))
-                .put("cachedMsgMinOffset", Math.max(0, done))
-                .put("cachedMsgMaxOffset", Math.max(0, queue.fetchedBefore() - 1))
-                .put("cachedMsgCount", Math.max(0, queue.fetchedBefore() - done))
-                .put("locked", queue.lockEpoch() > 0)
-                .put("droped", false);
+        Map<String, Object> state = new LinkedHashMap<>();
+        state.put("commitOffset", Math.max(0, queue.saved()));
+        state.put("cachedMsgMinOffset", Math.max(0, done));
+        state.put("cachedMsgMaxOffset", Math.max(0, queue.fetchedBefore() - 1));
+        state.put("cachedMsgCount", Math.max(0, queue.fetchedBefore() - done));
+        state.put("locked", queue.lockEpoch() > 0);
+        state.put("droped", false);
+        return state;
     }
 
     private static String stacks() {
@@ -186,23 +184,22 @@ public final class ConsumerReport {
     }
 
     /** Returns the state of each queue in which this member has leases. */
-    public static Map<MessageQueue, JsonNode> states(Collection<LeasedMessage> held) {
-        Map<MessageQueue, JsonNode> states = new LinkedHashMap<>();
+    public static Map<MessageQueue, Object> states(Collection<LeasedMessage> held) {
+        Map<MessageQueue, Object> states = new LinkedHashMap<>();
         held.stream()
                 .collect(Collectors.groupingBy(each -> each.message().queue()))
-                .forEach((queue, messages) -> states.put(
-                        queue,
-                        JsonNodeFactory.instance
-                                .objectNode()
-                                .put("waitAckCount", messages.size())
-                                .put(
-                                        "lastPopTimestamp",
-                                        messages.stream()
-                                                .mapToLong(LeasedMessage::takenAt)
-                                                .max()
-                                                .orElse(0))
-                                .put("droped", false)));
+                .forEach((queue, messages) -> states.put(queue, leaseState(messages)));
         return states;
+    }
+
+    private static Map<String, Object> leaseState(List<LeasedMessage> messages) {
+        Map<String, Object> state = new LinkedHashMap<>();
+        state.put("waitAckCount", messages.size());
+        state.put(
+                "lastPopTimestamp",
+                messages.stream().mapToLong(LeasedMessage::takenAt).max().orElse(0));
+        state.put("droped", false);
+        return state;
     }
 
     private ConsumeMessageDirectlyResult consume(Command request, Trial trial) {
