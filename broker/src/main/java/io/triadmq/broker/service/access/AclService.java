@@ -30,7 +30,6 @@ public final class AclService {
     /** @param cluster the name that a rule for the cluster must match; null to accept any */
     public AclService(Settings settings, CommandProposer proposer, @Nullable String cluster) {
         this.cluster = cluster;
-
         this.settings = settings;
         this.accounts = new Accounts(settings);
         this.proposer = proposer;
