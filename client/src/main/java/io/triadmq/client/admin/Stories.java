@@ -77,7 +77,7 @@ public final class Stories {
                                     name, List.of(), KeyStory.Gap.UNAVAILABLE, "it has no node at the NameServers")));
         });
         List<BrokerSearch.Result> results = new ArrayList<>();
-        searches.forEach((name, search) -> results.add(await(search, key, topic, name)));
+        searches.forEach((name, search) -> results.add(await(search, name)));
         return merge(key, results);
     }
 
@@ -89,8 +89,7 @@ public final class Stories {
                 .map(queues -> queues.get(Math.abs(key.hashCode() % queues.size())));
     }
 
-    private BrokerSearch.Result await(
-            CompletableFuture<BrokerSearch.Result> search, String key, @Nullable String topic, String brokerName) {
+    private BrokerSearch.Result await(CompletableFuture<BrokerSearch.Result> search, String brokerName) {
         try {
             return RetryingCalls.await(search, Settings.bounded(calls.timeout()).multipliedBy(REQUESTS_IN_A_ROW));
         } catch (RequestFailedException e) {

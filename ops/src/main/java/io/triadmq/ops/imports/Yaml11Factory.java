@@ -39,7 +39,14 @@ final class Yaml11Factory extends YAMLFactory {
     @Override
     protected YAMLParser _createParser(ObjectReadContext context, IOContext io, Reader reader) {
         return new YAMLParser(
-                context, io, _getBufferRecycler(), _streamReadFeatures, _formatReadFeatures, _loadSettings, reader) {
+                context,
+                io,
+                _getBufferRecycler(),
+                _streamReadFeatures,
+                _formatReadFeatures,
+                _loadSettings,
+                reader,
+                /* ownsReader= */ false) {
             @Override
             protected @Nullable Boolean _matchYAMLBoolean(String value, int length) {
                 return switch (value.toLowerCase(Locale.ROOT)) {
@@ -49,7 +56,7 @@ final class Yaml11Factory extends YAMLFactory {
                 };
             }
 
-            /** Jackson would read an alias as the text of its name. */
+            // Jackson would read an alias as the text of its name.
             @Override
             public JsonToken nextToken() {
                 JsonToken token = super.nextToken();

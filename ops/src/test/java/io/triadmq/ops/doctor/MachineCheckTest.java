@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class MachineCheckTest {
     private static final RetentionConfig LIMITS =
-            new RetentionConfig(Duration.ofHours(72), Set.of(4), 0.75, 0.85, true, 0.90, /* deleteEarly= */ true);
+            new RetentionConfig(Duration.ofDays(3), Set.of(4), 0.75, 0.85, true, 0.90, /* deleteEarly= */ true);
 
     @TempDir
     Path root;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,8 +52,8 @@ final class JsonOrYamlTest {
     @ValueSource(strings = {"- {topic: T, body: %s}\n", "{\"topic\":\"T\",\"body\":\"%s\"}\n"})
     void otherEncodingLateInAFile_isReportedAsSuch(String line, @TempDir Path directory) throws IOException {
         String text = line.formatted("plain").repeat(2000) + line.formatted("订单");
-        MessageFile file =
-                new MessageFile(Files.write(directory.resolve("in"), text.getBytes("GBK")), null, new Findings());
+        MessageFile file = new MessageFile(
+                Files.write(directory.resolve("in"), text.getBytes(Charset.forName("GBK"))), null, new Findings());
         assertThrows(CharacterCodingException.class, () -> file.read(_ -> {}));
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -41,7 +42,7 @@ final class TextFileTest {
         "windows-1252, “5 €”"
     })
     void otherEncoding_isRefusedWithTheCure(String charset, String words) throws IOException {
-        Path file = Files.write(directory.resolve("file"), ("name=" + words + "\n").getBytes(charset));
+        Path file = Files.write(directory.resolve("file"), ("name=" + words + "\n").getBytes(Charset.forName(charset)));
         assertEquals("it is not UTF-8 text; save it as UTF-8", cause(file, 100));
     }
 

@@ -114,7 +114,7 @@ final class ArchivedLogIT extends ClusterFixture {
                     .nameServers(cluster.addresses())
                     .subscribe(topic, "*")
                     .startPosition(StartPosition.first());
-            var unused = switch (style) {
+            var _ = switch (style) {
                 case SHARED ->
                     SharedConsumer.builder(name)
                             .nameServers(cluster.addresses())

@@ -39,7 +39,6 @@ final class RemoteAttempt<Q, A> extends ClientCall.Listener<Object> implements F
     private volatile boolean maybeSent;
 
     private volatile @Nullable String connectProblem;
-    private volatile boolean unimplemented;
 
     RemoteAttempt(PeerChannels channels, NextHop.Node node, Rpc<Q, A> rpc, Call call, Q request) {
         this.channels = channels;
@@ -81,7 +80,6 @@ final class RemoteAttempt<Q, A> extends ClientCall.Listener<Object> implements F
     @Override
     public void onClose(io.grpc.Status status, Metadata trailers) {
         context.close();
-        unimplemented = status.getCode() == io.grpc.Status.Code.UNIMPLEMENTED;
         try {
             result.complete(outcomeOf(status, trailers));
         } catch (CallRefusal refusal) {

@@ -276,7 +276,7 @@ public final class OwnerRouter {
                 .with("kind", OwnerRequests.NAMESPACES)
                 .with("name", "")
                 .with("value", Boolean.toString(separate));
-        var unused = parts.ticker()
+        var _ = parts.ticker()
                 .withOwner(() -> forward(request))
                 .whenComplete((response, failure) -> done.accept(
                         failure != null || response.code() == ResponseCode.SUCCESS

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -60,9 +61,9 @@ final class PropertiesFileTest {
     @Test
     void gbkComments_keepTheirBytes() throws IOException {
         String text = "# 所属集群 誠\r\na=1\r\nb=2 # 端口\r\n";
-        Path file = Files.write(directory.resolve("broker.conf"), text.getBytes("GBK"));
+        Path file = Files.write(directory.resolve("broker.conf"), text.getBytes(Charset.forName("GBK")));
         PropertiesFile.change(file, "a", "2");
-        assertArrayEquals(text.replace("a=1", "a=2").getBytes("GBK"), Files.readAllBytes(file));
+        assertArrayEquals(text.replace("a=1", "a=2").getBytes(Charset.forName("GBK")), Files.readAllBytes(file));
     }
 
     @Test

@@ -57,7 +57,7 @@ record OnceCall(
             new ReflectiveMethodInvocation(proxy, target, method, given, target.getClass(), advice(proxy, target)) {
                 @Override
                 protected @Nullable Object invokeJoinpoint() throws Throwable {
-                    call(target, getArguments());
+                    call(Objects.requireNonNull(getThis()), getArguments());
                     return null;
                 }
             }.proceed();

@@ -9,6 +9,7 @@ import io.triadmq.ops.cli.OneBroker;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.protocol.body.TopicConfig;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +130,7 @@ final class ImportIT {
     @ValueSource(strings = {"UTF-16", "UTF-16LE", "GBK"})
     void fileInAnotherEncoding_isRefusedWithTheCure(String encoding) throws IOException {
         String yaml = "accounts:\r\n- accessKey: Encoded\r\n  secretKey: 密码-123456\r\n";
-        assertEquals(ExitCode.USAGE, run("acl", yaml.getBytes(encoding)), cluster.err());
+        assertEquals(ExitCode.USAGE, run("acl", yaml.getBytes(Charset.forName(encoding))), cluster.err());
         assertTrue(cluster.err().contains("save it as UTF-8"), cluster.err());
     }
 

@@ -81,10 +81,12 @@ abstract class StoreLossScenario {
         for (int id = 1; id <= slaves; id++) {
             start("n" + id, "brokerRole=SLAVE", "brokerId=" + id);
         }
-        triad.until("all nodes have joined", () -> group.running().stream()
-                .map(node -> node.broker().status())
-                .allMatch(node ->
-                        node.peers().size() == slaves + 1 && node.voters().size() == (slaves > 1 ? slaves + 1 : 1)));
+        triad.until(
+                "all nodes have joined",
+                () -> group.running().stream()
+                        .map(node -> node.broker().status())
+                        .allMatch(node -> node.peers().size() == slaves + 1
+                                && node.voters().size() == (slaves > 1 ? slaves + 1 : 1)));
         awaitHealthy();
     }
 
@@ -155,7 +157,7 @@ abstract class StoreLossScenario {
                 "the messages " + List.of(bodies),
                 () -> reader.run("message list " + TOPIC + " -o json") == ExitCode.OK
                         && Json.read(reader.printed().getBytes(StandardCharsets.UTF_8))
-                                .findValuesAsText("body")
+                                .findValuesAsString("body")
                                 .stream()
                                 .distinct()
                                 .toList()
@@ -164,10 +166,13 @@ abstract class StoreLossScenario {
 
     void awaitRoute(String... ids) {
         Set<String> expected = Stream.of(ids).map(id -> node(id).address()).collect(Collectors.toSet());
-        triad.until("a route to " + List.of(ids), () -> new NodeProbe(rpc)
-                .groupsKnownTo(cluster.nameServers())
-                .map(groups -> Set.copyOf(groups.getOrDefault(GROUP, Map.of()).values())
-                        .equals(expected))
-                .orElse(false));
+        triad.until(
+                "a route to " + List.of(ids),
+                () -> new NodeProbe(rpc)
+                        .groupsKnownTo(cluster.nameServers())
+                        .map(groups -> Set.copyOf(
+                                        groups.getOrDefault(GROUP, Map.of()).values())
+                                .equals(expected))
+                        .orElse(false));
     }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ReleasedProgramsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private enum Compiled {
+    enum Compiled {
         AGAINST_RELEASE,
         ANEW
     }

@@ -213,7 +213,7 @@ public final class GroupReporter {
             reportedNanos = Environment.current().nanoTime();
             Command request = Command.request(TriadCode.GROUP_REPORT)
                     .withBody(spreading.report(view.term(), 0).toJson());
-            var unused = call(rpc, address, own.addTo(request), timer)
+            var _ = call(rpc, address, own.addTo(request), timer)
                     .thenCompose(this::answered)
                     .whenComplete((done, failure) -> execute(() -> finished(failure)));
         }
