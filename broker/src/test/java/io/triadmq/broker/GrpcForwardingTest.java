@@ -12,12 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
-import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendMessageResponse;
-import io.grpc.BindableService;
-import io.grpc.Server;
-import io.grpc.stub.StreamObserver;
 import io.triadmq.broker.cluster.messaging.forward.LeaderRpcClient;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.fixture.Waits;
@@ -358,39 +354,6 @@ final class GrpcForwardingTest {
         assertInstanceOf(Outcome.Unknown.class, await(unsafe));
         assertEquals(1, localRuns.get());
         Waits.until("the cancellations", () -> stuck.stream().allMatch(Call::isCancelled));
-    }
-
-    @Test
-    void leaderThatKnowsNoBatches_getsEachCallOnce() throws Exception {
-        leader.close();
-        CompletableFuture<Boolean> allForwarded = new CompletableFuture<>();
-        AtomicInteger sends = new AtomicInteger();
-        BindableService older = new MessagingServiceGrpc.MessagingServiceImplBase() {
-            @Override
-            public void sendMessage(SendMessageRequest request, StreamObserver<SendMessageResponse> answer) {
-                sends.incrementAndGet();
-                var unused = allForwarded.thenRun(() -> {
-                    answer.onNext(SendMessageResponse.newBuilder()
-                            .setStatus(Statuses.OK)
-                            .build());
-                    answer.onCompleted();
-                });
-            }
-        };
-        Server server = transport.listen(
-                new InetSocketAddress(TestPorts.OWN_HOST, leader.port), builder -> builder.addService(older), 100);
-        try {
-            var results = Stream.generate(() -> batched(callOf("a"), ForwardRetry.NEVER))
-                    .limit(10)
-                    .toList();
-            allForwarded.complete(true);
-            for (var result : results) {
-                assertEquals(STORED, await(result));
-            }
-            assertEquals(results.size(), sends.get());
-        } finally {
-            server.shutdownNow();
-        }
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.NodeStatusFixture;
+import io.triadmq.broker.fixture.NodeStatusFixture;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.json.JsonMappers;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.config.AccessFixture;
+import io.triadmq.broker.fixture.AccessFixture;
 import io.triadmq.broker.remoting.RequestTable;
 import io.triadmq.broker.remoting.access.AccessGate;
 import io.triadmq.broker.service.access.Accounts;

@@ -3,7 +3,7 @@ package io.triadmq.ops.rollout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.triadmq.broker.NodeStatusFixture;
+import io.triadmq.broker.fixture.NodeStatusFixture;
 import io.triadmq.ops.rollout.RolloutRules.Step;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.json.JsonMappers;

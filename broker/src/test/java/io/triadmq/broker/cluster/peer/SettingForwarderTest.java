@@ -3,8 +3,8 @@ package io.triadmq.broker.cluster.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.broker.config.AccessConfig;
-import io.triadmq.broker.config.AccessFixture;
 import io.triadmq.broker.config.NodeIdentity;
+import io.triadmq.broker.fixture.AccessFixture;
 import io.triadmq.broker.service.messaging.group.ClientRegistry;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;

@@ -1,6 +1,6 @@
 package io.triadmq.ops.cli.health;
 
-import io.triadmq.broker.NodeStatusFixture;
+import io.triadmq.broker.fixture.NodeStatusFixture;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.ResponseCode;

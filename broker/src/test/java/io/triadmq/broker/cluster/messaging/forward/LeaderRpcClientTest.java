@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.triadmq.broker.NodeStatusFixture;
 import io.triadmq.broker.config.NodeIdentity;
+import io.triadmq.broker.fixture.NodeStatusFixture;
 import io.triadmq.broker.state.LiveRoster;
 import io.triadmq.broker.testing.FakeLeadership;
 import io.triadmq.protocol.command.Command;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.AccessConfig;
-import io.triadmq.broker.config.AccessFixture;
 import io.triadmq.broker.config.NodeIdentity;
+import io.triadmq.broker.fixture.AccessFixture;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.state.LiveRoster;
