@@ -30,7 +30,8 @@ public final class LevelGate implements Proposals {
     /** @throws IllegalArgumentException the level does not allow the command; {@code done} is not called then */
     @Override
     public void propose(GroupCommand command, Consumer<AppendOutcome<CommandResult>> done) {
-        if (!level.allows(command.needs())) {
+        // A node below the floor does not lead, or raises the level in the first entry of its term.
+        if (command.needs().level() > Math.max(level.current(), FeatureLevel.FLOOR)) {
             throw new IllegalArgumentException(command.getClass().getSimpleName() + " needs feature level "
                     + command.needs().level() + ", the broker group is at level " + level.current()
                     + "; run triad upgrade finalize");

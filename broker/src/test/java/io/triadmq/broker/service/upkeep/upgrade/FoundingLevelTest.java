@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.triadmq.broker.store.entry.CommandResult;
+import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.entry.SendRequest;
@@ -140,7 +141,7 @@ final class FoundingLevelTest implements Proposals, TermHistory {
 
     @Test
     void commandAboveTheLevel_neverReachesTheLog() {
-        GroupCommand command = new GroupCommand.Together(List.of(new MetadataCommand.DeleteTopic("t")));
+        GroupCommand command = new ConsumerCommand.BackdateCreation("g", 64);
         Proposals gate = new LevelGate(() -> level, this);
         assertThrows(
                 IllegalArgumentException.class,
@@ -149,6 +150,16 @@ final class FoundingLevelTest implements Proposals, TermHistory {
         assertThrows(IllegalArgumentException.class, () -> gate.propose(command, outcome -> {}));
         level++;
         gate.propose(command, outcome -> {});
+        assertEquals(List.of(command), proposed);
+    }
+
+    /** Such a node has an empty store. The log then answers that the node does not lead. */
+    @Test
+    void commandOfTheFloor_isPassedOnByANodeBelowIt() {
+        GroupCommand command = new GroupCommand.Together(List.of(new MetadataCommand.DeleteTopic("t")));
+
+        new LevelGate(() -> FeatureLevel.FIRST, this).propose(command, outcome -> {});
+
         assertEquals(List.of(command), proposed);
     }
 
