@@ -59,6 +59,7 @@ final class CatalogGates {
                 services.layouts.membershipState(),
                 catchUp,
                 this::hasOwnChanges,
+                () -> access.firstUser() != null && !services.firstUser.hasHadUsers(),
                 access.loginsWaitForCatalog(),
                 this::reachOwner);
     }

@@ -30,6 +30,7 @@ public final class LoginGuard {
     private final MembershipState membershipState;
     private final CatchUp catchUp;
     private final BooleanSupplier hasOwnChanges;
+    private final BooleanSupplier awaitsFirstUser;
     private final boolean waitsForOwner;
     private final Supplier<CompletableFuture<?>> reachOwner;
     private final AtomicLong askedNanos = new AtomicLong(Environment.current().nanoTime() - RETRY_NANOS);
@@ -43,6 +44,7 @@ public final class LoginGuard {
     /**
      * @param hasOwnChanges whether this node has again applied every entry that it had applied before its restart or
      *     the loss of its disk
+     * @param awaitsFirstUser whether the configuration names a first user, and the store has no user yet
      * @param waitsForOwner whether logins must wait for the owner after each absence
      */
     public LoginGuard(
@@ -50,12 +52,14 @@ public final class LoginGuard {
             MembershipState membershipState,
             CatchUp catchUp,
             BooleanSupplier hasOwnChanges,
+            BooleanSupplier awaitsFirstUser,
             boolean waitsForOwner,
             Supplier<CompletableFuture<?>> reachOwner) {
         this.catalog = catalog;
         this.membershipState = membershipState;
         this.catchUp = catchUp;
         this.hasOwnChanges = hasOwnChanges;
+        this.awaitsFirstUser = awaitsFirstUser;
         this.waitsForOwner = waitsForOwner;
         this.reachOwner = reachOwner;
     }
@@ -74,6 +78,9 @@ public final class LoginGuard {
             return "broker group " + membershipState.group()
                     + " is new, restored or recovered, and checks no password before it has reached another member;"
                     + " if none is left, run triad broker forget with the node credentials";
+        }
+        if (awaitsFirstUser.getAsBoolean()) {
+            return "the cluster has no user yet; the catalog's owner creates the one of its initAuthenticationUser";
         }
         Long absence = catchUp.sinceNanos();
         // A revocation does not wait for a drained broker group that is switched off.

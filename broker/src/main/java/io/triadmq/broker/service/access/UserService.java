@@ -28,6 +28,7 @@ public final class UserService {
     private final UserRecords records;
     private final CommandProposer proposer;
     private final boolean authenticates;
+    private volatile boolean hasHadUsers;
 
     /** The super users whose disabling, demotion or deletion is in flight, once for each change. Guarded by this. */
     private final List<String> leavingSuperUsers = new ArrayList<>();
@@ -61,6 +62,14 @@ public final class UserService {
             LOG.debug("the first user waits for the cluster key: {}", notSealable.getMessage());
         }
         return false;
+    }
+
+    /** Whether this node has seen a user since its start. Cheap once it is true, so every request may ask. */
+    public boolean hasHadUsers() {
+        if (!hasHadUsers && !records.all().isEmpty()) {
+            hasHadUsers = true;
+        }
+        return hasHadUsers;
     }
 
     /** Succeeds also if an identical user exists, because a client that got no response retries. */
