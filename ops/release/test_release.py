@@ -99,7 +99,9 @@ class ReleaseTest(unittest.TestCase):
         self.assertEqual([], [jar.name for jar in jars if hashlib.sha256(jar.read_bytes()).hexdigest() not in listed])
 
     def test_chart_renders_with_the_image_of_the_release(self) -> None:
-        self.assertIn(f"triadmq:{self.version}", self.execute("helm", "template", "mq", self.file("-chart.tgz")))
+        rendered = self.execute("helm", "template", "mq", self.file("-chart.tgz"), "--set", "allowAnonymous=true")
+
+        self.assertIn(f"triadmq:{self.version}", rendered)
 
     def test_site_has_the_javadoc(self) -> None:
         for page in (

@@ -190,8 +190,7 @@ final class ClusterCheckersTest {
         Result result = judge(new ReplicasIdentical());
         assertEquals(1, result.counts().get("missing"), result.toString());
         digest("n2", "log from 10", "bb");
-        digest("n2", "log bytes 20 to 30", "cc");
-        assertEquals(Status.HELD, judge(new ReplicasIdentical()).status(), "a name of older runs");
+        assertEquals(Status.HELD, judge(new ReplicasIdentical()).status());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.triadmq.chaos.run.result;
 import io.triadmq.chaos.run.profile.ProfileDefaults;
 import io.triadmq.chaos.run.profile.Profiles;
 import io.triadmq.chaos.stock.StockVersion;
+import io.triadmq.chaos.workload.Workloads;
 import io.triadmq.chaos.workload.base.LoadSpec;
 import io.triadmq.chaos.workload.base.Workload;
 import io.triadmq.ops.cluster.FlushMode;
@@ -111,7 +112,14 @@ public record RunSpec(
             return Set.of();
         }
         String names = properties(directory).getProperty(WORKLOADS);
-        return names == null ? Set.of() : Set.copyOf(List.of(names.split(",")));
+        if (names != null) {
+            return Set.copyOf(List.of(names.split(",")));
+        }
+        // Without the names, a missing history must still show. The run had the profile's workloads, unless --workloads
+        // was given.
+        return Profiles.named(profile).isEmpty() || choices.contains("--workloads")
+                ? Set.of()
+                : Workloads.of(profile).stream().map(Workload::name).collect(Collectors.toSet());
     }
 
     private static Properties properties(Path directory) throws IOException {

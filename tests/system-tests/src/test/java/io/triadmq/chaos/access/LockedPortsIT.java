@@ -180,7 +180,14 @@ final class LockedPortsIT {
                         admin.topicSettings(brokerName),
                         admin.content(TOPIC),
                         admin.consumerGroups().settings(brokerName),
-                        admin.progress(GROUP, TOPIC),
+                        admin.progress(GROUP, TOPIC).stream()
+                                .map(queue -> List.of(
+                                        queue.queue(),
+                                        queue.endOffset(),
+                                        queue.savedOffset(),
+                                        queue.lastConsumedMillis(),
+                                        queue.acknowledgedAhead()))
+                                .toList(),
                         admin.users().all().values().stream()
                                 .flatMap(List::stream)
                                 .map(user -> user + " " + user.password())
