@@ -5,6 +5,7 @@ import io.triadmq.testing.disk.DiskModel.OpenFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
@@ -67,6 +68,15 @@ final class DiskChannel extends FileChannel {
             real.force(metadata);
             return real;
         }));
+    }
+
+    /** Leaves out the real fsync, which an interrupt would end. */
+    void forceInModel() throws IOException {
+        if (!real.isOpen()) {
+            close();
+            throw new ClosedChannelException();
+        }
+        file.fsync(() -> {});
     }
 
     @Override

@@ -4,6 +4,7 @@ import static io.triadmq.testing.disk.DiskMount.real;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessMode;
@@ -27,6 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
 import java.util.stream.StreamSupport;
 
 /** Runs the calls of {@link Files} on the real files, and passes each change through a {@link DiskModel}. */
@@ -44,6 +46,18 @@ final class DiskProvider extends FileSystemProvider {
     public FileChannel newFileChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
             throws IOException {
         return model.open(real(path), options, attributes);
+    }
+
+    @Override
+    public AsynchronousFileChannel newAsynchronousFileChannel(
+            Path path, Set<? extends OpenOption> options, ExecutorService executor, FileAttribute<?>... attributes)
+            throws IOException {
+        FileChannel file = newFileChannel(path, options, attributes);
+        if (file instanceof DiskChannel modelled) {
+            return new FsyncChannel(modelled);
+        }
+        file.close();
+        return below.newAsynchronousFileChannel(real(path), options, executor, attributes);
     }
 
     @Override
