@@ -4,7 +4,6 @@ import io.triadmq.nameserver.route.Registry;
 import io.triadmq.protocol.cluster.RouteRules;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.Language;
-import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
@@ -79,8 +78,7 @@ final class ClientRotation implements RequestHandler {
             return;
         }
         String topic = request.fields().get("topic");
-        // Every producer polls the template topic, which every broker group may host.
-        if (topic != null && !topic.equals(SystemTopic.TEMPLATE) && unheard.mayHost(topic)) {
+        if (topic != null && unheard.mayHost(topic)) {
             Doubt first = firstDoubt(connection, topic, request.language());
             if (first.needsFailedRequest() && first.isDue(nanoTime.getAsLong())) {
                 connection.close(REASON);

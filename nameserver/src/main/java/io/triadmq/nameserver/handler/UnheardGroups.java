@@ -2,6 +2,7 @@ package io.triadmq.nameserver.handler;
 
 import io.triadmq.nameserver.route.GroupView;
 import io.triadmq.nameserver.route.Routes;
+import io.triadmq.protocol.message.SystemTopic;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -35,8 +36,15 @@ record UnheardGroups(Routes routes, Set<String> expected, Map<String, GroupView>
         return !routes.groups().keySet().containsAll(expected);
     }
 
-    /** Whether another NameServer may have a better route. An unknown topic may have been created at an unheard broker group. */
+    /**
+     * Whether another NameServer may have a better route. An unknown topic may have been created at an unheard broker group.
+     *
+     * <p>Clients poll retry and system topics beside their own, and every broker group may host those. So only their own topics count.
+     */
     boolean mayHost(String topic) {
+        if (SystemTopic.isRetry(topic) || SystemTopic.isSystem(topic)) {
+            return false;
+        }
         return routes.groups().isEmpty()
                 || names().stream().anyMatch(name -> {
                     GroupView group = lastSeen.get(name);

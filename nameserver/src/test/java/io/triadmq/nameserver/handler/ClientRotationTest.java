@@ -74,11 +74,11 @@ final class ClientRotationTest {
         Peer concerned = new Peer();
         Peer ofANewTopic = new Peer();
         claim("broker-a", node, /* leader= */ true, 1, "Orders", "Both", "TBW102");
-        claim("broker-b", otherNode, /* leader= */ true, 1, "Both", "TBW102");
+        claim("broker-b", otherNode, /* leader= */ true, 1, "Both", "TBW102", "%RETRY%billing");
         expectTwoGroups();
         pass(Duration.ZERO);
         if (aFollowerRuns) {
-            claim("broker-b", otherNode, /* leader= */ false, 2, "Both", "TBW102");
+            claim("broker-b", otherNode, /* leader= */ false, 2, "Both", "TBW102", "%RETRY%billing");
         } else {
             registry.disconnected(otherNode);
         }
@@ -86,7 +86,9 @@ final class ClientRotationTest {
 
         for (Peer each : List.of(client, concerned, ofANewTopic)) {
             ask(each, routeRequest());
-            ask(each, routeRequest().with("topic", "TBW102"));
+            for (String implicit : List.of("TBW102", "%RETRY%billing", "%RETRY%new", "RMQ_SYS_TRACE_TOPIC")) {
+                ask(each, routeRequest().with("topic", implicit));
+            }
         }
         ask(concerned, routeRequest().with("topic", "Both"));
         ask(ofANewTopic, routeRequest().with("topic", "New"));
