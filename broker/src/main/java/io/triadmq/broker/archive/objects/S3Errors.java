@@ -66,6 +66,8 @@ final class S3Errors {
     private @Nullable String remedyOf(Action action, S3Exception e) {
         return switch (codeOf(e)) {
             case "SecondLevelDomainForbidden", "PathStyleDomainForbidden" -> "add pathStyle=false to the URL";
+            case "PublicEndpointForbidden" ->
+                "set the URL's option endpoint to the region's internal one, https://oss-REGION-internal.aliyuncs.com";
             case "PermanentRedirect",
                     "AuthorizationHeaderMalformed",
                     "IllegalLocationConstraintException",

@@ -122,6 +122,7 @@ final class S3StoreIT {
     @CsvSource({
         "403, SecondLevelDomainForbidden, Please use virtual hosted style to access., pathStyle=false",
         "403, PathStyleDomainForbidden, Use the virtual-styled domain., pathStyle=false",
+        "400, PublicEndpointForbidden, The public endpoint is not allowed., oss-REGION-internal",
         "301, PermanentRedirect, Use the specified endpoint., region=eu-west-1",
         "400, AuthorizationHeaderMalformed, The region is wrong., region=eu-west-1",
         "403, AccessDenied, Access Denied, s3:ListBucket",
