@@ -51,10 +51,12 @@ jobs:
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
           SIGNING_KEY_ID: ${{ vars.SIGNING_KEY_ID }}
           RELEASE_KEY_PASSPHRASE: ${{ secrets.SIGNING_KEY_PASSPHRASE }}
+          IMAGE: ${{ vars.IMAGE }}
         run: |
           gpg --batch --quiet --import <<<"$SIGNING_KEY"
           unset SIGNING_KEY
-          ops/release/build --key "$SIGNING_KEY_ID" --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --tag "$GITHUB_REF_NAME"
+          ops/release/build --key "$SIGNING_KEY_ID" --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
+            --image "$IMAGE" --tag "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v7
         with:
           name: release

@@ -96,6 +96,7 @@ class InputTest(unittest.TestCase):
 
     def test_bad_options(self) -> None:
         self.assert_refused("plain https address", "--url", "git@example.org:triadmq.git")
+        self.assert_refused("without a tag, not 'example.org/triadmq:1.2.3'", "--image", "example.org/triadmq:1.2.3")
         self.assert_refused("--tag needs a value", "--tag")
         self.assert_refused("unknown option '--sign'", "--sign")
 
@@ -106,7 +107,7 @@ class InputTest(unittest.TestCase):
 
     def release(self, *options: str) -> subprocess.CompletedProcess[str]:
         command = [str(self.checkout / "ops/release/build"), "--key", KEY, "--url", "https://example.org/triadmq"]
-        command += ["--out", str(self.out), *options]
+        command += ["--image", "example.org/triadmq", "--out", str(self.out), *options]
         return subprocess.run(command, env=self.environment, capture_output=True, text=True, check=False)
 
     def write(self, name: str, text: str) -> None:

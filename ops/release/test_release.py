@@ -18,6 +18,7 @@ from signing import KEY, throwaway_key
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 URL = "https://example.org/triadmq"
+IMAGE = "registry.example.org:5000/team/triadmq"
 LIBRARIES = ["triadmq-client", "triadmq-protocol-shaded", "triadmq-spring-boot-starter", "triadmq-testkit"]
 # These JVMs live too short for the second JIT compiler.
 QUICK_JVM = {"JAVA_TOOL_OPTIONS": "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"}
@@ -38,7 +39,7 @@ class ReleaseTest(unittest.TestCase):
         cls.directory = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="my downloads ")))
         cls.files = Path(os.environ.get("TRIAD_RELEASE_OUT", cls.directory / "release")).resolve()
         cls.version = ElementTree.parse(CHECKOUT / "pom.xml").findtext("{*}version", "")
-        cls.execute(CHECKOUT / "ops/release/build", "--key", KEY, "--url", URL, "--out", cls.files)
+        cls.execute(CHECKOUT / "ops/release/build", "--key", KEY, "--url", URL, "--image", IMAGE, "--out", cls.files)
 
         cls.archive = cls.directory / f"triadmq-{cls.version}"
         cls.site = cls.directory / f"triadmq-{cls.version}-site"
@@ -101,7 +102,7 @@ class ReleaseTest(unittest.TestCase):
     def test_chart_renders_with_the_image_of_the_release(self) -> None:
         rendered = self.execute("helm", "template", "mq", self.file("-chart.tgz"), "--set", "allowAnonymous=true")
 
-        self.assertIn(f"triadmq:{self.version}", rendered)
+        self.assertEqual({f"{IMAGE}:{self.version}"}, set(re.findall(r'image: "(.*)"', rendered)))
 
     def test_site_has_the_javadoc(self) -> None:
         for page in (
