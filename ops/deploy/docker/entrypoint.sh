@@ -97,8 +97,7 @@ require_security_or_consent() { # the server's arguments
 prepare_server() { # broker or namesrv, the server's arguments
     [ -n "${TRIAD_LOG_DIR:-}" ] || TRIAD_LOG_DIR=$(volume logs)/rocketmqlogs
     require_writable "$TRIAD_LOG_DIR"
-    # A container that is replaced gets a new address. The JVM would keep the old one for 30 s.
-    JAVA_OPT="-Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1 ${JAVA_OPT:-}"
+    JAVA_OPT="-Djava.security.properties=$RELEASE/deploy/docker/dns.security ${JAVA_OPT:-}"
     export TRIAD_LOG_DIR JAVA_OPT
     SETTINGS=${TMPDIR:-/tmp}/triadmq-settings-$1
     (umask 077 && settings_from_environment >"$SETTINGS")

@@ -119,6 +119,20 @@ final class ImageIT {
         }
     }
 
+    @Test
+    void server_soonLooksANameUpAgain_alsoAfterAFailure() throws Exception {
+        try (Lan lan = Lan.create(directory, release)) {
+            Map<String, String> variables =
+                    Map.of("TRIAD_ALLOW_ANONYMOUS", "true", "JAVA_OPT_EXT", "-XshowSettings:security:properties");
+            Program namesrv = new Container(lan.add("namesrv"), variables).run(List.of("namesrv", "-p"));
+            namesrv.succeed();
+
+            List<String> lines = namesrv.toString().lines().map(String::strip).toList();
+            assertTrue(lines.contains("networkaddress.cache.ttl=2"), namesrv::toString);
+            assertTrue(lines.contains("networkaddress.cache.negative.ttl=1"), namesrv::toString);
+        }
+    }
+
     private static void kubectlSample(Container container, String action) throws Exception {
         String script = "PATH=/tmp:$PATH KUBE_CONTEXT=c ../deploy/faults/kubectl.sh $0 shop-n0 shop-0.shop.queues.svc";
         container.exec("sh", "-c", script, action).succeed();
