@@ -322,16 +322,22 @@ final class TimerTable implements Timers {
     }
 
     private @Nullable Timer firstAt(long position, Predicate<Timer> wanted) {
+        return withRecordAt(position).stream().filter(wanted).findFirst().orElse(null);
+    }
+
+    @Override
+    public List<Timer> withRecordAt(long position) {
+        List<Timer> found = new ArrayList<>();
         try (StoreCursor rows = store.cursor(Table.TIMER_RECORDS)) {
             boolean more = rows.seek(BigEndian.longs(position));
             for (; more && BigEndian.getLong(rows.key(), 0) == position; more = rows.next()) {
                 Timer timer = get(BigEndian.getLong(rows.value(), 0), BigEndian.getLong(rows.key(), Long.BYTES));
-                if (timer != null && wanted.test(timer)) {
-                    return timer;
+                if (timer != null) {
+                    found.add(timer);
                 }
             }
         }
-        return null;
+        return found;
     }
 
     @Override

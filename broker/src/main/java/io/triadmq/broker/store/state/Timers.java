@@ -50,6 +50,9 @@ public interface Timers {
     @Nullable
     Timer scheduled(long position, int topicId);
 
+    /** All timers with which the record at a position waits. */
+    List<Timer> withRecordAt(long position);
+
     /** Returns the timers whose records are below a position, lowest first. */
     default List<Timer> withRecordsBelow(long position, int max) {
         List<Timer> found = new ArrayList<>();

@@ -89,8 +89,6 @@ public final class StoryText {
                 "; a listener may have processed it by then; a clone and a move of a backlog are resets too, so check the other consumer groups first";
             case WAITING ->
                 "; a member may have fetched it from the former leader, and may be working or failing on it";
-            case STARTED_AFTER ->
-                "; a listener may still have processed it, in another delivery or before a deletion of this consumer group or its subscription";
             case NO_MEMBER -> "; a member has fetched it before, and may have processed it without a commit";
             case DEAD_LETTER, SKIPPED ->
                 "; a listener may still have processed it: in another delivery, in a call that outlasted its timeout,"
@@ -138,7 +136,7 @@ public final class StoryText {
             case PASSED ->
                 "unknown: the consumer offset is past it, but its outcome is not on record;"
                         + " members with different filters may have dropped it, a consumer may have used seek to jump over it,"
-                        + " its retry may have been deleted, the consumer group may have been undeleted,"
+                        + " its retry may have been deleted, the consumer group or its subscription may have been deleted or undeleted since,"
                         + " or it may have been read before an upgrade of the brokers";
             case COMMITTED ->
                 "committed by a pull consumer" + failures

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.service.messaging.consume.ReadListener;
+import io.triadmq.broker.service.messaging.timer.TimerService;
 import io.triadmq.broker.store.history.Rereads;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.replica.Replica;
@@ -32,6 +33,7 @@ import io.triadmq.protocol.explain.MessageStory;
 import io.triadmq.protocol.internal.explain.ExplainCode;
 import io.triadmq.sim.kernel.Servers;
 import io.triadmq.sim.kernel.SimProcess;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -609,6 +611,46 @@ final class ExplainedEndingsIT extends MessagingFixture {
         });
     }
 
+    /** The timer that copies an old message outlives the dead-letter topic, and fires into the trash. */
+    @ParameterizedTest
+    @EnumSource(names = {"ORDERLY", "SHARED"})
+    void oldMessageWhoseDeadLettersArePurgedBeforeItsCopy_isNotDone(Style style) {
+        withOrder(1, () -> {
+            makeOrderOld();
+            succeed("triad topic create %DLQ%billing --queues 1");
+            var node = brokers.leader().orElseThrow();
+            var timers = replicaOf(node).state().timers();
+            int letterTopic =
+                    replicaOf(node).state().topics().get("%DLQ%billing").id();
+            // A step with a proposal in flight fires no timer.
+            var _ = node.call(broker -> setProposalsInFlight(broker, 1));
+            try (var failing = consume(style, message -> false)) {
+                until(
+                        "the dead letter's timer",
+                        () -> timers.withRecordsBelow(Long.MAX_VALUE, 10).stream()
+                                .anyMatch(timer -> timer.queue().topicId() == letterTopic));
+            }
+
+            succeed("triad dlq purge billing");
+
+            assertPrints("triad explain order-1", 0, "its dead letter was purged");
+            var _ = node.call(broker -> setProposalsInFlight(broker, 0));
+            until("the timer's end", () -> timers.count(1) == 0);
+            assertPrints("triad explain order-1", 0, "its dead letter was purged");
+        });
+    }
+
+    private static boolean setProposalsInFlight(Object broker, int count) {
+        try {
+            Field open = TimerService.class.getDeclaredField("open");
+            open.setAccessible(true);
+            open.setInt(Servers.part(broker, "node", "services", "producing", "timers"), count);
+            return true;
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("the timer service has changed", e);
+        }
+    }
+
     /** A reset starts a second chain of retries, and apply takes that chain's last failure for a duplicate of the first chain's. */
     @Test
     void secondChainOfRetriesThatFails_isNotDone() {
@@ -759,7 +801,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"", " --topic Orders"})
-    void messageBeforeTheStartOfARecreatedConsumerGroup_mayBeProcessed(String options) {
+    void messageBeforeTheStartOfARecreatedConsumerGroup_isUnknown(String options) {
         withOrder(1, () -> {
             try (var former = consume(Style.ORDERLY, message -> true)) {
                 explains("billing: done");
@@ -767,7 +809,30 @@ final class ExplainedEndingsIT extends MessagingFixture {
             succeed("triad group delete billing" + options);
             try (var late = push().startPosition(StartPosition.last())
                     .startConcurrent(all -> ConcurrentListener.Result.SUCCESS)) {
-                explains("started after", DOUBT, "before a deletion");
+                explains("billing: unknown", "deleted");
+                assertFalse(output().contains("triad group reset"), output());
+            }
+        });
+    }
+
+    /** A node that has missed the deletion gives a member the former offset, at which that member then continues. */
+    @Test
+    void consumerGroupThatContinuesAtItsOffsetAfterADeletion_hasNotStartedAfterItsMessages() {
+        withOrder(1, () -> {
+            try (var former = consume(Style.ORDERLY, message -> true)) {
+                explains("billing: done");
+            }
+            succeed("triad group delete billing");
+            try (RawClient client = new RawClient()) {
+                RawClient.ok(client.ask(leader(), RawClient.heartbeat("stock", "billing", "Orders", "*")));
+                awaitOutput("triad group list", 0, "billing");
+                RawClient.ok(client.ask(
+                        leader(),
+                        aboutOrders(RequestCode.UPDATE_CONSUMER_OFFSET).with("commitOffset", 1)));
+                sim.sleep(Duration.ofSeconds(2));
+
+                assertPrints("triad explain order-1", 0, "billing: unknown");
+                assertFalse(output().contains("triad group reset"), output());
             }
         });
     }

@@ -31,7 +31,7 @@ record OtherOutcomes(
             case RESET_PAST -> true;
             case FILTERED, PASSED_OVER ->
                 known || wasReread(Rereads::containsWithOtherFilter) || hasFailed() || hadPredecessor();
-            case STARTED_AFTER -> known || wasReread(Rereads::contains) || hasFailed() || hadPredecessor();
+            case STARTED_AFTER -> known || wasReread(Rereads::contains) || hasFailed();
             case DEAD_LETTER, SKIPPED, PURGED ->
                 known
                         || wasReread(Rereads::contains)
@@ -49,9 +49,12 @@ record OtherOutcomes(
         return rows.size() > 1 || !failures.notes().isEmpty();
     }
 
-    /** Whether the consumer group, or its subscription, was deleted after the message arrived. The earlier history is gone. */
     private boolean hadPredecessor() {
-        MessageLookup.Located own = rows.get(0);
+        return hadPredecessor(reads, group, rows.get(0));
+    }
+
+    /** Whether the consumer group, or its subscription, was deleted after the message arrived. The earlier history is gone. */
+    static boolean hadPredecessor(ReadHistoryTable reads, String group, MessageLookup.Located own) {
         return reads.erasedAt(group, own.queue().topicId()) > own.row().visibleAt();
     }
 

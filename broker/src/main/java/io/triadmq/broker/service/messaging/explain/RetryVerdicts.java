@@ -144,6 +144,9 @@ public final class RetryVerdicts {
         } else {
             boolean unsure = inQueue.state() == GroupState.DONE
                     && (mayHaveLostRetry(current) || hasLostSendBack(current, history) || mayHaveUnseenLetter(current));
+            // A node that had missed the deletion may have given a member the former offset, which then looks like a
+            // start.
+            unsure |= inQueue.state() == GroupState.STARTED_AFTER && OtherOutcomes.hadPredecessor(reads, group, own);
             story = withEarlierFailures(current, unsure ? current.is(GroupState.PASSED) : inQueue, history);
         }
         List<MessageLookup.Located> rows = deliveredRows(group, trail, own);

@@ -23,7 +23,7 @@ record Trail(
         List<MessageLookup.Located> rows,
         List<Removed> removed,
         boolean complete) {
-    /** A row that was deleted with its topic, or by retention. */
+    /** A row that was deleted with its topic or by retention, or a timer whose topic was deleted. */
     record Removed(int topicId, long position) {}
 
     List<MessageLookup.Located> rowsIn(@Nullable TopicSettings topic) {

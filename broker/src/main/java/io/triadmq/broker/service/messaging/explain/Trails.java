@@ -274,6 +274,12 @@ public final class Trails {
     private List<Trail.Removed> removedRows(List<Long> records, List<Head> copies) throws IOException {
         List<Trail.Removed> removed = new ArrayList<>();
         for (long record : records) {
+            // A timer outlives its topic, and leaves a move only when it fires. So the timers are read first.
+            for (Timer timer : timers.withRecordAt(record)) {
+                if (timer.retry() != null && topics.isDeleted(timer.queue().topicId())) {
+                    removed.add(new Trail.Removed(timer.queue().topicId(), timer.id()));
+                }
+            }
             for (long move : keys.moves(record)) {
                 QueueId queue = messages.locate(move) == null ? messages.queueOfMove(move) : null;
                 if (queue != null) {
