@@ -12,61 +12,72 @@ import io.triadmq.protocol.internal.ConsumerState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Publishes the states and the waiting retries of the consumer groups in one scrape. Not thread-safe. */
 final class ConsumerStateReadings {
-    /** The worst consumer groups get their series first. A fixed set of names could leave out the one that fails. */
-    static final int MAX_GROUPS = 2000;
+    /** The worst states get their series first. A fixed set of names could leave out the one that fails. */
+    static final int MAX_SERIES = 2000;
 
     private static final Metric STATE = Metric.gauge(
             Area.CONSUMERS,
             "triad_consumer_group_state",
-            "1 for each consumer group that is behind, stopped, failing or stuck; one that is ok has no series. The label blocked is true"
-                    + " if a blocking condition makes it stuck. Only on the leader, and for the worst " + MAX_GROUPS
+            "1 for each topic in which a consumer group is behind, stopped, failing or stuck, with the"
+                    + " [cause](../operate/consumer-states.md#causes); one that is ok has no series. The label blocked is true"
+                    + " if it is stuck for a cause that has a condition of its own. Only on the leader, and for the worst "
+                    + MAX_SERIES
                     + ".",
             "consumer_group",
             "state",
             "blocked",
-            "team");
+            "team",
+            "topic",
+            "cause");
     private static final Metric RETRIES_WAITING = Metric.gauge(
             Area.CONSUMERS,
             "triad_consumer_retries_waiting",
             "Failed messages that wait for another attempt; only on the leader, and only above 0.",
             "consumer_group");
 
-    private record Row(String group, ConsumerHealth.Judged judged) {}
+    private record Row(String group, ConsumerHealth.Wait waiting) {}
 
     private final GroupTable groups;
     private final List<Row> rows = new ArrayList<>();
+    private final Map<String, Long> waitingRetries = new TreeMap<>();
 
     ConsumerStateReadings(GroupTable groups) {
         this.groups = groups;
     }
 
-    void add(String group, ConsumerHealth.Judged judged) {
-        if (judged.state() != ConsumerState.OK || judged.retries().waiting() > 0) {
-            rows.add(new Row(group, judged));
+    void add(String group, List<ConsumerHealth.Wait> waits, long retries) {
+        waits.forEach(wait -> rows.add(new Row(group, wait)));
+        if (retries > 0) {
+            waitingRetries.put(group, retries);
         }
     }
 
     void write(Readings readings) {
         Family states = readings.family(STATE);
-        Family retries = readings.family(RETRIES_WAITING);
-        rows.sort(Comparator.comparing((Row row) -> row.judged().state()).reversed());
-        for (Row row : rows.subList(0, Math.min(rows.size(), MAX_GROUPS))) {
-            ConsumerHealth.Judged judged = row.judged();
-            if (judged.state() != ConsumerState.OK) {
-                states.add(
-                        1,
-                        row.group(),
-                        judged.state().label(),
-                        Boolean.toString(judged.blocked()),
-                        teamOf(row.group()));
-            }
-            if (judged.retries().waiting() > 0) {
-                retries.add((double) judged.retries().waiting(), row.group());
-            }
+        rows.sort(
+                Comparator.comparing((Row row) -> row.waiting().cause().state()).reversed());
+        for (Row row : rows.subList(0, Math.min(rows.size(), MAX_SERIES))) {
+            ConsumerHealth.Wait wait = row.waiting();
+            ConsumerState state = wait.cause().state();
+            states.add(
+                    1,
+                    row.group(),
+                    state.label(),
+                    Boolean.toString(state == ConsumerState.STUCK && wait.hasCondition()),
+                    teamOf(row.group()),
+                    wait.topic(),
+                    wait.cause().label());
         }
+        Family retries = readings.family(RETRIES_WAITING);
+        waitingRetries.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(MAX_SERIES)
+                .forEach(group -> retries.add(group.getValue().doubleValue(), group.getKey()));
     }
 
     private String teamOf(String group) {

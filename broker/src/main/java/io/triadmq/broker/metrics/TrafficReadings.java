@@ -165,15 +165,12 @@ public final class TrafficReadings {
 
     private void readBacklogs(Readings readings) {
         Family backlog = readings.family(CONSUMER_BACKLOG);
-        ConsumerHealth.Judge judge = health.judge();
         ConsumerStateReadings states = new ConsumerStateReadings(groups);
-        for (String group : progress.groups()) {
-            long left = 0;
-            for (Map.Entry<String, Long> topic : progress.left(group).entrySet()) {
-                add(backlog, groupTopics.of(NamedTraffic.groupKey(topic.getKey(), group)), topic.getValue());
-                left += topic.getValue();
-            }
-            states.add(group, judge.of(group, left));
+        for (String group : health.groups()) {
+            Map<String, Long> left = progress.left(group);
+            left.forEach((topic, count) -> add(backlog, groupTopics.of(NamedTraffic.groupKey(topic, group)), count));
+            states.add(
+                    group, health.waitsOf(group, left), health.retriesOf(group).waiting());
         }
         states.write(readings);
         readings.set(CONSUMER_GROUPS_IN_CONFLICT, subscriptions.groups().size());

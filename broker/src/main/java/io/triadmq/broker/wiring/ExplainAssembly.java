@@ -58,6 +58,7 @@ final class ExplainAssembly {
                 trails,
                 queueVerdicts(node, services, trails),
                 retries,
+                services.consuming.health.states::waitIn,
                 services.raftRead,
                 node.threads().pools().queries());
         return new ExplainHandlers(search, stories, services.failures, logins);

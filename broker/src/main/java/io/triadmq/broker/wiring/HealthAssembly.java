@@ -45,8 +45,7 @@ final class HealthAssembly {
                 reader,
                 progress,
                 directory,
-                shared.conditions()::uncapped,
-                shared.limiter()::refusals,
+                shared.consumers().groupReads().waits(),
                 logTime);
         directory.addListener(states);
         shared.conditions().watch(states::conditions);

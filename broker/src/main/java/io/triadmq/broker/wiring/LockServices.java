@@ -33,7 +33,8 @@ final class LockServices {
                 node.config().network().aliases().hasLoadBalancer());
         retryPolicies = new IgnoredRetryPolicies(state.groups(), Environment.current()::nanoTime);
         conditions.watch(retryPolicies::conditions);
-        stalls = new StalledListeners(node.identity().group(), Environment.current()::nanoTime);
+        stalls = new StalledListeners(
+                node.identity().group(), consumers.groupReads().waits(), Environment.current()::nanoTime);
         conditions.watch(stalls::conditions);
         locks = new LockService(
                 state.topics(),

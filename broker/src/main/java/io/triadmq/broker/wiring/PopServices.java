@@ -2,6 +2,7 @@ package io.triadmq.broker.wiring;
 
 import io.triadmq.broker.service.catalog.copy.KeyedTopics;
 import io.triadmq.broker.service.catalog.setting.IgnoredRetryPolicies;
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
@@ -59,6 +60,7 @@ final class PopServices {
         DueLeases dueLeases = new DueLeases(state.index(), state.shared());
         RetryQueues retries = new RetryQueues(
                 state.topics(), state.index(), state.offsets(), state.shared(), state.leadership(), replica.reader());
+        WaitReasons waits = shared.consumers().groupReads().waits();
         leaseLimit = new LeaseLimit(state.topics(), state.groups(), state.index(), state.shared(), state.leadership());
         LeaseChooser chooser = new LeaseChooser(
                 state.index(),
@@ -90,7 +92,7 @@ final class PopServices {
                 shared.traffic(),
                 replica.logClock()::millis,
                 Environment.current()::nanoTime);
-        conditions.watch(() -> leaseLimit.conditions(replica.logClock().millis()));
+        conditions.watch(() -> leaseLimit.conditions(replica.logClock().millis(), waits));
 
         pops = new PopService(
                 state.topics(),
@@ -104,7 +106,8 @@ final class PopServices {
                 proposer,
                 shared.limiter(),
                 new LastAttempts(state.shared(), replica.logClock()::millis),
-                retryPolicies);
+                retryPolicies,
+                waits);
         conditions.watch(new UnreadRetries(
                 state.topics(),
                 state.index(),
@@ -112,6 +115,7 @@ final class PopServices {
                 state.leadership(),
                 directory,
                 retries,
+                waits,
                 Environment.current()::nanoTime)::current);
     }
 

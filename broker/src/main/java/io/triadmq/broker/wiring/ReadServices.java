@@ -59,8 +59,8 @@ final class ReadServices {
 
         waiters = new PullWaiters(state.index(), pools.pulls(), Environment.current()::nanoTime, MAX_WAITING_PULLS);
         GroupReads groupReads = shared.consumers().groupReads();
-        CrashLoops crashLoops =
-                new CrashLoops(state.topics(), state.offsets(), membership, Environment.current()::nanoTime);
+        CrashLoops crashLoops = new CrashLoops(
+                state.topics(), state.offsets(), membership, groupReads.waits(), Environment.current()::nanoTime);
         conditions.watch(crashLoops::conditions);
         notes = new ReadNotes(
                 state.topics(),
@@ -115,7 +115,8 @@ final class ReadServices {
                 directory,
                 progress,
                 filters,
-                node.live()::topics,
+                node.live(),
+                groupReads.waits(),
                 Environment.current()::nanoTime);
         conditions.watch(problems::current);
         conditions.watch(duplicates::look);

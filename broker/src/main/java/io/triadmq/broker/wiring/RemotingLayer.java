@@ -15,6 +15,7 @@ import io.triadmq.broker.remoting.LeaderRequests;
 import io.triadmq.broker.remoting.RequestTable;
 import io.triadmq.broker.remoting.access.AccessGate;
 import io.triadmq.broker.remoting.access.CheckAccessHandler;
+import io.triadmq.broker.remoting.access.DeniedConsumers;
 import io.triadmq.broker.remoting.admin.AccountHandlers;
 import io.triadmq.broker.remoting.admin.ConfigHandler;
 import io.triadmq.broker.remoting.admin.ConsumerStatesHandler;
@@ -237,6 +238,8 @@ final class RemotingLayer implements ConnectionListener {
 
         HalfTopics halves =
                 new HalfTopics(state.halves(), state.topics(), services.raftRead::await, pools.clients()::tryExecute);
+        DeniedConsumers denied = new DeniedConsumers(
+                state.topics(), state.groups(), logins, consumers.groupReads().waits());
         clientRequests = new AccessGate(
                 node.config().access(),
                 accounts,
@@ -247,8 +250,12 @@ final class RemotingLayer implements ConnectionListener {
                 halves,
                 node.identity().cluster(),
                 RequestTable::access,
-                (connection, request, authenticated, why) ->
-                        refusals.refused(connection, request, authenticated, RequestTable.audit(request.code()), why),
+                (connection, request, authenticated, why) -> {
+                    refusals.refused(connection, request, authenticated, RequestTable.audit(request.code()), why);
+                    if (authenticated) {
+                        denied.refused(connection, request);
+                    }
+                },
                 routed);
         leaderRequests = audit.fromNameServers(FollowerKeys.answering(
                 node.identity().nodeId(),

@@ -96,9 +96,13 @@ final class RolloutServices {
         Executor timer = node.threads().timer();
         consumers.directory().addListener(group -> updateSoon(timer, group));
         shared.conditions()
-                .watch(
-                        new RolloutConditions(membership, consumers.subscriptions(), tracker, monitor, logMillis)
-                                ::current);
+                .watch(new RolloutConditions(
+                        membership,
+                        consumers.subscriptions(),
+                        tracker,
+                        monitor,
+                        consumers.groupReads().waits(),
+                        logMillis)::current);
     }
 
     /** The tracker needs to know the refused members, and the monitor needs the start of an added topic. */

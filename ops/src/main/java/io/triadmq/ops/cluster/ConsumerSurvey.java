@@ -7,6 +7,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeStatus;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
+import io.triadmq.protocol.explain.ConsumerWait;
 import io.triadmq.protocol.internal.ConsumerState;
 import io.triadmq.protocol.internal.ConsumerStates;
 import io.triadmq.protocol.transport.RpcClient;
@@ -32,6 +33,7 @@ public final class ConsumerSurvey {
     private final Map<String, ConsumerStates.Entry> groups = new TreeMap<>();
     private final boolean complete;
     private final boolean counting;
+    private final boolean namesCauses;
 
     /** @param complete whether every broker group has given one of the answers */
     ConsumerSurvey(List<ConsumerStates> answers, boolean complete) {
@@ -39,6 +41,10 @@ public final class ConsumerSurvey {
                 answer.groups().forEach((name, entry) -> groups.merge(name, entry, ConsumerStates.Entry::plus)));
         this.complete = complete && !answers.isEmpty();
         this.counting = answers.stream().anyMatch(ConsumerStates::counting);
+        this.namesCauses = answers.stream()
+                .flatMap(answer -> answer.groups().values().stream())
+                .allMatch(entry ->
+                        entry.state() == ConsumerState.OK || !entry.waits().isEmpty());
     }
 
     /**
@@ -104,6 +110,21 @@ public final class ConsumerSurvey {
     /** The consumer groups in a state other than ok, by name. */
     public List<String> inState(ConsumerState state) {
         return groups.keySet().stream().filter(group -> state(group) == state).toList();
+    }
+
+    /** The cause of {@link #state} in the consumer group's worst topic; null if it is ok or unknown. */
+    public @Nullable String cause(String group) {
+        return state(group) == null
+                ? null
+                : entry(group).waits().stream()
+                        .findFirst()
+                        .map(ConsumerWait::cause)
+                        .orElse(null);
+    }
+
+    /** Whether a topic without a cause is ok. A leader of 0.8.0 names no causes. */
+    public boolean namesAllCauses() {
+        return complete && namesCauses;
     }
 
     /** Whether there may be more waiting retries than the entries say. */

@@ -186,7 +186,7 @@ public final class ClusterCheck {
                 : Finding.fail(
                         check,
                         "members have different subscriptions or message models in " + Texts.list(differing),
-                        "each of these consumer groups has idle members or misses messages; triad group members GROUP shows each"
+                        "each of these consumer groups may have idle members or miss messages; triad group members GROUP shows each"
                                 + " member's subscription");
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class ConsumerSurveyTest {
     private static ConsumerStates answer(@Nullable ConsumerState billing, long retries, boolean counting) {
         return new ConsumerStates(
-                Map.of("billing", new ConsumerStates.Entry(billing, 1, 1, retries, 0, null)), counting);
+                Map.of("billing", new ConsumerStates.Entry(billing, 1, 1, retries, 0, null, List.of())), counting);
     }
 
     @Test

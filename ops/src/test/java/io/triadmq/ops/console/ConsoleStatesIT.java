@@ -71,7 +71,7 @@ final class ConsoleStatesIT {
                         .until(() -> admin.progress("billing", null).stream().allMatch(queue -> queue.lag() == 0));
 
                 root.openUntil("/groups", "billing\tfailing\t1\t0\t0\t12\t12")
-                        .shows("nightly\tstopped\t0\t12", "archive\tok");
+                        .shows("nightly\tstopped no-member\t0\t12", "archive\tok");
                 assertEquals(List.of("billing", "nightly", "archive"), rows(root));
                 assertEquals(List.of("nightly", "archive", "billing"), rows(root.follow("Lag")));
                 assertEquals(List.of("nightly"), rows(root.open("/groups?team=reports")));

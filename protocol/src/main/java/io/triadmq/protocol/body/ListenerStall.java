@@ -1,5 +1,8 @@
 package io.triadmq.protocol.body;
 
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +11,25 @@ import org.jspecify.annotations.Nullable;
  * @param failures calls that have failed on it; 0 while the first call runs
  */
 public record ListenerStall(String topic, int queueId, long queueOffset, long seconds, int failures) {
+    /** Bounds the header field with several stalls. */
+    private static final int MAX_LISTED = 64;
+
+    /** The value of a header field with several stalls; null for none. */
+    public static @Nullable String encodeAll(List<ListenerStall> stalls) {
+        return stalls.isEmpty()
+                ? null
+                : stalls.stream().limit(MAX_LISTED).map(ListenerStall::encode).collect(Collectors.joining(","));
+    }
+
+    /** Leaves out the malformed stalls. */
+    public static List<ListenerStall> decodeAll(@Nullable String field) {
+        return Stream.ofNullable(field)
+                .flatMap(all -> Stream.of(all.split(",", MAX_LISTED + 1)))
+                .limit(MAX_LISTED)
+                .flatMap(one -> Stream.ofNullable(decode(one)))
+                .toList();
+    }
+
     /** The value of the header field. */
     public String encode() {
         return topic + " " + queueId + " " + queueOffset + " " + seconds + " " + failures;

@@ -17,6 +17,9 @@ public final class TakeoverField {
     /** Of LOCK_BATCH_MQ: the sender's longest {@code ListenerStall} in this broker group. */
     public static final String STALL = "stall";
 
+    /** Of LOCK_BATCH_MQ: a {@code ListenerStall} for each further queue that the sender's listener blocks, separated by commas. */
+    public static final String OTHER_STALLS = "otherStalls";
+
     /**
      * Of QUERY_CONSUMER_OFFSET and UPDATE_CONSUMER_OFFSET: {@code true} if the offset travels with {@code FinishedOffsets} as the
      * body. The response has the field only if the broker group stores them.

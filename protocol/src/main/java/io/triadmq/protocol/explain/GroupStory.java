@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     and if no member is connected
  * @param nonNumber the property that {@code filter} compares with a number although it is none, as {@code name=value}; null if there is
  *     none
+ * @param waiting for an unfinished message, why the consumer group is not ok in its topic and broker group; otherwise null
  */
 public record GroupStory(
         String group,
@@ -36,7 +37,8 @@ public record GroupStory(
         long rewoundMillis,
         boolean mayBeProcessed,
         @Nullable Boolean wanted,
-        @Nullable String nonNumber) {
+        @Nullable String nonNumber,
+        @Nullable ConsumerWait waiting) {
     /** RocketMQ's gRPC consumers retry an ordered message within its lease, so only the lease's age shows their failures. */
     private static final long STUCK_LEASE_SECONDS = 60;
 
@@ -48,7 +50,7 @@ public record GroupStory(
     /** A story without further facts. */
     public static GroupStory of(String group, GroupState state) {
         return new GroupStory(
-                group, state, Attempts.NONE, null, 0, -1, null, null, 0, /* mayBeProcessed= */ false, null, null);
+                group, state, Attempts.NONE, null, 0, -1, null, null, 0, /* mayBeProcessed= */ false, null, null, null);
     }
 
     /** Returns a copy with another {@link #attempts}. */
@@ -65,7 +67,8 @@ public record GroupStory(
                 rewoundMillis,
                 mayBeProcessed,
                 wanted,
-                nonNumber);
+                nonNumber,
+                waiting);
     }
 
     /** Returns a copy with another {@link #blocker}. */
@@ -82,7 +85,8 @@ public record GroupStory(
                 rewoundMillis,
                 mayBeProcessed,
                 wanted,
-                nonNumber);
+                nonNumber,
+                waiting);
     }
 
     /** Returns a copy with another {@link #timeMillis}. */
@@ -99,7 +103,8 @@ public record GroupStory(
                 rewoundMillis,
                 mayBeProcessed,
                 wanted,
-                nonNumber);
+                nonNumber,
+                waiting);
     }
 
     /** Returns a copy with another {@link #ahead}. */
@@ -116,7 +121,8 @@ public record GroupStory(
                 rewoundMillis,
                 mayBeProcessed,
                 wanted,
-                nonNumber);
+                nonNumber,
+                waiting);
     }
 
     /** Returns a copy with another {@link #filter}. */
@@ -133,7 +139,8 @@ public record GroupStory(
                 rewoundMillis,
                 mayBeProcessed,
                 wanted,
-                nonNumber);
+                nonNumber,
+                waiting);
     }
 
     /** Returns a copy with another {@link #letter}. */
@@ -150,7 +157,8 @@ public record GroupStory(
                 rewoundMillis,
                 mayBeProcessed,
                 wanted,
-                nonNumber);
+                nonNumber,
+                waiting);
     }
 
     /** Returns a copy with another {@link #rewoundMillis}. */
@@ -167,7 +175,8 @@ public record GroupStory(
                 changed,
                 mayBeProcessed,
                 wanted,
-                nonNumber);
+                nonNumber,
+                waiting);
     }
 
     /** Returns a copy with another {@link #mayBeProcessed}. */
@@ -184,7 +193,8 @@ public record GroupStory(
                 rewoundMillis,
                 changed,
                 wanted,
-                nonNumber);
+                nonNumber,
+                waiting);
     }
 
     /** Returns a copy with another {@link #wanted}. */
@@ -201,7 +211,8 @@ public record GroupStory(
                 rewoundMillis,
                 mayBeProcessed,
                 changed,
-                nonNumber);
+                nonNumber,
+                waiting);
     }
 
     /** Returns a copy with another {@link #nonNumber}. */
@@ -218,6 +229,25 @@ public record GroupStory(
                 rewoundMillis,
                 mayBeProcessed,
                 wanted,
+                changed,
+                waiting);
+    }
+
+    /** Returns a copy with another {@link #waiting}. */
+    public GroupStory withWaiting(@Nullable ConsumerWait changed) {
+        return new GroupStory(
+                group,
+                state,
+                attempts,
+                blocker,
+                timeMillis,
+                ahead,
+                filter,
+                letter,
+                rewoundMillis,
+                mayBeProcessed,
+                wanted,
+                nonNumber,
                 changed);
     }
 

@@ -1,7 +1,12 @@
 package io.triadmq.protocol.internal;
 
 import io.triadmq.protocol.body.Body;
+import io.triadmq.protocol.explain.ConsumerWait;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +27,8 @@ public record ConsumerStates(Map<String, Entry> groups, boolean counting) implem
      * @param lagMillis the age of the oldest unconsumed message
      * @param waitingRetries the failed messages that wait for another attempt
      * @param failedOften those of them that have failed 3 times or more
-     * @param error a recent exception of a failing consumer group's listener; null if there is none, or if the sender may not read its message
+     * @param error a recent exception of its listener; null if there is none, or if the sender may not read its message
+     * @param waits one for each topic that is not ok, the worst first. A leader of 0.8.0 sends none
      */
     public record Entry(
             @Nullable ConsumerState state,
@@ -30,18 +36,33 @@ public record ConsumerStates(Map<String, Entry> groups, boolean counting) implem
             long lagMillis,
             long waitingRetries,
             long failedOften,
-            @Nullable String error) {
-        public static final Entry IDLE = new Entry(ConsumerState.OK, 0, 0, 0, 0, null);
+            @Nullable String error,
+            List<ConsumerWait> waits) {
+        public static final Entry IDLE = new Entry(ConsumerState.OK, 0, 0, 0, 0, null, List.of());
+
+        public Entry {
+            waits = waits == null ? List.of() : waits;
+        }
+
+        /** Empty if the consumer group is ok in the topic, or if no leader has named a cause. */
+        public Optional<ConsumerWait> waitIn(String topic) {
+            return waits.stream().filter(wait -> wait.topic().equals(topic)).findFirst();
+        }
 
         /** Combines the entries of two broker groups. The worse state counts. */
         public Entry plus(Entry other) {
+            Map<String, ConsumerWait> worstByTopic = new LinkedHashMap<>();
+            Stream.concat(waits.stream(), other.waits.stream())
+                    .sorted(WaitCause.WORST_FIRST)
+                    .forEach(wait -> worstByTopic.putIfAbsent(wait.topic(), wait));
             return new Entry(
                     worse(state, other.state),
                     backlog + other.backlog,
                     Math.max(lagMillis, other.lagMillis),
                     waitingRetries + other.waitingRetries,
                     failedOften + other.failedOften,
-                    error == null ? other.error : error);
+                    error == null ? other.error : error,
+                    List.copyOf(worstByTopic.values()));
         }
 
         private static @Nullable ConsumerState worse(@Nullable ConsumerState one, @Nullable ConsumerState other) {

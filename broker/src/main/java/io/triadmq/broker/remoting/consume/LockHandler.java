@@ -49,6 +49,7 @@ final class LockHandler implements RequestHandler {
                         lock.group(),
                         lock.clientId(),
                         ListenerStall.decode(request.fields().get(TakeoverField.STALL)),
+                        ListenerStall.decodeAll(request.fields().get(TakeoverField.OTHER_STALLS)),
                         StallCause.decode(request.fields().get(StallCause.FIELD)),
                         lock.skipsFinished(),
                         failure == null ? "" : failure.error());

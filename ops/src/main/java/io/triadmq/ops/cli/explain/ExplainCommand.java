@@ -9,6 +9,8 @@ import io.triadmq.ops.cli.output.Details;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cli.output.Terminal;
+import io.triadmq.ops.cli.output.WaitText;
+import io.triadmq.protocol.explain.ConsumerWait;
 import io.triadmq.protocol.explain.GroupStory;
 import io.triadmq.protocol.explain.MessageRef;
 import io.triadmq.protocol.explain.MessageStory;
@@ -164,6 +166,8 @@ public final class ExplainCommand implements Callable<Integer> {
         addIfKnown(lines, "next: ", NextCommands.of(story, null));
         for (GroupStory group : story.groups()) {
             lines.add("  " + group.group() + ": " + StoryText.of(group));
+            ConsumerWait wait = group.waiting();
+            addIfKnown(lines, "the consumer group is ", wait == null ? null : WaitText.of(wait));
             addIfKnown(lines, "last error: ", group.attempts().error());
             addIfKnown(lines, "next: " + NextCommands.caveat(group), NextCommands.of(story, group));
         }

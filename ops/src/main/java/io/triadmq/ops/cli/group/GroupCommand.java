@@ -66,7 +66,8 @@ public final class GroupCommand {
             description = {
                 "List consumer groups with their lag and state.",
                 "The column LEFT is the lag: the number of messages not yet consumed. INTERNAL marks the consumer groups of tools.",
-                "STATE is ok, behind, stopped, failing or stuck. It is unknown (-) while a broker group has no leader of 0.8.0 or later, and sometimes just after an election."
+                "STATE is ok, behind, stopped, failing or stuck. It is unknown (-) while a broker group has no leader of 0.8.0 or later, and sometimes just after an election.",
+                "CAUSE is that of the worst topic; triad group show gives each topic's."
             },
             footer = "triad group list",
             mixinStandardHelpOptions = true)
@@ -74,7 +75,15 @@ public final class GroupCommand {
         try (Admin admin = nameServers.admin();
                 RpcClient rpc = RpcClients.create()) {
             Listing listing = new Listing(
-                    "group", "members", "left", "subscriptions", "paused", "internal", "state", "waiting retries");
+                    "group",
+                    "members",
+                    "left",
+                    "subscriptions",
+                    "paused",
+                    "internal",
+                    "state",
+                    "waiting retries",
+                    "cause");
             ConsumerSurvey survey = ConsumerSurvey.of(rpc, admin, null);
             Set<String> paused = admin.consumerGroups().paused();
             for (String group : admin.consumerGroups().names()) {
@@ -90,7 +99,8 @@ public final class GroupCommand {
                         paused.contains(group),
                         SystemNames.isSystemGroup(group) ? "system" : null,
                         survey.label(group),
-                        survey.hasLowerBounds() ? null : survey.entry(group).waitingRetries());
+                        survey.hasLowerBounds() ? null : survey.entry(group).waitingRetries(),
+                        survey.cause(group));
             }
             output.show(listing);
             nameServers.warnOfOffline(admin.catalog().offlineGroups());
@@ -126,7 +136,7 @@ public final class GroupCommand {
             output.show(listing);
             if (!GroupMember.agree(members)) {
                 throw new CommandFailure("the members of " + group
-                        + " differ in subscription or message model, so some are idle or it misses messages; give all of them the"
+                        + " differ in subscription or message model, so some may be idle, and it may miss messages; give all of them the"
                         + " same subscription and model, or separate consumer groups");
             }
         }

@@ -13,8 +13,11 @@ import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cli.output.Terminal;
+import io.triadmq.ops.cli.output.WaitText;
 import io.triadmq.ops.cluster.ConsumerSurvey;
 import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.protocol.explain.ConsumerWait;
+import io.triadmq.protocol.internal.ConsumerState;
 import io.triadmq.protocol.internal.ConsumerStates;
 import io.triadmq.protocol.internal.ShellWords;
 import io.triadmq.protocol.transport.RpcClient;
@@ -22,7 +25,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,6 +44,7 @@ import picocli.CommandLine.Spec;
             "END is the queue's next offset, SAVED is the committed offset, and LEFT is the lag.",
             "LAG SECONDS is the age of the oldest unconsumed message.",
             "The last line gives the whole consumer group's state: ok, behind, stopped, failing or stuck.",
+            "The lines before it give the state and the cause of each topic that is not ok.",
             "Exit code 1 when the consumer group or the topic does not exist."
         },
         footer = "triad group show billing --topic Orders",
@@ -79,7 +85,7 @@ final class GroupShowCommand implements Callable<Integer> {
             List<GroupMember> members = admin.consumerGroups().members(group);
             GroupActivity activity = withClients ? admin.liveConsumers().activity(group) : new GroupActivity(List.of());
             ConsumerSurvey survey = ConsumerSurvey.of(rpc, admin, group);
-            output.show(listing(progress, activity, survey.label(group)));
+            output.show(listing(progress, activity, survey));
             if (progress.isEmpty() && output.isTable()) {
                 Terminal.inform(
                         command,
@@ -95,8 +101,8 @@ final class GroupShowCommand implements Callable<Integer> {
                         + ShellWords.quote(group) + " CLIENT");
             }
             if (!GroupMember.agree(members)) {
-                output.warn("The members differ in subscription or message model, so the consumer group misses"
-                        + " messages: triad group members " + ShellWords.quote(group));
+                output.warn("The members differ in subscription or message model, which is normal only during"
+                        + " a deployment: triad group members " + ShellWords.quote(group));
             }
             printState(survey);
         }
@@ -109,13 +115,16 @@ final class GroupShowCommand implements Callable<Integer> {
             return;
         }
         ConsumerStates.Entry entry = survey.entry(group);
+        String waits = entry.waits().stream()
+                .map(wait -> "It is " + Terminal.escaped(WaitText.of(wait)) + ".\n")
+                .collect(Collectors.joining());
         String retries = entry.waitingRetries() == 0
                 ? ""
                 : " Waiting retries: " + (survey.hasLowerBounds() ? "at least " : "") + entry.waitingRetries()
                         + ", of which " + entry.failedOften() + " have failed 3 times or more.";
         String error = entry.error();
-        output.note(
-                "\nState: " + state + "." + retries + (error == null ? "" : " Last error: " + Terminal.escaped(error)));
+        output.note("\n" + waits + "State: " + state + "." + retries
+                + (error == null ? "" : " Last error: " + Terminal.escaped(error)));
     }
 
     private void warnOfUnknownQueues(MemberActivity member) {
@@ -127,14 +136,27 @@ final class GroupShowCommand implements Callable<Integer> {
                         : "The queues of " + clientId + " are not known: " + failure.getMessage());
     }
 
-    private Listing listing(List<QueueProgress> progress, GroupActivity activity, @Nullable String state) {
-        List<String> columns = new ArrayList<>(
-                List.of("topic", "broker", "queue", "end", "saved", "left", "lastConsumed", "lag seconds", "state"));
+    private Listing listing(List<QueueProgress> progress, GroupActivity activity, ConsumerSurvey survey) {
+        List<String> columns = new ArrayList<>(List.of(
+                "topic",
+                "broker",
+                "queue",
+                "end",
+                "saved",
+                "left",
+                "lastConsumed",
+                "lag seconds",
+                "state",
+                "topic state",
+                "cause"));
         if (withClients) {
             columns.add("clients");
         }
-        Listing listing = new Listing(columns.toArray(String[]::new)).hideInTable("state");
+        Listing listing = new Listing(columns.toArray(String[]::new)).hideInTable("state", "topic state", "cause");
+        String state = survey.label(group);
         for (QueueProgress queue : progress) {
+            Optional<ConsumerWait> wait =
+                    survey.entry(group).waitIn(queue.queue().topic());
             List<@Nullable Object> row = new ArrayList<>();
             Collections.<@Nullable Object>addAll(
                     row,
@@ -146,7 +168,9 @@ final class GroupShowCommand implements Callable<Integer> {
                     queue.lag(),
                     Moments.text(queue.lastConsumedMillis()),
                     queue.lagTime().map(Duration::toSeconds).orElse(null),
-                    state);
+                    state,
+                    wait.map(ConsumerWait::state).orElse(survey.namesAllCauses() ? ConsumerState.OK.label() : null),
+                    wait.map(ConsumerWait::cause).orElse(null));
             if (withClients) {
                 row.add(cell(activity.owners(queue.queue()), activity.ownersKnown()));
             }

@@ -1,6 +1,7 @@
 package io.triadmq.ops.cli.health;
 
 import io.triadmq.ops.cli.output.Terminal;
+import io.triadmq.ops.cli.output.WaitText;
 import io.triadmq.ops.cluster.ConsumerSurvey;
 import io.triadmq.ops.cluster.Overview;
 import io.triadmq.ops.cluster.Visibility;
@@ -11,15 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Names the stuck, failing and stopped consumer groups in the first line of {@code triad status}. */
-final class StateSummary {
+/** Describes the selected consumer groups that are not ok, for {@code triad status}. */
+record StateSummary(ConsumerSurvey survey, Predicate<String> selected) {
     private static final int NAMED_GROUPS = 3;
+    private static final int MAX_LINES = 20;
+    private static final List<ConsumerState> BAD_STATES =
+            List.of(ConsumerState.STUCK, ConsumerState.FAILING, ConsumerState.STOPPED);
 
-    private StateSummary() {}
-
-    /** Returns sentences that each begin with a blank, or the empty text. */
-    static String of(RpcClient rpc, Overview overview, Predicate<String> selected) throws InterruptedException {
+    static StateSummary of(RpcClient rpc, Overview overview, Predicate<String> selected) throws InterruptedException {
         Map<String, NodeStatus> leaders = new TreeMap<>();
         overview.groups().values().stream().flatMap(List::stream).forEach(member -> {
             NodeStatus status = member.answer().value();
@@ -30,8 +32,29 @@ final class StateSummary {
         });
         ConsumerSurvey survey = ConsumerSurvey.ask(
                 rpc, leaders, overview.groups().size() + overview.gone().size(), null);
+        return new StateSummary(survey, selected);
+    }
+
+    /** One line for each topic in which a consumer group is not ok, the worst consumer groups first. */
+    List<String> causes() {
+        List<String> lines = Stream.concat(BAD_STATES.stream(), Stream.of(ConsumerState.BEHIND))
+                .flatMap(state -> survey.inState(state).stream())
+                .filter(selected)
+                .flatMap(group -> survey.entry(group).waits().stream()
+                        .map(wait -> Terminal.escaped(group + " is " + WaitText.of(wait) + ".")))
+                .toList();
+        return lines.size() <= MAX_LINES
+                ? lines
+                : Stream.concat(
+                                lines.stream().limit(MAX_LINES),
+                                Stream.of("And " + (lines.size() - MAX_LINES) + " more; see triad group list."))
+                        .toList();
+    }
+
+    /** Names the stuck, failing and stopped consumer groups, in sentences that each begin with a blank. */
+    String headline() {
         StringBuilder text = new StringBuilder();
-        for (ConsumerState state : List.of(ConsumerState.STUCK, ConsumerState.FAILING, ConsumerState.STOPPED)) {
+        for (ConsumerState state : BAD_STATES) {
             List<String> names = survey.inState(state).stream().filter(selected).toList();
             if (!names.isEmpty()) {
                 int more = names.size() - NAMED_GROUPS;

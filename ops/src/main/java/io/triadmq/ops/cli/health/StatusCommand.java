@@ -49,6 +49,7 @@ import picocli.CommandLine.Spec;
             "Show the health of every broker group and node.",
             "The verdicts of the cluster and of the applications come first, then each problem with its remedy. Errors go to the standard error.",
             "The first line names the stuck, failing and stopped consumer groups. Their states do not change the exit code.",
+            "The last lines give the state and the cause of each topic in which a consumer group is not ok.",
             "BEHIND counts the committed log entries that a node has not applied. Disk use and a migration need Get on the cluster.",
             "Without that right, you see the problems and the lag of your own topics and consumer groups. Other problems have no names.",
             "If nodes have zones, a table says what the loss of each zone would mean now.",
@@ -91,8 +92,9 @@ public final class StatusCommand implements Callable<Integer> {
             problems.addAll(nameServerVerdicts(rpc, figures.answering()));
             Predicate<String> consumerGroups = owner.resolveConsumerGroups(overview, problems, nameServers::admin);
             boolean namesStates = output.isTable() && filter.includes(ProblemScope.APPLICATION);
-            String states = namesStates ? StateSummary.of(rpc, overview, consumerGroups) : "";
-            int exitCode = HealthReport.print(command, output, problems, filter, figures.summary() + states);
+            StateSummary states = namesStates ? StateSummary.of(rpc, overview, consumerGroups) : null;
+            int exitCode = HealthReport.print(
+                    command, output, problems, filter, figures.summary() + (states == null ? "" : states.headline()));
 
             List<ZoneLoss> losses = overview.zoneLosses();
             showNodes(listing(overview, figures.diskPercents(), losses));
@@ -104,6 +106,9 @@ public final class StatusCommand implements Callable<Integer> {
             }
             if (output.isTable() && !overview.groups().isEmpty()) {
                 output.note("\n" + figures.consumerLag(consumerGroups));
+                if (states != null) {
+                    states.causes().forEach(output::note);
+                }
                 figures.migration().ifPresent(output::note);
             }
             return exitCode;

@@ -8,18 +8,21 @@ import io.triadmq.ops.console.web.Links;
 import io.triadmq.ops.console.web.UiTexts;
 import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.explain.Attempts;
+import io.triadmq.protocol.explain.ConsumerWait;
 import io.triadmq.protocol.explain.GroupState;
 import io.triadmq.protocol.explain.GroupStory;
 import io.triadmq.protocol.explain.MessageRef;
 import io.triadmq.protocol.explain.MessageState;
 import io.triadmq.protocol.explain.MessageStory;
 import io.triadmq.protocol.explain.NextStep;
+import io.triadmq.protocol.internal.ConsumerState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Puts the story of one message into words. The brokers decide its states and next steps. */
 public final class StoryLines {
@@ -116,11 +119,19 @@ public final class StoryLines {
             case ACKNOWLEDGED, DROPPED, PURGED -> Urgency.DOUBTFUL;
             // The brokers cannot tell a call that hangs from one that is about to return.
             case IN_PROGRESS -> Urgency.DOUBTFUL;
-            case WAITING -> Urgency.PENDING;
+            case WAITING -> urgencyOf(group.waiting());
             case DONE -> Urgency.DONE;
             case FILTERED -> isFilteredEverywhere() ? Urgency.DOUBTFUL : Urgency.NEUTRAL;
             case PASSED, COMMITTED, BROADCAST, UNKNOWN -> Urgency.NEUTRAL;
         };
+    }
+
+    /** A message waits for as long as its consumer group does. */
+    private static Urgency urgencyOf(@Nullable ConsumerWait wait) {
+        if (wait == null || wait.state().equals(ConsumerState.BEHIND.label())) {
+            return Urgency.PENDING;
+        }
+        return wait.state().equals(ConsumerState.STOPPED.label()) ? Urgency.DOUBTFUL : Urgency.STUCK;
     }
 
     private String detailOf(GroupStory group) {
@@ -133,6 +144,10 @@ public final class StoryLines {
             sentences.add(words.say("story.ahead", group.ahead()));
         }
         sentences.addAll(describe(group));
+        ConsumerWait wait = group.waiting();
+        if (wait != null) {
+            sentences.add(WaitLine.of(wait, words).text());
+        }
         if (group.timeMillis() > 0 && words.texts().containsKey(key + ".time")) {
             sentences.add(words.say(key + ".time", Instant.ofEpochMilli(group.timeMillis())));
         }

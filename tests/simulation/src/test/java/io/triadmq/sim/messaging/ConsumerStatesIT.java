@@ -294,7 +294,94 @@ final class ConsumerStatesIT extends MessagingFixture {
             }
             Map<String, String> states = states();
             assertEquals(14, states.size(), states::toString);
+            assertEquals("stuck", states.remove("explained"));
             assertEquals(Set.of("ok", "behind"), Set.copyOf(states.values()), states::toString);
+        });
+    }
+
+    @Test
+    void hungConsumer_isStuckInEveryTool_whileAQuotaThrottlesAnotherOnItsTopic() {
+        simulate(1, () -> {
+            startWith(1, "Orders");
+            push("hung", "Orders", "hang").threads(1).startConcurrent(this::listen);
+            sleep(5);
+            send("Orders", "hang", 2);
+            producer.send(new Message("Orders", "hang", new byte[1]).withKeys(List.of("order-3")), TIMEOUT);
+            sleep(5);
+            succeed("triad quota set topic Orders --consume-messages 1");
+            send("Orders", "good", 500);
+            push("throttled", "Orders", "good").startConcurrent(this::listen);
+            sleep(370);
+
+            String stuck = "stuck in Orders (no-progress)";
+            assertContains(succeed("triad status"), "hung is " + stuck);
+            assertContains(output(), "throttled is behind in Orders (quota)");
+            assertContains(succeed("triad group show hung"), "It is " + stuck);
+            assertContains(succeed("triad explain order-3"), "the consumer group is " + stuck);
+        });
+    }
+
+    @Test
+    void topicWhoseOnlyConsumerIsDead_isStopped_whileTheConsumerGroupReadsAnother() {
+        simulate(1, () -> {
+            startWith(1, "Orders", "Refunds");
+            succeed("triad group create billing --topic Refunds");
+            shared("billing", "Orders");
+            send("Orders", "good", 3);
+            send("Refunds", "good", 3);
+            sleep(10);
+
+            assertContains(succeed("triad status"), "billing is stopped in Refunds (no-member)");
+            assertFalse(output().contains(" in Orders "), output());
+        });
+    }
+
+    @Test
+    void listenerThatBlocksSeveralQueues_hasAllOfThemNamed_withItsError() {
+        simulate(1, () -> {
+            startWith(1, "Orders", "Refunds");
+            push("billing", "Orders", "*").subscribe("Refunds", "*").startOrderly(messages -> {
+                handle(messages.get(0));
+                return OrderlyListener.Result.SUCCESS;
+            });
+            send("Orders", "bad", 1);
+            sleep(5);
+            send("Refunds", "bad", 1);
+            sleep(40);
+
+            assertContains(succeed("triad status"), "(also queue 0 of topic Refunds at offset 0)");
+            assertContains(succeed("triad group show billing"), "It is stuck in Orders (blocked)");
+            assertContains(output(), "It is stuck in Refunds (blocked)");
+            assertContains(output(), "Last error: " + new IllegalStateException(ERROR));
+        });
+    }
+
+    @Test
+    void pullConsumerWithARareTag_isOk_untilItLeavesAMessageUncommitted() {
+        simulate(1, () -> {
+            startWith(3, "Orders");
+            PullConsumer rare = PullConsumer.builder("rare")
+                    .nameServers(cluster.addresses())
+                    .startPosition(StartPosition.first())
+                    .subscribe("Orders", "rare")
+                    .build();
+            send("Orders", "rare", 1);
+            assertEquals(1, rare.poll(Duration.ofSeconds(30)).size());
+            // RocketMQ's lite pull consumer commits only up to its last message.
+            rare.commit(Map.of(new MessageQueue("Orders", BROKER_GROUP, 0), 1L));
+            for (int second = 0; second < 140; second += 10) {
+                send("Orders", "good", 1);
+                sleep(10);
+                if (second == 60) {
+                    assertEquals(Map.of("rare", "ok"), states());
+                    crashLeader();
+                }
+            }
+            assertEquals(Map.of("rare", "ok"), states());
+
+            send("Orders", "rare", 1);
+            sleep(90);
+            assertEquals(Map.of("rare", "behind"), states());
         });
     }
 

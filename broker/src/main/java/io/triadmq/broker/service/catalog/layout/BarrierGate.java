@@ -19,6 +19,7 @@ import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.env.Environment;
+import io.triadmq.protocol.internal.WaitCause;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +159,9 @@ public final class BarrierGate implements OrderBarriers {
         long first = Math.min(offset, offsets.get(consumerGroup, queue).orElse(offset));
         long start = groupReads.pulled(consumerGroup, queue) == 0 && offset <= next ? first : 0;
         boolean held = offset >= end && offset < next;
+        if (held) {
+            groupReads.waits().refused(consumerGroup, topic.name(), WaitCause.BARRIER, WaitCause.BARRIER.meaning());
+        }
         remember(consumerGroup, queue, new Reader(start, origin.mayOmitStart(), offset, wanted, held, lastReset, now));
         return end;
     }
@@ -290,7 +294,9 @@ public final class BarrierGate implements OrderBarriers {
             TopicSettings topic = topics.get(id);
             return topic == null || store.get(topic.name()).barriers().isEmpty();
         });
-        readersByTopicId.values().forEach(readers -> readers.keySet()
-                .removeIf(groupQueue -> groupTable.get(groupQueue.group()) == null));
+        readersByTopicId
+                .values()
+                .forEach(
+                        readers -> readers.keySet().removeIf(groupQueue -> groupTable.get(groupQueue.group()) == null));
     }
 }

@@ -59,6 +59,17 @@ public final class GroupReads {
     /** Where the consumer group reads, if that is not the {@link #pulled} offset. Without a row, that offset counts. */
     private final BoundedMap<GroupQueue, Position> positions = column(130);
 
+    /**
+     * The two latest runs of offsets that a filter has left out. Each ends before its {@code to}. The earlier one counts until the
+     * consumer has committed the message between them.
+     */
+    private record Filtered(long earlierFrom, long earlierTo, long from, long to) {}
+
+    /** Without a row, filtered messages age the lag of a pull consumer until its next commit. */
+    private final BoundedMap<GroupQueue, Filtered> filtered = column(150);
+
+    private final WaitReasons waits = new WaitReasons();
+
     /** A column of at most 100,000 rows, or fewer with a small heap. */
     static <K, V> BoundedMap<K, V> column(int rowBytes) {
         return new BoundedMap<>(Environment.current().tableSize(100_000, rowBytes));
@@ -95,6 +106,32 @@ public final class GroupReads {
         long delivered = pulled(group, queue);
         Position position = positions.get(new GroupQueue(group, queue));
         return position != null && position.pulled() == delivered ? position.next() : delivered;
+    }
+
+    /** Records that a pull's filter has left out all offsets from {@code from} to before {@code to}. */
+    public void recordFiltered(String group, QueueId queue, long from, long to) {
+        if (from < to) {
+            filtered.merge(
+                    new GroupQueue(group, queue),
+                    new Filtered(0, 0, from, to),
+                    (old, latest) -> old.from() <= from && from <= old.to()
+                            ? new Filtered(old.earlierFrom(), old.earlierTo(), old.from(), to)
+                            : new Filtered(old.from(), old.to(), from, to));
+        }
+    }
+
+    /** The first offset from {@code committed} on that the consumer group's filter is not known to have left out. */
+    public long firstWanted(String group, QueueId queue, long committed) {
+        Filtered runs = filtered.get(new GroupQueue(group, queue));
+        if (runs != null && runs.from() <= committed && committed < runs.to()) {
+            return runs.to();
+        }
+        return runs != null && runs.earlierFrom() <= committed ? Math.max(committed, runs.earlierTo()) : committed;
+    }
+
+    /** Why this node holds or refuses reads. */
+    public WaitReasons waits() {
+        return waits;
     }
 
     public void recordBackwardSeek(String group, QueueId queue, String clientId) {

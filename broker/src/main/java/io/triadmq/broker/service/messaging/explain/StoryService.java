@@ -46,6 +46,7 @@ public final class StoryService {
     private final Trails trails;
     private final QueueVerdicts queues;
     private final RetryVerdicts retries;
+    private final ConsumerWaits waits;
     private final CoalescedCall raftRead;
     private final Executor pool;
 
@@ -56,6 +57,7 @@ public final class StoryService {
             Trails trails,
             QueueVerdicts queues,
             RetryVerdicts retries,
+            ConsumerWaits waits,
             CoalescedCall raftRead,
             Executor pool) {
         this.offsets = offsets;
@@ -64,6 +66,7 @@ public final class StoryService {
         this.trails = trails;
         this.queues = queues;
         this.retries = retries;
+        this.waits = waits;
         this.raftRead = raftRead;
         this.pool = pool;
     }
@@ -98,7 +101,7 @@ public final class StoryService {
                             try {
                                 return Outcome.done(Optional.of(trail.story()
                                         .withGroups(
-                                                verdicts(questions, trail, own, viewer),
+                                                withWaits(verdicts(questions, trail, own, viewer), trail, viewer),
                                                 questions.size() < groups.size())));
                             } catch (IOException e) {
                                 throw new UncheckedIOException(e);
@@ -154,6 +157,28 @@ public final class StoryService {
                             : queues.withWanted(messageAt(own, message.group(), trail), story));
         }
         return stories;
+    }
+
+    private List<GroupStory> withWaits(List<GroupStory> stories, Trail trail, Viewer viewer) {
+        String topic = trail.story().message().topic();
+        return stories.stream()
+                .map(story -> switch (story.state()) {
+                    case WAITING,
+                            NO_MEMBER,
+                            PAUSED,
+                            UNREADABLE,
+                            ROLLOUT,
+                            BARRIER,
+                            BLOCKED,
+                            IN_PROGRESS,
+                            FAILING,
+                            PASSED_OVER -> story.withWaiting(waits.waitIn(story.group(), List.of(topic), viewer));
+                    case RETRYING ->
+                        story.withWaiting(waits.waitIn(
+                                story.group(), List.of(topic, SystemTopic.retryTopic(story.group())), viewer));
+                    default -> story;
+                })
+                .toList();
     }
 
     private GroupMessage currentMessage(String group, Trail trail, MessageLookup.Located own) {

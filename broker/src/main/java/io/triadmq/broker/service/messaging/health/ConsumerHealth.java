@@ -1,37 +1,45 @@
 package io.triadmq.broker.service.messaging.health;
 
-import io.triadmq.broker.service.access.quota.Direction;
-import io.triadmq.broker.service.access.quota.QuotaLimiter;
 import io.triadmq.broker.service.messaging.consume.BoundedMap;
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.offset.GroupProgress;
+import io.triadmq.broker.service.messaging.offset.QueueLag;
 import io.triadmq.broker.store.model.RetryCount;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.env.Environment;
+import io.triadmq.protocol.explain.ConsumerWait;
 import io.triadmq.protocol.internal.ConsumerLags;
 import io.triadmq.protocol.internal.ConsumerState;
 import io.triadmq.protocol.internal.ConsumerStates;
+import io.triadmq.protocol.internal.WaitCause;
+import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.text.internal.Plurals;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the states of the consumer groups to the conditions, the metrics and the tools. Each state comes from the {@link HealthMonitor}'s
- * latest look, and from the present members and conditions. Thread-safe; only {@link #report} reads from disk.
+ * Gives the states and causes of the consumer groups to the conditions, the metrics, {@code explain} and the other tools. Each comes from
+ * the {@link WaitReasons}, the {@link HealthMonitor}'s latest look and the present members. Thread-safe; only {@link #report} and
+ * {@link #waitIn} read from disk.
  */
 public final class ConsumerHealth implements GroupDirectory.Listener {
     /** Longer than the minute of traffic that shows a reader without a member, which is sampled every 10 s. */
@@ -39,43 +47,41 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
 
     private static final int MAX_DEPARTURES = 10_000;
 
-    /** A refusal by a quota explains a wait for this long. */
-    private static final Duration THROTTLE_MEMORY = Duration.ofMinutes(1);
-
-    /** @param blocked whether it is stuck because of a condition that {@linkplain ConditionKind#blocks blocks} it */
-    public record Judged(ConsumerState state, boolean blocked, RetryCount retries) {}
-
-    private record Throttle(long refusals, long risenAtNanos) {}
+    /**
+     * Why a consumer group is not ok in one topic.
+     *
+     * @param error the listener's last exception, or empty
+     * @param hasCondition whether a condition other than those of this class warns of it
+     */
+    public record Wait(String topic, WaitCause cause, String detail, String error, boolean hasCondition) {
+        ConsumerWait shownTo(Viewer viewer, String group) {
+            boolean showsError = !error.isEmpty() && viewer.maySee(group) && viewer.mayRead(topic);
+            return new ConsumerWait(topic, cause.state().label(), cause.label(), detail, showsError ? error : null);
+        }
+    }
 
     private final HealthMonitor monitor;
     private final GroupReader reader;
     private final GroupProgress progress;
     private final GroupDirectory directory;
-    private final Supplier<List<NodeCondition>> conditions;
-    private final Supplier<Map<QuotaLimiter.Refused, Long>> refusals;
+    private final WaitReasons reasons;
     private final LongSupplier logTime;
 
     /** When a member has last left each consumer group. */
     private final BoundedMap<String, Long> departures = new BoundedMap<>(MAX_DEPARTURES);
 
-    /** Written by the timer thread. The quota's own counters bound it. */
-    private final Map<QuotaLimiter.Refused, Throttle> throttles = new ConcurrentHashMap<>();
-
-    /** @param conditions all conditions of the node, without the limit per kind */
     public ConsumerHealth(
             HealthMonitor monitor,
             GroupReader reader,
             GroupProgress progress,
             GroupDirectory directory,
-            Supplier<List<NodeCondition>> conditions,
-            Supplier<Map<QuotaLimiter.Refused, Long>> refusals,
+            WaitReasons reasons,
             LongSupplier logTime) {
         this.monitor = monitor;
         this.reader = reader;
         this.progress = progress;
         this.directory = directory;
-        this.conditions = conditions;
-        this.refusals = refusals;
+        this.reasons = reasons;
         this.logTime = logTime;
     }
 
@@ -87,46 +93,83 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
         departures.put(group, Environment.current().nanoTime());
     }
 
-    /** Judges any number of consumer groups by the conditions of one moment. */
-    public Judge judge() {
-        long now = Environment.current().nanoTime();
-        Set<String> throttled = new HashSet<>();
-        throttles.forEach((refused, throttle) -> {
-            if (now - throttle.risenAtNanos() < THROTTLE_MEMORY.toNanos()) {
-                throttled.add(refused.topic());
-            }
-        });
-        return new Judge(monitor.results(), new KnownWaits(conditions.get(), throttled));
+    /** The known consumer groups, and those whose consumers were refused. */
+    public Set<String> groups() {
+        Set<String> groups = new TreeSet<>(progress.groups());
+        groups.addAll(reasons.groups());
+        return groups;
     }
 
-    /** See {@link #judge()}. */
-    public final class Judge {
-        private final Map<String, HealthMonitor.Result> results;
-        private final KnownWaits waits;
+    public RetryCount retriesOf(String group) {
+        return resultOf(group).observation().retries();
+    }
 
-        private Judge(Map<String, HealthMonitor.Result> results, KnownWaits waits) {
-            this.results = results;
-            this.waits = waits;
-        }
+    private HealthMonitor.Result resultOf(String group) {
+        return monitor.results().getOrDefault(group, HealthMonitor.Result.NONE);
+    }
 
-        private HealthMonitor.Result resultOf(String group) {
-            return results.getOrDefault(group, HealthMonitor.Result.NONE);
-        }
+    /**
+     * Judges each topic of a consumer group, and leaves out those that are ok.
+     *
+     * @param backlogs by topic
+     */
+    public List<Wait> waitsOf(String group, Map<String, Long> backlogs) {
+        HealthMonitor.Result result = resultOf(group);
+        Observation seen = result.observation();
+        List<WaitReasons.Reason> ofGroup = reasons.of(group);
+        Map<String, Long> waiting = broadcasts(group) ? Map.of() : backlogs;
+        boolean hasBacklog = waiting.values().stream().anyMatch(backlog -> backlog > 0);
+        Set<String> failing = failingTopics(result);
+        Set<String> topics = new TreeSet<>(backlogs.keySet());
+        ofGroup.forEach(reason -> topics.add(reason.topic()));
 
-        public Judged of(String group, long savedBacklog) {
-            long backlog = savedBacklog > 0 && broadcasts(group) ? 0 : savedBacklog;
-            HealthMonitor.Result result = resultOf(group);
+        List<Wait> waits = new ArrayList<>();
+        for (String topic : topics) {
+            Map<WaitCause, WaitReasons.Reason> recorded = new EnumMap<>(WaitCause.class);
+            ofGroup.stream()
+                    .filter(reason -> reason.topic().equals(topic))
+                    .forEach(reason -> recorded.putIfAbsent(reason.cause(), reason));
+            boolean attended = isAttended(group, topic);
+            // A consumer group that has stopped with a backlog fails no more.
+            boolean fails = failing.contains(topic) && (attended || !hasBacklog);
             StateRule.Facts facts = new StateRule.Facts(
-                    waits.blocks(group),
-                    waits.explains(group, result.topics()),
-                    backlog == 0 || isAttended(group),
-                    backlog,
-                    result.observation());
-            return new Judged(
-                    StateRule.decide(facts),
-                    facts.blocked(),
-                    result.observation().retries());
+                    recorded.keySet(),
+                    attended,
+                    fails,
+                    waiting.getOrDefault(topic, 0L),
+                    seen.topics().getOrDefault(topic, Observation.Topic.NONE));
+            StateRule.decide(facts).ifPresent(cause -> waits.add(describe(topic, cause, recorded.get(cause), result)));
         }
+        return waits;
+    }
+
+    private Wait describe(
+            String topic, WaitCause cause, WaitReasons.@Nullable Reason reason, HealthMonitor.Result result) {
+        if (reason != null) {
+            return new Wait(topic, cause, reason.detail(), reason.error(), reason.hasCondition());
+        }
+        ListenerErrorLookup.Found error = cause == WaitCause.FAILING ? result.error() : null;
+        return new Wait(
+                topic,
+                cause,
+                cause == WaitCause.FAILING ? describeFailures(result.observation()) : cause.meaning(),
+                error != null && error.topic().equals(topic) ? error.text() : "",
+                /* hasCondition= */ false);
+    }
+
+    /** The retries of all topics wait in one retry topic. So a new leader that has seen no failure blames all of them. */
+    private static Set<String> failingTopics(HealthMonitor.Result result) {
+        Observation seen = result.observation();
+        if (!StateRule.fails(seen)) {
+            return Set.of();
+        }
+        Set<String> failing = seen.topics().entrySet().stream()
+                .filter(topic -> topic.getValue().hasFailures()
+                        || (result.error() != null && result.error().topic().equals(topic.getKey())))
+                .map(Map.Entry::getKey)
+                .filter(topic -> !SystemTopic.isRetry(topic))
+                .collect(Collectors.toUnmodifiableSet());
+        return failing.isEmpty() ? Set.copyOf(seen.topics().keySet()) : failing;
     }
 
     /** Broadcasting consumers keep their offsets themselves, so the saved ones say nothing about them. */
@@ -136,83 +179,83 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
                 && members.stream().allMatch(member -> member.messageModel() == MessageModel.BROADCASTING);
     }
 
-    /** A consumer with assigned queues is no member, so only its reads show it. The reads of a member that has left do not count. */
-    private boolean isAttended(String group) {
-        if (!directory.members(group).isEmpty()) {
+    /** A consumer with assigned queues subscribes to nothing, so only its reads show it. The reads of a member that has left do not count. */
+    private boolean isAttended(String group, String topic) {
+        if (directory.members(group).stream()
+                .anyMatch(member -> SystemTopic.isRetry(topic)
+                        || member.subscriptions().isEmpty()
+                        || member.subscriptions().containsKey(topic))) {
             return true;
         }
         Long departure = departures.get(group);
         boolean justLeft =
                 departure != null && Environment.current().nanoTime() - departure < DEPARTURE_MEMORY.toNanos();
-        return !justLeft && reader.lastMinute(group).delivered() > 0;
+        return !justLeft && reader.lastMinute(group, topic).delivered() > 0;
     }
 
-    /** Warns of the failing consumer groups, and of the stuck ones that have no other condition. For the timer thread. */
+    /** Warns of the failing consumer groups, and of the stuck ones that have no other condition. Register it after the other sources. */
     public List<NodeCondition> conditions() {
-        noteThrottles();
+        reasons.publish();
         List<NodeCondition> found = new ArrayList<>();
-        Judge judge = null;
-        for (Map.Entry<String, HealthMonitor.Result> entry : monitor.results().entrySet()) {
-            String group = entry.getKey();
-            Observation seen = entry.getValue().observation();
-            if (!StateRule.mayWarn(seen)) {
-                continue;
+        monitor.results().forEach((group, result) -> {
+            Observation seen = result.observation();
+            if (StateRule.fails(seen)
+                    || seen.topics().values().stream().anyMatch(topic -> StateRule.standsStill(topic.standstill()))) {
+                conditionOf(group, seen).ifPresent(found::add);
             }
-            judge = judge == null ? judge() : judge;
-            Judged judged = judge.of(group, entry.getValue().backlog());
-            if (judged.state() == ConsumerState.FAILING) {
-                found.add(failing(group, seen));
-            } else if (judged.state() == ConsumerState.STUCK && !judged.blocked()) {
-                found.add(stuck(group, entry.getValue()));
-            }
-        }
+        });
         return found;
     }
 
-    private void noteThrottles() {
-        long now = Environment.current().nanoTime();
-        refusals.get().forEach((refused, count) -> {
-            if (refused.direction() == Direction.CONSUME) {
-                throttles.merge(
-                        refused, new Throttle(count, now), (old, latest) -> old.refusals() == count ? old : latest);
-            }
-        });
+    private Optional<NodeCondition> conditionOf(String group, Observation seen) {
+        Map<String, Long> backlogs = new HashMap<>();
+        seen.topics().forEach((name, topic) -> backlogs.put(name, topic.backlog()));
+        List<Wait> waits = waitsOf(group, backlogs);
+        if (waits.stream().anyMatch(wait -> wait.cause() == WaitCause.FAILING)) {
+            return Optional.of(ConditionKind.CONSUMER_FAILING.of(
+                    group, "consumer group " + group + " is failing: " + describeFailures(seen)));
+        }
+        return waits.stream()
+                .filter(wait -> wait.cause().state() == ConsumerState.STUCK && !wait.hasCondition())
+                .findFirst()
+                .map(wait -> ConditionKind.CONSUMER_STUCK.of(
+                        group,
+                        "consumer group " + group + " is stuck: it has a backlog of "
+                                + Plurals.count(backlogs.getOrDefault(wait.topic(), 0L), "message") + " in topic "
+                                + wait.topic() + ", and " + wait.detail()));
     }
 
-    private NodeCondition failing(String group, Observation seen) {
+    private String describeFailures(Observation seen) {
         List<String> counts = new ArrayList<>();
+        if (seen.failed() < StateRule.FAILING_MESSAGES) {
+            counts.add("almost all of its recent messages have come back, and "
+                    + seen.retries().waiting() + " wait for a retry");
+        }
         long failedOften = seen.retries().failedOften();
         if (failedOften > 0) {
             counts.add("it has retried " + (monitor.isCounting() ? "at least " : "")
                     + Plurals.count(failedOften, "waiting message") + " " + RetryCount.OFTEN + " times or more");
         }
-        if (seen.failed() < StateRule.FAILING_MESSAGES) {
-            counts.add(
-                    0,
-                    "almost all of its recent messages have come back, and "
-                            + seen.retries().waiting() + " wait for a retry");
-        }
         if (seen.deadLetters() > 0) {
             counts.add("it has got " + Plurals.count(seen.deadLetters(), "dead letter") + " in the last "
                     + StateRule.DEAD_LETTER_WINDOW.toMinutes() + " minutes");
         }
-        return ConditionKind.CONSUMER_FAILING.of(
-                group, "consumer group " + group + " is failing: " + String.join(", and ", counts));
+        return String.join(", and ", counts);
     }
 
-    private static NodeCondition stuck(String group, HealthMonitor.Result result) {
-        Duration standstill = StateRule.withoutProgress(result.observation().standstill());
-        return ConditionKind.CONSUMER_STUCK.of(
-                group,
-                "consumer group " + group + " is stuck: it has a backlog of "
-                        + Plurals.count(result.backlog(), "message")
-                        + ", and its members have committed or acknowledged none for " + standstill.toMinutes()
-                        + " minutes");
+    /** Why a consumer group is not ok in the first of these topics in which it is not; null if there is none. */
+    public @Nullable ConsumerWait waitIn(String group, List<String> topics, Viewer viewer) {
+        List<Wait> waits = waitsOf(group, progress.left(group));
+        return topics.stream()
+                .flatMap(topic -> waits.stream().filter(wait -> wait.topic().equals(topic)))
+                .findFirst()
+                .map(wait -> wait.shownTo(viewer, group))
+                .orElse(null);
     }
 
     /** A recent exception of a failing consumer group's listener; null if there is none. */
     public ListenerErrorLookup.@Nullable Found errorOf(String group) {
-        return monitor.results().getOrDefault(group, HealthMonitor.Result.NONE).error();
+        return resultOf(group).error();
     }
 
     /**
@@ -221,25 +264,36 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
      * @param viewer decides which errors the user may see
      */
     public ConsumerStates report(@Nullable String only, Predicate<String> visible, Viewer viewer) {
-        Judge judge = judge();
         long now = logTime.getAsLong();
         Map<String, ConsumerStates.Entry> entries = new TreeMap<>();
-        for (String group : only == null ? progress.groups() : Set.of(only)) {
+        for (String group : only == null ? groups() : Set.of(only)) {
             if (!visible.test(group)) {
                 continue;
             }
-            ConsumerLags.Lag lag = GroupProgress.sum(progress.lags(group), now);
-            Judged judged = judge.of(group, lag.messages());
-            ListenerErrorLookup.Found error = judged.state() == ConsumerState.FAILING ? errorOf(group) : null;
-            boolean undecided = !judged.state().isBad()
-                    && StateRule.isUndecided(judge.resultOf(group).observation());
+            List<QueueLag> lags = progress.lags(group);
+            ConsumerLags.Lag lag = GroupProgress.sum(lags, now);
+            List<Wait> waits = waitsOf(
+                    group, lags.stream().collect(Collectors.toMap(QueueLag::topic, QueueLag::backlog, Long::sum)));
+            ConsumerState state = waits.stream()
+                    .map(wait -> wait.cause().state())
+                    .max(Comparator.naturalOrder())
+                    .orElse(ConsumerState.OK);
+            List<ConsumerWait> shown = waits.stream()
+                    .map(wait -> wait.shownTo(viewer, group))
+                    .sorted(WaitCause.WORST_FIRST)
+                    .toList();
+            Observation seen = resultOf(group).observation();
             ConsumerStates.Entry entry = new ConsumerStates.Entry(
-                    undecided ? null : judged.state(),
+                    !state.isBad() && StateRule.isUndecided(seen) ? null : state,
                     lag.messages(),
                     lag.millis(),
-                    judged.retries().waiting(),
-                    judged.retries().failedOften(),
-                    error != null && viewer.maySee(group) && viewer.mayRead(error.topic()) ? error.text() : null);
+                    seen.retries().waiting(),
+                    seen.retries().failedOften(),
+                    shown.stream()
+                            .flatMap(wait -> Stream.ofNullable(wait.error()))
+                            .findFirst()
+                            .orElse(null),
+                    shown);
             if (!entry.equals(ConsumerStates.Entry.IDLE)) {
                 entries.put(group, entry);
             }

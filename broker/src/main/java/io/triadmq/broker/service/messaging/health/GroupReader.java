@@ -28,10 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /** Reads the facts about a consumer group from the leader's tables. Thread-safe; reads from disk unless a method states otherwise. */
 public final class GroupReader {
@@ -104,95 +104,82 @@ public final class GroupReader {
         return true;
     }
 
-    Reading read(String group) {
+    Reading read(String group, List<ConsumerMember> members) {
         long now = logTime.getAsLong();
         String retryName = SystemTopic.retryTopic(group);
         TopicSettings retryTopic = topics.get(retryName);
         RetryCount retries = retryTopic == null ? RetryCount.NONE : timers.of(retryTopic.id());
-        List<QueueLag> lags = progress.lags(group);
-        Set<String> names = new TreeSet<>();
-        long leased = 0;
-        long finished = 0;
+        Map<String, Reading.Topic> byTopic = new TreeMap<>();
         long committedFirst = 0;
-        long dueRetries = 0;
-        for (QueueLag lag : lags) {
-            QueueId queue = queueOf(lag);
-            if (queue != null) {
+        for (List<QueueLag> lags : progress.lags(group).stream()
+                .collect(Collectors.groupingBy(QueueLag::topic))
+                .values()) {
+            TopicSettings topic = topics.get(lags.getFirst().topic());
+            if (topic == null) {
+                continue;
+            }
+            String key = NamedTraffic.groupKey(topic.name(), group);
+            long leased = 0;
+            long finished = 0;
+            Unfinished unfinished = Unfinished.NONE;
+            for (QueueLag lag : lags) {
+                QueueId queue = new QueueId(topic.id(), lag.queue());
                 long committed = offsets.get(group, queue).orElse(0);
-                names.add(lag.topic());
                 leased += shared.leased(group, queue) - shared.undelivered(group, queue);
                 finished += committed + shared.acknowledgedAhead(group, queue, committed);
                 retries = retries.plus(shared.retries(group, queue));
-                committedFirst += lag.topic().equals(retryName) ? 0 : committed;
-                dueRetries += lag.topic().equals(retryName) ? lag.backlog() : 0;
+                committedFirst += topic.name().equals(retryName) ? 0 : committed;
+                unfinished = unfinished.plus(unfinishedIn(group, queue, lag, members));
             }
+            Flow totals = new Flow(
+                    traffic.total(Kind.GROUP_GET, key),
+                    traffic.total(Kind.GROUP_FILTERED, key),
+                    traffic.total(Kind.SEND_BACK, key),
+                    leased,
+                    finished);
+            ConsumerLags.Lag lag = GroupProgress.sum(lags, now);
+            byTopic.put(topic.name(), new Reading.Topic(lag.messages(), lag.millis(), totals, unfinished));
         }
-        Flow totals = new Flow(
-                total(Kind.GROUP_GET, group, names),
-                total(Kind.GROUP_FILTERED, group, names),
-                total(Kind.SEND_BACK, group, names),
-                leased,
-                finished);
-        ConsumerLags.Lag lag = GroupProgress.sum(lags, now);
         return new Reading(
-                names,
-                lag.messages(),
-                lag.millis(),
-                totals,
+                byTopic,
                 committedFirst,
                 retries,
-                dueRetries,
+                byTopic.containsKey(retryName) ? byTopic.get(retryName).backlog() : 0,
                 deadLetters.openSince(group, now - StateRule.DEAD_LETTER_WINDOW.toMillis()));
     }
 
-    private long total(Kind kind, String group, Set<String> names) {
-        return names.stream()
-                .mapToLong(topic -> traffic.total(kind, NamedTraffic.groupKey(topic, group)))
-                .sum();
-    }
-
-    /** The consumer group's traffic in the last minute. Never touches the disk. */
-    Flow lastMinute(String group) {
-        List<TopicSettings> read = progress.topicsOf(group);
+    /** The consumer group's traffic in a topic in the last minute. Never touches the disk. */
+    Flow lastMinute(String group, String topic) {
+        String key = NamedTraffic.groupKey(topic, group);
         return new Flow(
-                lastMinute(Kind.GROUP_GET, group, read),
-                lastMinute(Kind.GROUP_FILTERED, group, read),
-                lastMinute(Kind.SEND_BACK, group, read),
+                lastMinute(Kind.GROUP_GET, key),
+                lastMinute(Kind.GROUP_FILTERED, key),
+                lastMinute(Kind.SEND_BACK, key),
                 0,
                 0);
     }
 
-    private long lastMinute(Kind kind, String group, List<TopicSettings> read) {
-        return read.stream()
-                .flatMap(topic -> traffic.last(kind, NamedTraffic.groupKey(topic.name(), group), MINUTE).stream())
-                .mapToLong(NamedTraffic.Span::messages)
-                .sum();
+    private long lastMinute(Kind kind, String key) {
+        return traffic.last(kind, key, MINUTE).map(NamedTraffic.Span::messages).orElse(0L);
     }
 
-    /** Counts only the topics that a member subscribes to, because offsets stay in a topic that the application has given up. */
-    Unfinished unfinished(String group, List<ConsumerMember> members) {
-        Set<String> subscribed = new HashSet<>();
-        boolean pushes = false;
-        boolean pops = false;
-        for (ConsumerMember member : members) {
-            if (member.messageModel() != MessageModel.BROADCASTING) {
-                subscribed.addAll(member.subscriptions().keySet());
-                pushes |= member.consumeType() == ConsumeType.CONSUME_PASSIVELY;
-                pops |= member.pops();
-            }
+    /** Counts nothing in a topic that no member subscribes to. */
+    private Unfinished unfinishedIn(String group, QueueId queue, QueueLag lag, List<ConsumerMember> members) {
+        List<ConsumerMember> readers = lag.backlog() == 0
+                ? List.of()
+                : members.stream()
+                        .filter(member -> member.messageModel() != MessageModel.BROADCASTING)
+                        .filter(member -> member.subscriptions().containsKey(lag.topic()))
+                        .toList();
+        if (readers.isEmpty()) {
+            return Unfinished.NONE;
         }
-        Unfinished sum = Unfinished.NONE;
-        for (QueueLag lag : progress.lags(group)) {
-            QueueId queue = queueOf(lag);
-            if (queue != null && lag.backlog() > 0 && subscribed.contains(lag.topic())) {
-                // RocketMQ's push consumer does not say that it pops.
-                sum = sum.plus(
-                        pops || shared.leased(group, queue) > 0
-                                ? leasedIn(group, queue, lag)
-                                : pulledIn(group, queue, lag, pushes));
-            }
+        // RocketMQ's push consumer does not say that it pops.
+        if (readers.stream().anyMatch(ConsumerMember::pops) || shared.leased(group, queue) > 0) {
+            return leasedIn(group, queue, lag);
         }
-        return sum;
+        boolean pushes = readers.stream().anyMatch(member -> member.consumeType() == ConsumeType.CONSUME_PASSIVELY);
+        return pulledIn(group, queue, lag, pushes);
     }
 
     private Unfinished leasedIn(String group, QueueId queue, QueueLag lag) {
@@ -254,10 +241,5 @@ public final class GroupReader {
     private OptionalLong originAt(QueueId queue, long offset) {
         IndexRow row = offset < 0 ? null : index.get(queue, offset);
         return row == null ? OptionalLong.empty() : OptionalLong.of(row.origin());
-    }
-
-    private @Nullable QueueId queueOf(QueueLag lag) {
-        TopicSettings topic = topics.get(lag.topic());
-        return topic == null ? null : new QueueId(topic.id(), lag.queue());
     }
 }

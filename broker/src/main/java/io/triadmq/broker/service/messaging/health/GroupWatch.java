@@ -1,84 +1,70 @@
 package io.triadmq.broker.service.messaging.health;
 
-import io.triadmq.broker.service.messaging.deadletter.MemberCalls;
 import io.triadmq.broker.store.model.RetryCount;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Follows one consumer group from look to look, and makes its {@link Observation}. No clock and no I/O. Not thread-safe. */
 final class GroupWatch {
-    /** Consumers commit every 5 s, and a long poll takes up to 20 s. A shorter lag means nothing. */
-    private static final long NOTABLE_LAG_MILLIS = 30_000;
-
-    /** The lag is compared over at least this time, because commits make it jump. */
-    private static final Duration LAG_PERIOD = Duration.ofSeconds(25);
-
-    /** Longer than the minute that {@link MemberCalls.Work#finishing} covers, so that an answer is about the standstill alone. */
-    private static final Duration ASK_AFTER = Duration.ofSeconds(75);
-
     private final RecentDeliveries recent = new RecentDeliveries();
     private final RecentMessages messages;
     private final FailureStreak streak;
+    private final Map<String, TopicWatch> topics = new TreeMap<>();
 
     private Reading last;
     private Duration age = Duration.ZERO;
     private Observation observation;
-
-    private Duration sinceCommit = Duration.ZERO;
     private long lastCameBack;
-    private boolean hadWaiting;
-    private MemberCalls.@Nullable Work lastWork;
 
-    private long comparedLagMillis;
-    private Duration comparedAt = Duration.ZERO;
-
-    /** @param lastMinute the traffic before the first look, which may have caused the failures */
-    GroupWatch(Reading first, Flow lastMinute, Unfinished unfinished) {
+    /** @param lastMinute a topic's traffic before the first look, which may have caused the failures */
+    GroupWatch(Reading first, Function<String, Flow> lastMinute) {
         last = first;
-        messages = new RecentMessages(lastMinute, first.failed());
+        first.topics().forEach((name, topic) -> topics.put(name, new TopicWatch(topic, lastMinute.apply(name))));
+        Flow before = topics.keySet().stream().map(lastMinute).reduce(Flow.NONE, Flow::plus);
+        messages = new RecentMessages(before, first.failed());
         streak = new FailureStreak(first);
-        comparedLagMillis = first.lagMillis();
-        hadWaiting = unfinished.hasWaiting(null);
-        observation = new Observation(
-                first.retries(),
-                first.deadLetters(),
-                outcome(lastMinute),
-                Observation.Standstill.NONE,
-                first.lagMillis() >= NOTABLE_LAG_MILLIS);
+        observation = observe(first.retries(), outcome(before));
     }
 
     Observation observation() {
         return observation;
     }
 
-    /** Whether only the members can tell a slow call, which pins the offset, from hung threads. */
     boolean needsMembersAnswer() {
-        return sinceCommit.compareTo(ASK_AFTER) >= 0;
+        return topics.values().stream().anyMatch(TopicWatch::needsMembersAnswer);
     }
 
-    /**
-     * @param elapsed since the last look
-     * @param work the members' latest answer; null if they were not asked, or if one does not tell
-     */
-    void look(Duration elapsed, Reading now, Unfinished unfinished, MemberCalls.@Nullable Work work) {
+    /** @param elapsed since the last look */
+    void look(Duration elapsed, Reading now, MemberPoll answers) {
         age = age.plus(elapsed);
+        topics.keySet().retainAll(now.topics().keySet());
+        now.topics().forEach((name, topic) -> {
+            TopicWatch known = topics.putIfAbsent(name, new TopicWatch(topic, Flow.NONE));
+            if (known != null) {
+                known.look(elapsed, topic, answers.of(name));
+            }
+        });
         Flow flow = now.totals().since(last.totals());
-        boolean committed = now.totals().finished() != last.totals().finished() || flow.cameBack() > 0;
-        sinceCommit = committed || now.backlog() == 0 ? Duration.ZERO : sinceCommit.plus(elapsed);
         messages.add(age, flow, now.failed());
         RetryCount retries = retriesOf(now, flow);
         Observation.Deliveries deliveries = outcome(flow);
-        boolean hasStreak = streak.look(elapsed, now, retries.waiting(), unfinished.popped());
-        boolean failsSlowly = hasStreak && now.lagMillis() >= NOTABLE_LAG_MILLIS;
-        observation = new Observation(
-                retries,
-                now.deadLetters(),
-                failsSlowly ? Observation.Deliveries.ALMOST_ALL_CAME_BACK : deliveries,
-                standstill(elapsed, flow, committed, unfinished, work),
-                lagGrows(now));
+        boolean hasStreak = streak.look(
+                elapsed,
+                now,
+                retries.waiting(),
+                now.any(topic -> topic.unfinished().popped()));
+        boolean failsSlowly = hasStreak && now.any(topic -> topic.lagMillis() >= TopicWatch.NOTABLE_LAG_MILLIS);
         last = now;
-        lastWork = work;
         lastCameBack = flow.cameBack();
+        observation = observe(retries, failsSlowly ? Observation.Deliveries.ALMOST_ALL_CAME_BACK : deliveries);
+    }
+
+    private Observation observe(RetryCount retries, Observation.Deliveries deliveries) {
+        Map<String, Observation.Topic> seen = new TreeMap<>();
+        topics.forEach((name, topic) -> seen.put(name, topic.observation()));
+        return new Observation(retries, last.deadLetters(), deliveries, seen);
     }
 
     private Observation.Deliveries outcome(Flow flow) {
@@ -97,34 +83,5 @@ final class GroupWatch {
         long due = Math.min(now.dueRetries(), Math.max(0, observation.retries().failedOften() - failedOften));
         long unfinished = Math.max(due, now.dueRetries() - flow.cameBack() - lastCameBack);
         return now.retries().plus(new RetryCount(unfinished, due));
-    }
-
-    private Observation.Standstill standstill(
-            Duration elapsed, Flow flow, boolean committed, Unfinished unfinished, MemberCalls.@Nullable Work work) {
-        boolean hasWaiting = unfinished.hasWaiting(work);
-        boolean keptWaiting = hadWaiting && hasWaiting;
-        hadWaiting = hasWaiting;
-        boolean saidFinished =
-                work != null && (work.finishing() || (lastWork != null && lastWork.finishMark() != work.finishMark()));
-        if (!keptWaiting || committed || saidFinished) {
-            return Observation.Standstill.NONE;
-        }
-        Observation.Standstill before = observation.standstill();
-        return new Observation.Standstill(
-                before.sinceFinish().plus(elapsed),
-                flow.delivered() + flow.filtered() > 0
-                        ? Duration.ZERO
-                        : before.sinceDelivery().plus(elapsed),
-                work == null ? unfinished.popped() : !work.hasFreeThread());
-    }
-
-    private boolean lagGrows(Reading now) {
-        boolean grows = observation.lagGrows();
-        if (age.minus(comparedAt).compareTo(LAG_PERIOD) >= 0) {
-            grows = now.lagMillis() >= comparedLagMillis;
-            comparedLagMillis = now.lagMillis();
-            comparedAt = age;
-        }
-        return grows && now.lagMillis() >= NOTABLE_LAG_MILLIS;
     }
 }

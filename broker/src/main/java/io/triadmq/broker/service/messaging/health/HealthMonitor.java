@@ -51,9 +51,8 @@ public final class HealthMonitor {
      *
      * @param error null unless the consumer group has enough failed messages to be failing
      */
-    record Result(
-            Observation observation, Set<String> topics, long backlog, ListenerErrorLookup.@Nullable Found error) {
-        static final Result NONE = new Result(Observation.NONE, Set.of(), 0, null);
+    record Result(Observation observation, ListenerErrorLookup.@Nullable Found error) {
+        static final Result NONE = new Result(Observation.NONE, null);
     }
 
     private static final class Watched {
@@ -211,35 +210,34 @@ public final class HealthMonitor {
     /** @param mayAsk true once in 30 s */
     private void lookAt(String group, boolean mayAsk) {
         List<ConsumerMember> present = directory.members(group);
-        Reading reading = reader.read(group);
-        boolean hasWork = reading.backlog() > 0;
+        Reading reading = reader.read(group, present);
+        boolean hasWork = reading.any(topic -> topic.backlog() > 0);
         if (!reading.hasFailures() && (present.isEmpty() || !hasWork)) {
             watched.remove(group);
             results.remove(group);
             return;
         }
         long now = Environment.current().nanoTime();
-        Unfinished unfinished = hasWork ? reader.unfinished(group, present) : Unfinished.NONE;
         Watched known = watched.get(group);
         if (known == null) {
             known = new Watched(
-                    new GroupWatch(reading, reader.lastMinute(group), unfinished), new MemberPoll(members, group));
+                    new GroupWatch(reading, topic -> reader.lastMinute(group, topic)), new MemberPoll(members, group));
             watched.put(group, known);
         } else {
             Duration elapsed = Duration.ofNanos(Math.min(now - known.lookedAtNanos, LONGEST_STEP.toNanos()));
-            known.watch.look(elapsed, reading, unfinished, known.poll.answer());
+            known.watch.look(elapsed, reading, known.poll);
         }
         if (!known.watch.needsMembersAnswer()) {
-            known.poll.forget();
+            known.poll.ask(List.of());
         } else if (mayAsk) {
             known.poll.ask(present);
         }
         Observation seen = known.watch.observation();
         known.lookedAtNanos = now;
-        boolean stuckByNextLook =
-                StateRule.withoutProgress(seen.standstill()).plus(LONGEST_STEP).compareTo(StateRule.STUCK_AFTER) >= 0;
+        boolean stuckByNextLook = seen.topics().values().stream()
+                .anyMatch(topic -> StateRule.standsStill(topic.standstill().plus(LONGEST_STEP)));
         known.urgent = reading.hasFailures() || stuckByNextLook;
-        results.put(group, new Result(seen, reading.topics(), reading.backlog(), errorOf(group, seen)));
+        results.put(group, new Result(seen, errorOf(group, seen)));
     }
 
     private ListenerErrorLookup.@Nullable Found errorOf(String group, Observation seen) {

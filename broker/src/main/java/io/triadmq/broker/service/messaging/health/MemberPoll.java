@@ -17,37 +17,44 @@ final class MemberPoll {
     private final MemberCalls calls;
     private final String group;
 
-    private List<CompletableFuture<Optional<Work>>> answers = List.of();
+    private List<Asked> asked = List.of();
+
+    private record Asked(ConsumerMember member, CompletableFuture<Optional<Work>> answer) {}
 
     MemberPoll(MemberCalls calls, String group) {
         this.calls = calls;
         this.group = group;
     }
 
-    /** Replaces the earlier answers. A pull consumer has no listener, so a consumer group that has one is not asked. */
+    /** Replaces the earlier answers. */
     void ask(List<ConsumerMember> members) {
-        boolean answerable = members.size() <= MAX_MEMBERS
-                && members.stream().noneMatch(member -> member.consumeType() == ConsumeType.CONSUME_ACTIVELY);
-        answers = !answerable
+        asked = members.size() > MAX_MEMBERS
                 ? List.of()
                 : members.stream()
-                        .map(member -> calls.work(group, member.clientId()).exceptionally(failure -> Optional.empty()))
+                        .map(member -> new Asked(member, answerOf(member)))
                         .toList();
     }
 
-    void forget() {
-        answers = List.of();
+    /** A pull consumer has no listener. */
+    private CompletableFuture<Optional<Work>> answerOf(ConsumerMember member) {
+        return member.consumeType() == ConsumeType.CONSUME_ACTIVELY
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : calls.work(group, member.clientId()).exceptionally(failure -> Optional.empty());
     }
 
-    /** The sum of all answers; null unless every member has given one. */
+    /** The sum of the answers of a topic's members; null unless each of them has given one. */
     @Nullable
-    Work answer() {
-        List<Work> given = answers.stream()
-                .flatMap(answer -> answer.getNow(Optional.empty()).stream())
+    Work of(String topic) {
+        List<Optional<Work>> answers = asked.stream()
+                .filter(each -> each.member().subscriptions().containsKey(topic))
+                .map(each -> each.answer().getNow(Optional.empty()))
                 .toList();
-        return given.size() < answers.size()
+        return answers.contains(Optional.empty())
                 ? null
-                : given.stream().reduce(MemberPoll::sum).orElse(null);
+                : answers.stream()
+                        .flatMap(Optional::stream)
+                        .reduce(MemberPoll::sum)
+                        .orElse(null);
     }
 
     private static Work sum(Work one, Work other) {

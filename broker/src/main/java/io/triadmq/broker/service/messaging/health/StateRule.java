@@ -1,9 +1,12 @@
 package io.triadmq.broker.service.messaging.health;
 
-import io.triadmq.protocol.internal.ConsumerState;
+import io.triadmq.protocol.internal.WaitCause;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** Decides the state of a consumer group in one broker group. No clock and no I/O. */
+/** Decides why a consumer group waits in one topic of one broker group. The cause gives the state. No clock and no I/O. */
 final class StateRule {
     /** Fewer failed messages may just be bad ones. */
     static final int FAILING_MESSAGES = 10;
@@ -12,36 +15,39 @@ final class StateRule {
     static final Duration STUCK_AFTER = Duration.ofMinutes(5);
 
     /**
-     * @param blocked whether a condition {@linkplain ConditionKind#blocks blocks} the consumer group
-     * @param waitExplained whether another condition, or a quota, makes it wait
-     * @param attended whether it has a member, or reads without one
+     * @param recorded the causes that the {@code WaitReasons} hold
+     * @param attended whether a member subscribes to the topic, or a consumer reads it without being a member
+     * @param failing whether the consumer group {@linkplain #fails fails}, and the topic has a part in that
      */
-    record Facts(boolean blocked, boolean waitExplained, boolean attended, long backlog, Observation seen) {}
+    record Facts(Set<WaitCause> recorded, boolean attended, boolean failing, long backlog, Observation.Topic seen) {}
 
     private StateRule() {}
 
-    static ConsumerState decide(Facts facts) {
-        if (facts.blocked()) {
-            return ConsumerState.STUCK;
-        }
-        if (facts.backlog() > 0 && !facts.attended()) {
-            return ConsumerState.STOPPED;
-        }
-        if (fails(facts.seen())) {
-            return ConsumerState.FAILING;
-        }
-        if (facts.backlog() == 0) {
-            return ConsumerState.OK;
-        }
-        if (!facts.waitExplained() && standsStill(facts.seen())) {
-            return ConsumerState.STUCK;
-        }
-        return facts.seen().lagGrows() ? ConsumerState.BEHIND : ConsumerState.OK;
+    /** Empty if the consumer group is ok in the topic. */
+    static Optional<WaitCause> decide(Facts facts) {
+        return Stream.of(WaitCause.values())
+                .filter(cause -> applies(cause, facts))
+                .findFirst();
     }
 
-    /** A quick test that is false if no other fact could make the consumer group failing, or stuck without a block. */
-    static boolean mayWarn(Observation seen) {
-        return fails(seen) || standsStill(seen);
+    private static boolean applies(WaitCause cause, Facts facts) {
+        boolean recorded = facts.recorded().contains(cause);
+        boolean hasBacklog = facts.backlog() > 0;
+        boolean standsStill = hasBacklog && standsStill(facts.seen().standstill());
+        boolean fallsBehind = hasBacklog && facts.seen().lagGrows();
+        return switch (cause) {
+            case GROUP_MISSING, REFUSED, BLOCKED, CRASH_LOOP, PASSED_OVER -> recorded;
+            case PAUSED, UNREADABLE, RETRIES_UNREAD -> recorded && hasBacklog;
+            // The refused user may be a stranger to a consumer group whose own members work.
+            case DENIED -> recorded && !facts.attended();
+            case NO_MEMBER -> hasBacklog && !facts.attended();
+            case FAILING -> facts.failing();
+            // A healthy consumer group meets these too, for a moment.
+            case LEASE_LIMIT, BARRIER, ROLLOUT, QUOTA, OVERLOADED ->
+                recorded && (standsStill ? !facts.seen().holdsMessages() : fallsBehind);
+            case NO_PROGRESS -> standsStill;
+            case SLOW -> fallsBehind;
+        };
     }
 
     /** Whether a new leader cannot tell yet if the consumer group fails. */
@@ -49,24 +55,17 @@ final class StateRule {
         return seen.recent() == Observation.Deliveries.UNKNOWN && seen.failed() >= FAILING_MESSAGES;
     }
 
-    private static boolean standsStill(Observation seen) {
-        return withoutProgress(seen.standstill()).compareTo(STUCK_AFTER) >= 0;
+    static boolean standsStill(Duration standstill) {
+        return standstill.compareTo(STUCK_AFTER) >= 0;
     }
 
     /** Retries wait up to 2 hours, so a new leader may see no delivery. The last delivery of each waiting retry has come back. */
-    private static boolean fails(Observation seen) {
+    static boolean fails(Observation seen) {
         return switch (seen.recent()) {
             case MOSTLY_CAME_BACK -> seen.failed() >= FAILING_MESSAGES;
             case ALMOST_ALL_CAME_BACK -> seen.retries().waiting() + seen.deadLetters() >= FAILING_MESSAGES;
             case NONE -> seen.retries().failedOften() >= FAILING_MESSAGES;
             case UNKNOWN, MOSTLY_SUCCEEDED -> false;
         };
-    }
-
-    /** A delivery counts as progress unless the leader knows better, because some consumers never commit. */
-    static Duration withoutProgress(Observation.Standstill standstill) {
-        return standstill.prefetching() || standstill.sinceFinish().compareTo(standstill.sinceDelivery()) < 0
-                ? standstill.sinceFinish()
-                : standstill.sinceDelivery();
     }
 }

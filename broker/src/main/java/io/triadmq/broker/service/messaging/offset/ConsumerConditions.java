@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.messaging.offset;
 
-import io.triadmq.broker.config.TopicPolicy;
+import io.triadmq.broker.config.LiveConfig;
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.filter.PropertyFilters;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
@@ -17,6 +18,7 @@ import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.internal.ShellWords;
+import io.triadmq.protocol.internal.WaitCause;
 import io.triadmq.protocol.message.NameRules;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.text.internal.Plurals;
@@ -29,7 +31,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -53,7 +54,8 @@ public final class ConsumerConditions {
     private final GroupDirectory directory;
     private final GroupProgress progress;
     private final PropertyFilters filters;
-    private final Supplier<TopicPolicy> policy;
+    private final LiveConfig config;
+    private final WaitReasons waits;
     private final LongSupplier nanoClock;
     private final UnreadableQueues unreadable;
 
@@ -69,7 +71,8 @@ public final class ConsumerConditions {
             GroupDirectory directory,
             GroupProgress progress,
             PropertyFilters filters,
-            Supplier<TopicPolicy> policy,
+            LiveConfig config,
+            WaitReasons waits,
             LongSupplier nanoClock) {
         this.topics = topics;
         this.groups = groups;
@@ -78,7 +81,8 @@ public final class ConsumerConditions {
         this.directory = directory;
         this.progress = progress;
         this.filters = filters;
-        this.policy = policy;
+        this.config = config;
+        this.waits = waits;
         this.nanoClock = nanoClock;
         this.unreadable = unreadable;
     }
@@ -115,9 +119,17 @@ public final class ConsumerConditions {
         for (TopicSettings topic : suspects) {
             List<String> readers = List.copyOf(sharing.getOrDefault(topic.name(), Set.of()));
             unreadable
-                    .condition(topic, readers, broadcastTopics.contains(topic.name()))
+                    .condition(
+                            topic,
+                            readers,
+                            broadcastTopics.contains(topic.name()),
+                            group -> report(group, topic.name(), WaitCause.UNREADABLE))
                     .ifPresent(found::add);
         }
+    }
+
+    private void report(String group, String topic, WaitCause cause) {
+        waits.report(group, topic, cause, cause.meaning(), "");
     }
 
     private Map<String, Set<String>> clusteringGroupsByTopic() {
@@ -137,7 +149,7 @@ public final class ConsumerConditions {
             TopicSettings topic = topics.get(refusal.topic());
             if (topic != null
                     && groups.get(refusal.group()) == null
-                    && !policy.get().autoCreateGroups()) {
+                    && !config.topics().autoCreateGroups()) {
                 found.add(refused(
                         ConditionKind.CONSUMER_GROUP_MISSING,
                         refusal.group(),
@@ -156,6 +168,9 @@ public final class ConsumerConditions {
             // Clients send their heartbeats to brokers that hold none of their topics, too.
             if (topic == null || SystemTopic.isRetry(name)) {
                 return;
+            }
+            if (!config.restrictions().readable()) {
+                report(member.group(), name, WaitCause.UNREADABLE);
             }
             if (broadcasts) {
                 broadcastTopics.add(name);
@@ -182,11 +197,9 @@ public final class ConsumerConditions {
 
     private void addPausedGroups(List<NodeCondition> found) {
         for (GroupSettings group : groups.all()) {
-            long backlog = group.consumeEnable()
-                    ? 0
-                    : progress.left(group.name()).values().stream()
-                            .mapToLong(Long::longValue)
-                            .sum();
+            Map<String, Long> left = group.consumeEnable() ? Map.of() : progress.left(group.name());
+            left.keySet().forEach(topic -> report(group.name(), topic, WaitCause.PAUSED));
+            long backlog = left.values().stream().mapToLong(Long::longValue).sum();
             if (backlog > 0) {
                 found.add(ConditionKind.CONSUMPTION_DISABLED.of(
                         group.name(),
@@ -205,10 +218,11 @@ public final class ConsumerConditions {
         boolean holdsMessages = IntStream.range(0, index.usedQueues(topic.id()))
                 .mapToObj(number -> index.range(new QueueId(topic.id(), number)))
                 .anyMatch(range -> range.next() > range.min());
-        return kind.of(
-                group,
-                holdsMessages ? Severity.ERROR : Severity.WARNING,
-                "consumers of group " + group + " get no messages of topic " + topic.name() + ", because " + cause,
-                advice);
+        String problem =
+                "consumers of group " + group + " get no messages of topic " + topic.name() + ", because " + cause;
+        WaitCause waitCause =
+                kind == ConditionKind.CONSUMER_GROUP_MISSING ? WaitCause.GROUP_MISSING : WaitCause.REFUSED;
+        waits.report(group, topic.name(), waitCause, problem, "");
+        return kind.of(group, holdsMessages ? Severity.ERROR : Severity.WARNING, problem, advice);
     }
 }

@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.messaging.offset;
 
 import io.triadmq.broker.service.messaging.consume.GroupQueue;
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.group.ClientSession;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
@@ -14,6 +15,7 @@ import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
+import io.triadmq.protocol.internal.WaitCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,13 +63,20 @@ public final class CrashLoops implements PullRecorder.RepeatListener {
     private final TopicTable topics;
     private final ConsumerOffsets offsets;
     private final GroupMembership membership;
+    private final WaitReasons waits;
     private final LongSupplier nanoClock;
     private final Map<GroupQueue, Loop> loops = new ConcurrentHashMap<>();
 
-    public CrashLoops(TopicTable topics, ConsumerOffsets offsets, GroupMembership membership, LongSupplier nanoClock) {
+    public CrashLoops(
+            TopicTable topics,
+            ConsumerOffsets offsets,
+            GroupMembership membership,
+            WaitReasons waits,
+            LongSupplier nanoClock) {
         this.topics = topics;
         this.offsets = offsets;
         this.membership = membership;
+        this.waits = waits;
         this.nanoClock = nanoClock;
     }
 
@@ -98,7 +107,10 @@ public final class CrashLoops implements PullRecorder.RepeatListener {
             if (topic == null || offsetOf(key) != loop.offset() || now - loop.lastNanos() > LIFETIME.toNanos()) {
                 loops.remove(key, loop);
             } else if (loop.repeats() >= MIN_REPEATS) {
-                found.add(condition(key.group(), topic.name(), key.queue().number(), loop));
+                NodeCondition condition =
+                        condition(key.group(), topic.name(), key.queue().number(), loop);
+                waits.report(key.group(), topic.name(), WaitCause.CRASH_LOOP, condition.problem(), "");
+                found.add(condition);
             }
         });
         return found;

@@ -16,6 +16,7 @@ import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.broker.store.state.SharedQueues;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.body.ConsumeStats;
+import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.body.MessageQueue;
 import io.triadmq.protocol.internal.ConsumerLags;
@@ -148,7 +149,7 @@ public final class GroupProgress {
                 QueueRange range = index.range(queue);
                 long consumed = Math.min(range.next(), recorded.position(group, queue));
                 long taken = consuming ? Math.max(consumed, taken(group, queue, range)) : consumed;
-                long oldest = visibleSince(queue, range, consumed);
+                long oldest = visibleSince(queue, range, firstWanted(group, queue, consumed));
                 long undelivered =
                         taken == consumed ? oldest : visibleSince(queue, range, firstUndelivered(group, queue, taken));
                 long finished = consumed + shared.acknowledgedAhead(group, queue, consumed);
@@ -187,6 +188,15 @@ public final class GroupProgress {
     /** @param storeMillis 0 if there is no message */
     private static long age(long storeMillis, long nowMillis) {
         return storeMillis == 0 ? 0 : Math.max(0, nowMillis - storeMillis);
+    }
+
+    /** A pull consumer commits only the messages that it gets. So those that its filter has left out since then do not wait. */
+    private long firstWanted(String group, QueueId queue, long consumed) {
+        long wanted = groupReads.firstWanted(group, queue, consumed);
+        boolean pulls = wanted > consumed
+                && directory.members(group).stream()
+                        .anyMatch(member -> member.consumeType() == ConsumeType.CONSUME_ACTIVELY);
+        return pulls ? wanted : consumed;
     }
 
     private long firstUndelivered(String group, QueueId queue, long taken) {
@@ -237,7 +247,7 @@ public final class GroupProgress {
         Map<MessageQueue, ConsumeStats.OffsetWrapper> table = of(group, topic);
         table.replaceAll((key, row) -> {
             QueueId queue = new QueueId(topic.id(), key.queueId());
-            long since = visibleSince(queue, index.range(queue), row.consumerOffset());
+            long since = visibleSince(queue, index.range(queue), firstWanted(group, queue, row.consumerOffset()));
             return new ConsumeStats.OffsetWrapper(
                     row.brokerOffset(),
                     row.consumerOffset(),

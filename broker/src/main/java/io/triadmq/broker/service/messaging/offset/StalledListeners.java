@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.offset;
 
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.protocol.body.ListenerStall;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
@@ -7,6 +8,7 @@ import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.deadletter.BlockingMessage;
 import io.triadmq.protocol.internal.ShellWords;
 import io.triadmq.protocol.internal.StallCause;
+import io.triadmq.protocol.internal.WaitCause;
 import io.triadmq.protocol.text.internal.Plurals;
 import java.time.Duration;
 import java.util.Comparator;
@@ -16,6 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +43,7 @@ public final class StalledListeners {
     private static final int MAX_REPORTS = 1_000;
 
     private static final int MAX_NAME_CHARS = 512;
+    private static final int NAMED_QUEUES = 7;
 
     /**
      * One stall.
@@ -54,13 +59,15 @@ public final class StalledListeners {
             boolean skippable,
             NodeCondition condition,
             long expiresNanos,
-            String error) {
+            String error,
+            List<ListenerStall> others) {
         public boolean isAt(String topic, int queueId, long offset) {
             return stall.topic().equals(topic) && stall.queueId() == queueId && stall.queueOffset() == offset;
         }
     }
 
     private final String brokerName;
+    private final WaitReasons waits;
     private final LongSupplier nanoClock;
 
     /** By the subject of the condition. */
@@ -71,8 +78,9 @@ public final class StalledListeners {
     /** The messages of hung calls, the latest report last. They outlast the reports, because a skip needs stopped consumers. Guarded by this. */
     private final Set<Position> hungMessages = new LinkedHashSet<>();
 
-    public StalledListeners(String brokerName, LongSupplier nanoClock) {
+    public StalledListeners(String brokerName, WaitReasons waits, LongSupplier nanoClock) {
         this.brokerName = brokerName;
+        this.waits = waits;
         this.nanoClock = nanoClock;
     }
 
@@ -80,11 +88,13 @@ public final class StalledListeners {
      * Takes the stall from a lock request.
      *
      * @param stall null if the consumer has none
+     * @param others those of the further queues that it blocks
      */
     public void report(
             String group,
             String clientId,
             @Nullable ListenerStall stall,
+            List<ListenerStall> others,
             StallCause cause,
             boolean skipsFinished,
             String error) {
@@ -100,12 +110,26 @@ public final class StalledListeners {
                 .of(
                         subject,
                         severity,
-                        listenerProblem(group, clientId, stall) + ": " + describe(cause, stall),
+                        listenerProblem(group, clientId, stall) + alsoHeld(others) + ": " + describe(cause, stall),
                         advice(cause, group, stall))
                 .withNonBlocking(concurrent || cause == StallCause.KEYED_CALL);
         boolean skippable =
                 cause == StallCause.ORDERLY_CALL || cause == StallCause.KEYED_CALL || cause == StallCause.HELD;
-        put(new Report(group, stall, skipsFinished, skippable, condition, after(RENEWAL_LIFETIME), error));
+        put(new Report(group, stall, skipsFinished, skippable, condition, after(RENEWAL_LIFETIME), error, others));
+    }
+
+    private static String alsoHeld(List<ListenerStall> others) {
+        String more = others.size() > NAMED_QUEUES ? " and " + (others.size() - NAMED_QUEUES) + " more" : "";
+        return others.isEmpty()
+                ? ""
+                : others.stream()
+                        .limit(NAMED_QUEUES)
+                        .map(StalledListeners::position)
+                        .collect(Collectors.joining(", ", " (also ", more + ")"));
+    }
+
+    private static String position(ListenerStall stall) {
+        return "queue " + stall.queueId() + " of topic " + stall.topic() + " at offset " + stall.queueOffset();
     }
 
     private static String describe(StallCause cause, ListenerStall stall) {
@@ -153,7 +177,8 @@ public final class StalledListeners {
                 /* skippable= */ true,
                 condition,
                 after(DETECTED_LIFETIME),
-                ""));
+                "",
+                List.of()));
     }
 
     /**
@@ -170,7 +195,14 @@ public final class StalledListeners {
                         ? "restart that consumer: it still retries its own copy of a message that was skipped"
                         : repairOrSkip(group, stall));
         put(new Report(
-                group, stall, /* skipsFinished= */ false, !behindSkipped, condition, after(DETECTED_LIFETIME), ""));
+                group,
+                stall,
+                /* skipsFinished= */ false,
+                !behindSkipped,
+                condition,
+                after(DETECTED_LIFETIME),
+                "",
+                List.of()));
     }
 
     /** Forgets the stalls at a message that the consumer group has finished. */
@@ -210,13 +242,24 @@ public final class StalledListeners {
     public List<NodeCondition> conditions() {
         long now = nanoClock.getAsLong();
         reports.values().removeIf(report -> now - report.expiresNanos() >= 0);
+        for (Report report : reports.values()) {
+            NodeCondition condition = report.condition();
+            if (ConditionKind.blocks(condition)) {
+                waits.report(
+                        report.group(), report.stall().topic(), WaitCause.BLOCKED, condition.problem(), report.error());
+                report.others()
+                        .forEach(other -> waits.report(
+                                report.group(), other.topic(), WaitCause.BLOCKED, condition.problem(), ""));
+            }
+        }
         return reports.values().stream().map(Report::condition).toList();
     }
 
     private void put(Report report) {
         String subject = report.condition().subject();
-        boolean small =
-                subject.length() <= 2 * MAX_NAME_CHARS && report.stall().topic().length() <= MAX_NAME_CHARS;
+        boolean small = subject.length() <= 2 * MAX_NAME_CHARS
+                && Stream.concat(Stream.of(report.stall()), report.others().stream())
+                        .allMatch(stall -> stall.topic().length() <= MAX_NAME_CHARS);
         if (small && (reports.size() < MAX_REPORTS || reports.containsKey(subject))) {
             reports.put(subject, report);
             if (report.skippable() && report.skipsFinished() && report.stall().failures() == 0) {
@@ -257,8 +300,7 @@ public final class StalledListeners {
 
     /** The time is a lower bound: a new leader counts from 0, and so does a consumer that takes the queue again. */
     private static String heldUp(ListenerStall stall) {
-        return " has held up queue " + stall.queueId() + " of topic " + stall.topic() + " at offset "
-                + stall.queueOffset() + " for at least " + stall.seconds() + " s";
+        return " has held up " + position(stall) + " for at least " + stall.seconds() + " s";
     }
 
     private String repairOrSkip(String group, ListenerStall stall) {

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.pop;
 
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.Lease;
@@ -14,6 +15,7 @@ import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.env.Environment;
+import io.triadmq.protocol.internal.WaitCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -167,7 +169,7 @@ public final class LeaseLimit {
     }
 
     /** On the leader: an error for each queue in which new messages wait because of the limit. */
-    public List<NodeCondition> conditions(long logTime) {
+    public List<NodeCondition> conditions(long logTime, WaitReasons waits) {
         long leasedInAll = sharedQueues.leasedInAll(); // The count visits every queue.
         budget.set(leasedInAll);
         List<NodeCondition> found = new ArrayList<>();
@@ -178,7 +180,9 @@ public final class LeaseLimit {
                         && isStopped(group, queue, logTime, leasedInAll)
                         && sharedQueues.next(group, queue).orElse(0)
                                 < index.range(queue).next()) {
-                    found.add(condition(group, topic, queue));
+                    NodeCondition condition = condition(group, topic, queue);
+                    waits.report(group, topic.name(), WaitCause.LEASE_LIMIT, condition.problem(), "");
+                    found.add(condition);
                 }
             });
         }

@@ -4,6 +4,7 @@ import io.triadmq.broker.service.access.quota.Allowance;
 import io.triadmq.broker.service.access.quota.Direction;
 import io.triadmq.broker.service.access.quota.QuotaLimiter;
 import io.triadmq.broker.service.catalog.setting.IgnoredRetryPolicies;
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.filter.FilterSyntaxException;
 import io.triadmq.broker.service.messaging.group.ClientSession;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
@@ -26,6 +27,7 @@ import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.broker.store.state.SharedQueues;
 import io.triadmq.broker.store.state.TopicTable;
+import io.triadmq.protocol.internal.WaitCause;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -110,6 +112,7 @@ public final class PopService {
     private final QuotaLimiter quotas;
     private final LastAttempts lastAttempts;
     private final IgnoredRetryPolicies retryPolicies;
+    private final WaitReasons waits;
 
     public PopService(
             TopicTable topics,
@@ -123,7 +126,9 @@ public final class PopService {
             CommandProposer proposer,
             QuotaLimiter quotas,
             LastAttempts lastAttempts,
-            IgnoredRetryPolicies retryPolicies) {
+            IgnoredRetryPolicies retryPolicies,
+            WaitReasons waits) {
+        this.waits = waits;
         this.retryPolicies = retryPolicies;
         this.topics = topics;
         this.groups = groups;
@@ -175,7 +180,13 @@ public final class PopService {
             PopRequest request,
             boolean peek,
             Allowance allowance,
-            Consumer<Outcome<PopResult>> done) {
+            Consumer<Outcome<PopResult>> callback) {
+        Consumer<Outcome<PopResult>> done = outcome -> {
+            if (outcome instanceof Outcome.Refused<PopResult> refusal) {
+                recordRefusal(request, refusal);
+            }
+            callback.accept(outcome);
+        };
         Outcome<PopResult> restricted = readRestriction();
         if (restricted != null) {
             done.accept(restricted);
@@ -208,6 +219,18 @@ public final class PopService {
                 checks,
                 proposer.outcomes(),
                 allowance.charging(PopService::charge, done)));
+    }
+
+    /** Leaves out the refusals that follow from a setting, because {@code ConsumerConditions} records those while the setting lasts. */
+    private void recordRefusal(PopRequest request, Outcome.Refused<PopResult> refusal) {
+        String group = request.group();
+        String topic = request.topic();
+        switch (refusal.cause()) {
+            case OVER_QUOTA -> waits.refused(group, topic, WaitCause.QUOTA, WaitCause.QUOTA.meaning());
+            case OVERLOADED -> waits.refused(group, topic, WaitCause.OVERLOADED, refusal.detail());
+            case INVALID_FILTER -> waits.refused(group, topic, WaitCause.REFUSED, refusal.detail());
+            default -> {}
+        }
     }
 
     /** A member with a conflicting subscription would make the consumer group skip messages that the others want. */

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.pop;
 
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.state.Leadership;
@@ -14,6 +15,7 @@ import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.ShellWords;
+import io.triadmq.protocol.internal.WaitCause;
 import io.triadmq.protocol.message.SystemTopic;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ public final class UnreadRetries {
     private final Leadership leadership;
     private final GroupDirectory directory;
     private final RetryQueues retries;
+    private final WaitReasons waits;
     private final LongSupplier nanoClock;
 
     /** Since when each backlog has not moved. Guarded by this. */
@@ -51,6 +54,7 @@ public final class UnreadRetries {
             Leadership leadership,
             GroupDirectory directory,
             RetryQueues retries,
+            WaitReasons waits,
             LongSupplier nanoClock) {
         this.topics = topics;
         this.index = index;
@@ -58,6 +62,7 @@ public final class UnreadRetries {
         this.leadership = leadership;
         this.directory = directory;
         this.retries = retries;
+        this.waits = waits;
         this.nanoClock = nanoClock;
     }
 
@@ -72,7 +77,15 @@ public final class UnreadRetries {
                 stalledQueues(group, before).stream()
                         .flatMap(queue -> condition(queue).stream())
                         .findFirst()
-                        .ifPresent(found::add);
+                        .ifPresent(condition -> {
+                            waits.report(
+                                    group,
+                                    SystemTopic.retryTopic(group),
+                                    WaitCause.RETRIES_UNREAD,
+                                    condition.problem(),
+                                    "");
+                            found.add(condition);
+                        });
             }
         }
         return found;

@@ -170,6 +170,7 @@ public final class Pull implements WaitingPull {
     }
 
     void fail(Cause cause, String detail) {
+        processor.failed(this, detail);
         callback.accept(Outcome.refused(cause, detail));
     }
 }

@@ -292,6 +292,10 @@ public final class PullProcessor {
         answerEmpty(pull, Status.NO_NEW_MESSAGE);
     }
 
+    void failed(Pull pull, String detail) {
+        recorder.recordFailure(pull, detail);
+    }
+
     private void answerEmpty(Pull pull, Status status) {
         QueueRange range = reader.range(pull.queue());
         pull.answer(status, replicas.suggest(-1, pull.queue().number()), pull.offset(), range, null);

@@ -5,6 +5,8 @@ import io.triadmq.broker.service.messaging.consume.ReadListener;
 import io.triadmq.broker.service.messaging.group.ClientSession;
 import io.triadmq.broker.service.messaging.stats.TrafficMeter;
 import io.triadmq.broker.store.model.QueueId;
+import io.triadmq.protocol.internal.WaitCause;
+import io.triadmq.protocol.message.MessageRecord;
 
 /** Records what a pull has read: in the traffic statistics, as a note in the log, and in {@link GroupReads}. Thread-safe; never blocks. */
 public final class PullRecorder {
@@ -28,6 +30,14 @@ public final class PullRecorder {
     /** Records a pull that ends without having read anything. */
     void recordEmpty(Pull pull) {
         reads.recordPosition(pull.consumerGroup(), pull.queue(), pull.offset());
+        if (!pull.wanted().takesAll() && reads.pulled(pull.consumerGroup(), pull.queue()) == 0) {
+            recordFilteredFromStart(pull, pull.offset());
+        }
+    }
+
+    /** Records a pull that this node is too busy for, or whose messages it cannot read. */
+    void recordFailure(Pull pull, String detail) {
+        reads.waits().refused(pull.consumerGroup(), pull.topic(), WaitCause.OVERLOADED, detail);
     }
 
     /**
@@ -44,6 +54,9 @@ public final class PullRecorder {
                 pull.offset(),
                 batch.nextOffset(),
                 pull.wanted().takesAll());
+        if (batch.passedOver() > 0) {
+            recordFiltered(pull, batch);
+        }
         if (batch.count() > 0) {
             long pulledBefore = reads.recordPulled(group, pull.queue(), batch.nextOffset());
             if (pull.offset() < pulledBefore) {
@@ -56,5 +69,28 @@ public final class PullRecorder {
         } else if (batch.count() == 0) {
             reads.recordPosition(group, pull.queue(), batch.nextOffset());
         }
+    }
+
+    private void recordFiltered(Pull pull, QueueReader.Batch batch) {
+        String group = pull.consumerGroup();
+        byte[] records = batch.records();
+        long first = batch.count() == 0 ? batch.nextOffset() : MessageRecord.queueOffset(records, 0);
+        if (reads.pulled(group, pull.queue()) == 0) {
+            recordFilteredFromStart(pull, first);
+        } else {
+            reads.recordFiltered(group, pull.queue(), pull.offset(), first);
+        }
+        if (batch.count() > 0) {
+            int last = 0;
+            for (int i = 1; i < batch.count(); i++) {
+                last += MessageRecord.totalSize(records, last);
+            }
+            reads.recordFiltered(group, pull.queue(), MessageRecord.queueOffset(records, last) + 1, batch.nextOffset());
+        }
+    }
+
+    /** Until its first delivery, a new leader assumes that the consumer has committed all that the former leader has delivered. */
+    private void recordFilteredFromStart(Pull pull, long to) {
+        reads.recordFiltered(pull.consumerGroup(), pull.queue(), 0, to);
     }
 }

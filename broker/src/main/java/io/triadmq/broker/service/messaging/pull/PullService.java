@@ -25,6 +25,7 @@ import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.protocol.body.ConsumeType;
 import io.triadmq.protocol.body.MessageModel;
+import io.triadmq.protocol.internal.WaitCause;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -139,8 +140,16 @@ public final class PullService {
         Selection wanted;
         try {
             topic = checks.check(request.group(), request.topic(), request.queueId());
+        } catch (RefusedException e) {
+            done.accept(ifLeading(e.outcome()));
+            return;
+        }
+        try {
             wanted = select(request, member);
         } catch (RefusedException e) {
+            groupReads
+                    .waits()
+                    .refused(request.group(), topic.name(), WaitCause.REFUSED, String.valueOf(e.getMessage()));
             done.accept(ifLeading(e.outcome()));
             return;
         }
@@ -274,6 +283,7 @@ public final class PullService {
         try {
             allowance.require();
         } catch (RefusedException overQuota) {
+            groupReads.waits().refused(pull.consumerGroup(), pull.topic(), WaitCause.QUOTA, WaitCause.QUOTA.meaning());
             done.accept(overQuota.outcome());
             return;
         }

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.rollout;
 
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.Coverage;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
@@ -8,6 +9,7 @@ import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.condition.ConditionKind;
 import io.triadmq.protocol.condition.Severity;
 import io.triadmq.protocol.internal.ShellWords;
+import io.triadmq.protocol.internal.WaitCause;
 import io.triadmq.protocol.text.internal.Plurals;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -33,6 +35,7 @@ public final class RolloutConditions {
     private final SubscriptionWatch watch;
     private final RolloutTracker tracker;
     private final RolloutMonitor monitor;
+    private final WaitReasons waits;
     private final LongSupplier logMillis;
 
     public RolloutConditions(
@@ -40,11 +43,13 @@ public final class RolloutConditions {
             SubscriptionWatch watch,
             RolloutTracker tracker,
             RolloutMonitor monitor,
+            WaitReasons waits,
             LongSupplier logMillis) {
         this.membership = membership;
         this.watch = watch;
         this.tracker = tracker;
         this.monitor = monitor;
+        this.waits = waits;
         this.logMillis = logMillis;
     }
 
@@ -52,19 +57,29 @@ public final class RolloutConditions {
         List<NodeCondition> found = new ArrayList<>();
         for (String group : tracker.groups()) {
             if (watch.groups().contains(group)) {
-                found.add(differ(group));
+                NodeCondition differ = differ(group);
+                membership.coverage(group).topics().forEach(topic -> report(group, topic, WaitCause.ROLLOUT, differ));
+                found.add(differ);
             }
             Optional.ofNullable(monitor.stallOf(group))
                     .flatMap(stall -> stalled(group, stall))
                     .or(() -> heldForAbsentVersion(group))
                     .ifPresent(found::add);
+            tracker.topicsHeldForAbsentVersion(group)
+                    .forEach(topic -> waits.report(group, topic, WaitCause.ROLLOUT, WaitCause.ROLLOUT.meaning(), ""));
             tracker.of(group).forEach((topic, rollout) -> {
                 if (rollout.passedOver().count() > 0) {
-                    found.add(passedOver(group, topic, rollout));
+                    NodeCondition passedOver = passedOver(group, topic, rollout);
+                    report(group, topic, WaitCause.PASSED_OVER, passedOver);
+                    found.add(passedOver);
                 }
             });
         }
         return found;
+    }
+
+    private void report(String group, String topic, WaitCause cause, NodeCondition condition) {
+        waits.report(group, topic, cause, condition.problem(), "");
     }
 
     /** A warning, because members differ for a while in every rolling change of a subscription. */

@@ -63,7 +63,6 @@ public final class NodeConditions {
     private final Map<String, Map<String, Report>> reports = new ConcurrentHashMap<>();
 
     private volatile Map<Key, NodeCondition> current = Map.of();
-    private volatile List<NodeCondition> uncapped = List.of();
 
     /** Gives no condition a team. */
     public NodeConditions(LongSupplier nanoClock) {
@@ -109,11 +108,6 @@ public final class NodeConditions {
         return List.copyOf(current.values());
     }
 
-    /** As {@link #current}, with the watched conditions beyond {@link #MAX_PER_KIND}. */
-    public List<NodeCondition> uncapped() {
-        return uncapped;
-    }
-
     /** Polls the sources, drops expired reports and logs the changes. */
     public void refresh() {
         long now = nanoClock.getAsLong();
@@ -121,7 +115,7 @@ public final class NodeConditions {
         Map<Key, NodeCondition> found = new LinkedHashMap<>();
         Map<String, Integer> counts = new HashMap<>();
         Set<List<String>> kindsAndTeams = new HashSet<>();
-        uncapped = Stream.concat(
+        List<NodeCondition> uncapped = Stream.concat(
                         sources.stream()
                                 .<NodeCondition>flatMap(source -> source.get().stream())
                                 .map(NodeConditions::bounded),

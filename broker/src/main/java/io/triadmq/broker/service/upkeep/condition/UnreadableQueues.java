@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -48,8 +49,10 @@ public final class UnreadableQueues {
     /**
      * @param members consumer groups that share the topic's queues now; they may have saved no offset yet
      * @param broadcast whether a broadcasting consumer subscribes to the topic; brokers do not know its offsets
+     * @param onBacklog gets each consumer group that has messages which it cannot read
      */
-    public Optional<NodeCondition> condition(TopicSettings topic, List<String> members, boolean broadcast) {
+    public Optional<NodeCondition> condition(
+            TopicSettings topic, List<String> members, boolean broadcast, Consumer<String> onBacklog) {
         List<QueueId> filled = filled(topic, firstUnreadable(topic));
         Set<String> readers = offsets.groupsOf(topic.id());
         Set<String> groups = new TreeSet<>(readers);
@@ -62,6 +65,7 @@ public final class UnreadableQueues {
                     .sum();
             if (backlog > 0) {
                 waiting.add(group);
+                onBacklog.accept(group);
                 most = Math.max(most, backlog);
             }
         }

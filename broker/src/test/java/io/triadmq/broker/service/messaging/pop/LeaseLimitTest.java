@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.store.entry.LeaseCommand.FinishMessages;
 import io.triadmq.broker.store.entry.LeaseCommand.TakeMessages;
 import io.triadmq.broker.store.model.LeaseId;
@@ -45,7 +46,7 @@ final class LeaseLimitTest {
                     replica.state().leadership(),
                     groups);
 
-            assertEquals(groups, limit.conditions(0).size());
+            assertEquals(groups, limit.conditions(0, new WaitReasons()).size());
             for (int group = 0; group < groups; group++) {
                 assertTrue(limit.isReached("G" + group, queue));
                 assertTrue(limit.stopsLookahead("G" + group, queue));
@@ -98,14 +99,14 @@ final class LeaseLimitTest {
                     .isReached("G", queue));
             assertTrue(limit.isReached("G", queue));
             assertFalse(limit.isReached("other", queue));
-            assertEquals(List.of(), limit.conditions(0));
+            assertEquals(List.of(), limit.conditions(0, new WaitReasons()));
 
             replica.send(Records.fill("orders", queue, 1));
-            assertEquals("G", limit.conditions(0).get(0).subject());
-            assertTrue(limit.conditions(0).get(0).fails());
+            assertEquals("G", limit.conditions(0, new WaitReasons()).get(0).subject());
+            assertTrue(limit.conditions(0, new WaitReasons()).get(0).fails());
 
             replica.propose(new FinishMessages("G", List.of(new LeaseId(queue, 5, 1))));
-            assertEquals(List.of(), limit.conditions(0));
+            assertEquals(List.of(), limit.conditions(0, new WaitReasons()));
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.service.messaging.consume.GroupReads;
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.offset.GroupProgress;
 import io.triadmq.broker.service.messaging.pull.Selection;
@@ -105,10 +106,14 @@ final class OrderPerKeyTest {
                         321)
                 .stopsLookahead("G", orders.queue));
         assertTrue(limit.stopsLookahead("G", orders.queue));
-        assertEquals(List.of(), limit.conditions(first.popTime()));
-        assertTrue(limit.conditions(first.popTime() + 61_000).get(0).fails());
+        assertEquals(List.of(), limit.conditions(first.popTime(), new WaitReasons()));
+        assertTrue(limit.conditions(first.popTime() + 61_000, new WaitReasons())
+                .get(0)
+                .fails());
         orders.fail(first);
-        assertTrue(limit.conditions(expect("", 0).get(0).popTime()).get(0).fails());
+        assertTrue(limit.conditions(expect("", 0).get(0).popTime(), new WaitReasons())
+                .get(0)
+                .fails());
     }
 
     @Test

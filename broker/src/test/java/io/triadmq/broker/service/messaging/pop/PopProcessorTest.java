@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.service.messaging.consume.GroupReads;
+import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.group.ClientSession;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
@@ -320,6 +321,7 @@ final class PopProcessorTest {
                 replica.state().leadership(),
                 directory,
                 parts.retries,
+                new WaitReasons(),
                 now::get);
 
         replica.send(Records.fill("refunds", retries, 1));
@@ -397,6 +399,7 @@ final class PopProcessorTest {
                 replica.state().leadership(),
                 directory,
                 parts.retries,
+                new WaitReasons(),
                 now::get);
         assertEquals(List.of(), unread.current());
         now.addAndGet(TimeUnit.SECONDS.toNanos(10));

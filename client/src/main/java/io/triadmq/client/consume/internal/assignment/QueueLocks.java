@@ -9,6 +9,7 @@ import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.Heartbeats;
 import io.triadmq.client.route.Namespace;
 import io.triadmq.protocol.body.BodyCodec;
+import io.triadmq.protocol.body.ListenerStall;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.body.LockBatchResponse;
 import io.triadmq.protocol.command.Command;
@@ -115,6 +116,7 @@ public class QueueLocks {
                 : new FailureReport(report.stall().failures(), report.error(), /* skipped= */ false)
                         .addTo(request)
                         .with(TakeoverField.STALL, report.stall().encode())
+                        .with(TakeoverField.OTHER_STALLS, ListenerStall.encodeAll(report.others()))
                         .with(StallCause.FIELD, report.cause().name());
     }
 

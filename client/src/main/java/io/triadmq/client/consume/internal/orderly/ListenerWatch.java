@@ -12,6 +12,7 @@ import io.triadmq.client.route.Namespace;
 import io.triadmq.protocol.body.ListenerStall;
 import io.triadmq.protocol.internal.StallCause;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,21 +49,20 @@ public final class ListenerWatch {
 
     public void check() {
         causes.dropExpired();
-        Map<String, StallReport> longest = new HashMap<>();
+        Map<String, List<StallReport>> byBrokerGroup = new HashMap<>();
         for (AssignedQueue each : assigned.assignedOrRevoking()) {
             LockedQueue queue = (LockedQueue) each;
             List<Delivery> deliveries = queue.deliveries();
-            for (Delivery delivery : deliveries) {
-                if (delivery.millis() >= stallMillis) {
-                    longest.merge(
-                            queue.queue().brokerName(),
-                            new StallReport(
-                                    stall(queue.queue(), delivery),
-                                    causeOf(queue, delivery),
-                                    causes.errorOf(queue.queue(), delivery)),
-                            StallReport::moreUrgent);
-                }
-            }
+            deliveries.stream()
+                    .filter(delivery -> delivery.millis() >= stallMillis)
+                    .map(delivery -> new StallReport(
+                            stall(queue.queue(), delivery),
+                            causeOf(queue, delivery),
+                            causes.errorOf(queue.queue(), delivery)))
+                    .reduce(StallReport::moreUrgent)
+                    .ifPresent(report -> byBrokerGroup
+                            .computeIfAbsent(queue.queue().brokerName(), _ -> new ArrayList<>())
+                            .add(report));
             if (queue instanceof KeyedAssignedQueue keyed) {
                 keyed.parkBlockedKeys(stallMillis);
             }
@@ -71,7 +71,9 @@ public final class ListenerWatch {
             }
         }
         if (locks != null) {
-            locks.report(longest);
+            Map<String, StallReport> reports = new HashMap<>();
+            byBrokerGroup.forEach((brokerName, ofQueues) -> reports.put(brokerName, StallReport.ofQueues(ofQueues)));
+            locks.report(reports);
         }
     }
 
