@@ -64,7 +64,7 @@ final class OperationsIT extends OneBrokerFixture {
                 Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP).withBody(wanted.toJson()));
         done("group", "create", "careful", "--paused");
         done("group", "list");
-        assertTrue(cluster.out().matches("(?s).*\ncareful +0 +0 +agree +true +- +ok +[-0]\n.*"), cluster.out());
+        assertTrue(cluster.out().matches("(?s).*\ncareful +0 +0 +agree +true +- +ok +[-0] +-\n.*"), cluster.out());
         done("group", "create", "careful", "--retries", "5");
 
         Command asked =
@@ -80,7 +80,7 @@ final class OperationsIT extends OneBrokerFixture {
 
         done("group", "create", "careful", "--no-paused");
         done("group", "list");
-        assertTrue(cluster.out().matches("(?s).*\ncareful +0 +0 +agree +false +- +ok +[-0]\n.*"), cluster.out());
+        assertTrue(cluster.out().matches("(?s).*\ncareful +0 +0 +agree +false +- +ok +[-0] +-\n.*"), cluster.out());
     }
 
     private Command askBroker(Command request) throws Exception {
@@ -173,7 +173,7 @@ final class OperationsIT extends OneBrokerFixture {
         assertLine("%RETRY%marked \\d+ broker-a retry");
         done("group", "create", "TOOLS_CONSUMER");
         done("group", "list");
-        assertLine("TOOLS_CONSUMER 0 0 agree false system ok [-0]");
+        assertLine("TOOLS_CONSUMER 0 0 agree false system ok [-0] -");
     }
 
     @Test
@@ -249,7 +249,7 @@ final class OperationsIT extends OneBrokerFixture {
                             "the broker does not know both",
                             () -> admin.consumerGroups().members("torn").size() >= 2);
             done("group", "list");
-            assertTrue(cluster.out().matches("(?s).*\ntorn +2 +\\d+ +differ +false +- +\\w+ +[-0]\n.*"), cluster.out());
+            assertTrue(cluster.out().matches("(?s).*\ntorn +2 +\\d+ +differ +false +- +\\w+ +[-0] +\\S+\n.*"), cluster.out());
             done("group", "show", "torn");
             assertSaid("triad group members torn");
             done("group", "show", "torn", "-o", "json");

@@ -220,7 +220,7 @@ final class StagedIncidentsIT {
     }
 
     private String page(String path) throws IOException {
-        return read("http://127.0.0.1:" + console.address().getPort() + path);
+        return read(console.address().resolve(path).toString());
     }
 
     private static String read(String address) throws IOException {
