@@ -138,6 +138,23 @@ public final class LiveConfig {
                 values.textOr(key, Objects.requireNonNull(ConfigKey.find(key)).defaultValue()));
     }
 
+    /**
+     * Validates a value as {@link #change} would, for a tool that has no broker's configuration.
+     *
+     * @param settings a node's effective settings
+     * @throws ConfigException with one line that says what is possible
+     */
+    public static void check(Map<String, String> settings, String key, String value) {
+        Map<String, String> next = new HashMap<>(settings);
+        next.keySet().removeIf(name -> ConfigKey.find(name) == null);
+        next.put(key, value);
+        ConfigValues values = ConfigValues.of("the request", next).strictAbout(key);
+        var _ = Restrictions.of(values);
+        var _ = StoreKeys.retention(values);
+        var _ = values.flag(SPREAD_LEADERS, true);
+        var _ = MessagingKeys.topics(values);
+    }
+
     /** Records the new value of a key whose change another part of the broker has checked and applied. */
     public synchronized void noteChange(String key, String value) {
         entries.put(key, value);

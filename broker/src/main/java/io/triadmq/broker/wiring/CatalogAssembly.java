@@ -23,6 +23,7 @@ import io.triadmq.broker.config.AccessConfig;
 import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.config.TopicPolicy;
 import io.triadmq.broker.remoting.catalog.CatalogHandlers;
+import io.triadmq.broker.remoting.catalog.ConditionalChanges;
 import io.triadmq.broker.remoting.catalog.OwnerRequests;
 import io.triadmq.broker.remoting.catalog.OwnerRouter;
 import io.triadmq.broker.service.catalog.copy.CatalogCopy;
@@ -208,7 +209,8 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                                 catalog, writer, layoutChanger, memberClient, new AttributeChecks(memberClient)),
                         new DeletionDecisions(catalog, membershipState, writer, layoutChanger, memberClient),
                         members,
-                        reconciler),
+                        reconciler,
+                        new ConditionalChanges(catalog, state.groups(), services.accounts.records(), services.acls)),
                 memberClient,
                 copier,
                 conditions,

@@ -355,17 +355,30 @@ public final class Admin implements AutoCloseable {
         long messages = content(topic, running).stream()
                 .mapToLong(queue -> queue.endOffset() - queue.beginOffset())
                 .sum();
-        return Optional.of(
-                new TopicDeletion(all, offline, messages, transactions().anyPendingIn(topic, running)));
+        return Optional.of(new TopicDeletion(
+                all,
+                offline,
+                messages,
+                transactions().anyPendingIn(topic, running),
+                catalog().idsOf(topic)));
     }
 
     /** Deletes a topic with its messages and its order entry in every group, also in those that are down. See {@link #trash}. */
     public void deleteTopic(String topic) {
+        delete(topic, Set.of());
+    }
+
+    /** As {@link #deleteTopic(String)}, but never deletes a topic that was created after the plan was made. */
+    public void deleteTopic(String topic, TopicDeletion plan) {
+        delete(topic, plan.ids());
+    }
+
+    private void delete(String topic, Set<String> ids) {
         // Brokers with a trash remove the entry themselves. Elsewhere a later topic of this name would inherit it.
         boolean leavesEntry = !trash().accepts(topic)
                 && (!orderEntry(topic).equals(OrderConf.NONE)
                         || !catalog().offline(topic).isEmpty());
-        topicSettings.delete(topic);
+        topicSettings.delete(topic, ids);
         if (leavesEntry) {
             keyValues.delete(KeyValues.ORDERED_TOPICS, topic);
         }

@@ -5,6 +5,7 @@ import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogStatus;
 import io.triadmq.protocol.catalog.CatalogTopics;
+import io.triadmq.protocol.catalog.FieldChange;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -117,6 +119,18 @@ public final class ClusterCatalog {
                     CatalogTopics.Topic found = topicsIn(answer).get(topic);
                     return found == null ? Map.of() : found.placement();
                 });
+    }
+
+    /** A topic's id in each copy of the catalog that gives one. */
+    Set<String> idsOf(String topic) {
+        Supplier<Command> request =
+                () -> Command.request(ClusterCode.GET_CATALOG_TOPICS).with("topic", topic);
+        Set<String> ids = new TreeSet<>();
+        for (Optional<Command> answer :
+                catalog.readEach(group -> topicsAt(group, request)).values()) {
+            answer.map(found -> found.fields().get(FieldChange.TOPIC_ID)).ifPresent(ids::add);
+        }
+        return ids;
     }
 
     /** The topics of the {@link #offlineGroups}, by broker group and name. Those of the system are left out. */

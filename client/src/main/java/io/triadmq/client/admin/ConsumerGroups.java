@@ -12,6 +12,8 @@ import io.triadmq.protocol.body.RequestModeRequest;
 import io.triadmq.protocol.body.ResetOffsetTable;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.SubscriptionGroupTable;
+import io.triadmq.protocol.catalog.FieldChange;
+import io.triadmq.protocol.catalog.ObjectFields;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
@@ -20,6 +22,7 @@ import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.deadletter.BlockingMessage;
 import io.triadmq.protocol.deadletter.DeadLetterCode;
 import io.triadmq.protocol.deadletter.SkipResult;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.PermittedField;
 import io.triadmq.protocol.message.SystemTopic;
 import java.time.Instant;
@@ -152,6 +155,17 @@ public final class ConsumerGroups {
         calls.catalog().changeIn(brokerNames, brokerName -> putAt(brokerName, settings));
     }
 
+    /**
+     * As {@link #put(SubscriptionGroupConfig, Collection)}, but changes only the settings that differ from {@code known}.
+     *
+     * @param known the settings that the caller has read; null for a new consumer group
+     */
+    public void update(
+            @Nullable SubscriptionGroupConfig known, SubscriptionGroupConfig wanted, Collection<String> brokerNames) {
+        calls.requireKnown(brokerNames);
+        calls.catalog().changeIn(brokerNames, brokerName -> changeAt(brokerName, wanted, difference(known, wanted)));
+    }
+
     /** The settings of a consumer group in one broker group; empty if it does not exist there. */
     Optional<SubscriptionGroupConfig> at(String brokerName, String group) {
         Command answer = calls.ask(
@@ -166,11 +180,20 @@ public final class ConsumerGroups {
     }
 
     Command putAt(String brokerName, SubscriptionGroupConfig settings) {
-        return calls.call(
-                brokerName,
-                () -> CatalogCalls.awaiting(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP))
-                        .withBody(settings.toJson()),
-                "group " + settings.groupName());
+        return calls.call(brokerName, () -> putting(settings), "group " + settings.groupName());
+    }
+
+    private Command changeAt(String brokerName, SubscriptionGroupConfig settings, FieldChange fields) {
+        return calls.call(brokerName, () -> fields.addTo(putting(settings)), "group " + settings.groupName());
+    }
+
+    private static Command putting(SubscriptionGroupConfig settings) {
+        return CatalogCalls.awaiting(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP))
+                .withBody(settings.toJson());
+    }
+
+    private static FieldChange difference(@Nullable SubscriptionGroupConfig before, SubscriptionGroupConfig after) {
+        return FieldChange.between(ObjectFields.ofGroup(before), ObjectFields.ofGroup(after));
     }
 
     /**
@@ -201,7 +224,8 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Changes a group at all brokers, or creates it.
+     * Changes a group at all brokers, or creates it. A setting that {@code change} leaves as it is keeps its current
+     * value, also if somebody changes it meanwhile.
      *
      * @param change gets the group as a broker has it; if that does not know it, as another one has it, or else {@link
      *     GroupSpec#of}
@@ -212,8 +236,25 @@ public final class ConsumerGroups {
                 present.values().stream().findFirst().orElse(SubscriptionGroupConfig.defaults(group));
         calls.catalog()
                 .changeWith(
-                        brokerName -> putAt(brokerName, changed(present.getOrDefault(brokerName, elsewhere), change)),
+                        brokerName -> {
+                            SubscriptionGroupConfig known = present.getOrDefault(brokerName, elsewhere);
+                            SubscriptionGroupConfig wanted = changed(known, change);
+                            return changeAt(brokerName, wanted, difference(known, wanted));
+                        },
                         "consumer group " + group);
+    }
+
+    /**
+     * Makes a change that a person has reviewed. The brokers refuse it if a setting that it changes no longer has its
+     * value in {@code seen}, or if the consumer group has been created or deleted since.
+     *
+     * @param seen from {@link #settingsOf}; null for a new consumer group
+     */
+    public void putIfUnchanged(@Nullable SubscriptionGroupConfig seen, GroupSpec spec) {
+        SubscriptionGroupConfig wanted =
+                changed(seen == null ? SubscriptionGroupConfig.defaults(spec.name()) : seen, known -> spec);
+        FieldChange fields = difference(seen, wanted).ifStill(ObjectFields.ofGroup(seen));
+        calls.catalog().changeWith(brokerName -> changeAt(brokerName, wanted, fields), "consumer group " + spec.name());
     }
 
     private static SubscriptionGroupConfig changed(SubscriptionGroupConfig known, UnaryOperator<GroupSpec> change) {
@@ -241,13 +282,16 @@ public final class ConsumerGroups {
      * @param withOffsets false keeps the offsets, so that a later consumer group of this name continues at them
      */
     public void delete(String group, boolean withOffsets) {
+        long requestId = Environment.current().random().nextLong();
         calls.catalog()
                 .change(
                         ClusterCode.DELETE_CLUSTER_GROUP,
                         RequestCode.DELETE_SUBSCRIPTIONGROUP,
-                        request -> request.with("groupName", group).with("cleanOffset", Boolean.toString(withOffsets)),
+                        request -> request.with("groupName", group)
+                                .with("cleanOffset", Boolean.toString(withOffsets))
+                                .with(FieldChange.REQUEST_ID, requestId),
                         "deleting group " + group);
-        new TopicSettings(calls).delete(SystemTopic.retryTopic(group));
+        new TopicSettings(calls).delete(SystemTopic.retryTopic(group), Set.of());
     }
 
     /**

@@ -3,6 +3,8 @@ package io.triadmq.client.admin;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.route.OrderConf;
 import io.triadmq.protocol.body.TopicConfig;
+import io.triadmq.protocol.catalog.FieldChange;
+import io.triadmq.protocol.catalog.ObjectFields;
 import io.triadmq.protocol.catalog.TopicUpdate;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
@@ -16,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,28 +194,66 @@ public final class TopicPlan {
         }
     }
 
-    /** Makes the change after a {@link #check}. A catalog's owner makes it in all its broker groups or in none. Calling again is safe. */
+    /**
+     * Makes the change after a {@link #check}. A catalog's owner makes it in all its broker groups or in none, and keeps
+     * the current value of each setting that the change leaves out. Unless the caller accepts hidden queues, the owner
+     * refuses a change of queues whose number is no longer that of the plan. Calling again is safe.
+     */
     public void apply(Set<Problem> accepted) {
         check(accepted);
-        send(/* ifAbsent= */ false);
+        FieldChange fields = namedFields();
+        send(accepted.contains(Problem.HIDES_QUEUES) ? fields : withPlannedQueues(fields), /* ifAbsent= */ false);
+    }
+
+    /**
+     * As {@link #apply}, for a plan that a person has reviewed. The owner refuses the change if a setting that it names
+     * no longer has the value of the plan, or if the topic has been created or deleted since.
+     */
+    public void applyIfUnchanged(Set<Problem> accepted) {
+        check(accepted);
+        send(withPlannedQueues(namedFields()).ifStill(plannedFields()), /* ifAbsent= */ false);
+    }
+
+    private FieldChange namedFields() {
+        Set<String> names = new TreeSet<>();
+        change.parts()
+                .forEach((group, spec) ->
+                        spec.fieldNames().forEach(field -> names.add(ObjectFields.prefixOf(group) + field)));
+        return FieldChange.of(names);
+    }
+
+    /** The plan's checks of one number of queues depend on the other too. */
+    private FieldChange withPlannedQueues(FieldChange fields) {
+        List<String> names = new ArrayList<>();
+        change.parts().forEach((group, spec) -> {
+            if (spec.readQueues() != null || spec.writeQueues() != null) {
+                names.add(ObjectFields.prefixOf(group) + TopicSpec.READ_QUEUES_FIELD);
+                names.add(ObjectFields.prefixOf(group) + TopicSpec.WRITE_QUEUES_FIELD);
+            }
+        });
+        return fields.requiring(names, plannedFields());
+    }
+
+    private Map<String, String> plannedFields() {
+        return ObjectFields.ofTopic(sites.settings());
     }
 
     /** Makes the change only if it creates the topic. The catalog's owner checks that again, so a concurrent creation is not changed. */
     void applyIfAbsent() {
         if (!sites.hasTopic()) {
             check(Set.of());
-            send(/* ifAbsent= */ true);
+            send(namedFields(), /* ifAbsent= */ true);
         }
     }
 
-    private void send(boolean ifAbsent) {
+    private void send(FieldChange fields, boolean ifAbsent) {
         Map<String, Part> left = new TreeMap<>();
         parts.forEach(part -> left.put(part.brokerName(), part));
         for (TopicSites.Cluster cluster : sites.clusters()) {
             List<Part> own = parts.stream()
                     .filter(part -> cluster.targets().contains(part.brokerName()))
                     .toList();
-            if (sendToOwner(own, cluster.running(), ifAbsent)) {
+            if (sendToOwner(own, cluster.running(), inCluster(fields, cluster), ifAbsent)) {
                 left.keySet().removeAll(cluster.targets());
             }
         }
@@ -221,8 +262,19 @@ public final class TopicPlan {
         }
     }
 
+    /** NameServers can serve several clusters, and an owner knows only its own broker groups. */
+    private FieldChange inCluster(FieldChange fields, TopicSites.Cluster cluster) {
+        Map<String, String> seen = new TreeMap<>(fields.seen());
+        for (String group : change.parts().keySet()) {
+            if (!cluster.targets().contains(group)) {
+                seen.keySet().removeIf(name -> name.startsWith(ObjectFields.prefixOf(group)));
+            }
+        }
+        return new FieldChange(fields.changed(), seen);
+    }
+
     /** Returns false if the catalog has no owner, or does not hold this kind of topic. */
-    private boolean sendToOwner(List<Part> own, List<String> members, boolean ifAbsent) {
+    private boolean sendToOwner(List<Part> own, List<String> members, FieldChange fields, boolean ifAbsent) {
         Map<String, TopicConfig> configs = new TreeMap<>();
         own.forEach(part -> configs.put(part.brokerName(), withAttributeChanges(part)));
         Duration pause = Objects.requireNonNullElse(change.pause(), Layouts.DEFAULT_PAUSE);
@@ -230,7 +282,7 @@ public final class TopicPlan {
         Optional<Command> answer = CatalogCalls.ifPermitted(() -> calls.catalog()
                 .askAny(
                         members,
-                        () -> CatalogCalls.awaiting(Command.request(ClusterCode.CHANGE_TOPIC))
+                        () -> CatalogCalls.awaiting(fields.addTo(Command.request(ClusterCode.CHANGE_TOPIC)))
                                 .with("topic", topic)
                                 .with("ifAbsent", ifAbsent ? "true" : null)
                                 .withBody(body),

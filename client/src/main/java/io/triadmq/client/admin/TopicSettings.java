@@ -6,6 +6,7 @@ import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.body.TopicConfigTable;
 import io.triadmq.protocol.body.TopicRouteData;
+import io.triadmq.protocol.catalog.FieldChange;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
@@ -14,6 +15,7 @@ import io.triadmq.protocol.env.Environment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -65,12 +67,14 @@ final class TopicSettings {
         return topics;
     }
 
-    void delete(String topic) {
+    /** @param ids the topic must have one of these; empty for any */
+    void delete(String topic, Set<String> ids) {
         calls.catalog()
                 .change(
                         ClusterCode.DELETE_CLUSTER_TOPIC,
                         RequestCode.DELETE_TOPIC_IN_BROKER,
-                        request -> request.with("topic", topic),
+                        request -> request.with("topic", topic)
+                                .with(FieldChange.TOPIC_IDS, ids.isEmpty() ? null : String.join(",", ids)),
                         "deleting topic " + topic);
         calls.runtime().routes().forget(topic);
     }

@@ -2,6 +2,7 @@ package io.triadmq.client.admin;
 
 import io.triadmq.protocol.body.TopicConfig;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +76,10 @@ final class TopicSites {
     @Nullable
     TopicConfig anySettings() {
         return settings.isEmpty() ? null : settings.get(settings.firstKey());
+    }
+
+    Map<String, TopicConfig> settings() {
+        return Collections.unmodifiableMap(settings);
     }
 
     Set<String> holders() {

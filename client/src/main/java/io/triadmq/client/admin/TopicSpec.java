@@ -2,11 +2,14 @@ package io.triadmq.client.admin;
 
 import io.triadmq.protocol.attribute.TopicAttributes;
 import io.triadmq.protocol.body.TopicConfig;
+import io.triadmq.protocol.catalog.ObjectFields;
 import io.triadmq.protocol.env.Ordered;
 import io.triadmq.protocol.message.NameRules;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,9 @@ public record TopicSpec(
 
     /** Read and write. */
     public static final int READ_WRITE = 6;
+
+    static final String READ_QUEUES_FIELD = "readQueueNums";
+    static final String WRITE_QUEUES_FIELD = "writeQueueNums";
 
     /**
      * Creates a spec.
@@ -133,6 +139,27 @@ public record TopicSpec(
                 base.topicSysFlag(),
                 Objects.requireNonNullElse(ordered, base.order()),
                 merged);
+    }
+
+    /** The names in {@link ObjectFields} of the settings that this spec sets or removes. */
+    Set<String> fieldNames() {
+        Set<String> names = new TreeSet<>();
+        if (readQueues != null) {
+            names.add(READ_QUEUES_FIELD);
+        }
+        if (writeQueues != null) {
+            names.add(WRITE_QUEUES_FIELD);
+        }
+        if (permission != null) {
+            names.add("perm");
+        }
+        if (ordered != null) {
+            names.add("order");
+        }
+        for (String attribute : attributes.keySet()) {
+            names.add(ObjectFields.attribute(attribute.startsWith("-") ? attribute.substring(1) : attribute));
+        }
+        return names;
     }
 
     /** Whether a topic that exists stays as it is. */

@@ -6,10 +6,13 @@ import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicList;
 import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.catalog.FieldChange;
+import io.triadmq.protocol.catalog.ObjectFields;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -43,6 +46,20 @@ public final class Users {
         put(RequestCode.AUTH_UPDATE_USER, change);
     }
 
+    /** As {@link #update}. The brokers refuse it if a type or status that it sets is no longer that of {@code seen}. */
+    public void updateIfUnchanged(UserInfo seen, UserInfo change) {
+        UserInfo after = new UserInfo(
+                seen.username(),
+                null,
+                change.userType() == null ? seen.userType() : change.userType(),
+                change.userStatus() == null ? seen.userStatus() : change.userStatus());
+        Map<String, String> before = ObjectFields.ofUser(seen);
+        FieldChange fields =
+                FieldChange.between(before, ObjectFields.ofUser(after)).ifStill(before);
+        calls.catalog()
+                .change(() -> fields.addTo(putting(RequestCode.AUTH_UPDATE_USER, change)), "user " + change.username());
+    }
+
     /**
      * Sets a user's password, and keeps the current one valid until {@link #dropPreviousPassword}. Refused while the user has another
      * previous password.
@@ -60,20 +77,24 @@ public final class Users {
     }
 
     private void put(int code, UserInfo user) {
-        calls.catalog()
-                .change(
-                        () -> Command.request(code)
-                                .with("username", user.username())
-                                .withBody(user.toJson()),
-                        "user " + user.username());
+        calls.catalog().change(() -> putting(code, user), "user " + user.username());
     }
 
     /** Deletes a user with its rules. */
     public void delete(String name) {
-        calls.catalog()
-                .change(
-                        () -> Command.request(RequestCode.AUTH_DELETE_USER).with("username", name),
-                        "deleting user " + name);
+        calls.catalog().change(() -> deleting(name), "deleting user " + name);
+    }
+
+    /** As {@link #delete}. The brokers refuse it if the user's type or status is no longer that of {@code seen}. */
+    public void deleteIfUnchanged(UserInfo seen) {
+        String name = String.valueOf(seen.username());
+        Map<String, String> before = ObjectFields.ofUser(seen);
+        FieldChange fields = FieldChange.of(before.keySet()).ifStill(before);
+        calls.catalog().change(() -> fields.addTo(deleting(name)), "deleting user " + name);
+    }
+
+    private static Command deleting(String name) {
+        return Command.request(RequestCode.AUTH_DELETE_USER).with("username", name);
     }
 
     /** The topics on which this client's user has Get, Sub or Pub. It needs no right. */
@@ -115,12 +136,39 @@ public final class Users {
      * @param resource null for all resources
      */
     public void deleteRules(String subject, @Nullable String resource) {
-        calls.catalog()
-                .change(
-                        () -> Command.request(RequestCode.AUTH_DELETE_ACL)
-                                .with("subject", subject)
-                                .with("resource", resource),
-                        "deleting rules for " + subject);
+        calls.catalog().change(() -> deletingRules(subject, resource), "deleting rules for " + subject);
+    }
+
+    /** A subject's rules; without policies if it has none. */
+    public AclInfo rulesOf(String subject) {
+        return rules().values().stream()
+                .flatMap(List::stream)
+                .filter(acl -> subject.equals(acl.subject()))
+                .findFirst()
+                .orElse(new AclInfo(subject, List.of()));
+    }
+
+    /** As {@link #putRules}. The brokers refuse it if it would replace a rule that {@code seen} does not have. */
+    public void putRulesIfUnchanged(AclInfo seen, AclInfo rules) {
+        Set<String> names = ObjectFields.ofRules(rules).keySet();
+        FieldChange fields = FieldChange.of(names).requiring(names, ObjectFields.ofRules(seen));
+        calls.catalog().change(() -> fields.addTo(putting(rules)), "rules for " + rules.subject());
+    }
+
+    /** As {@link #deleteRules}. The brokers refuse it if it would delete a rule that {@code seen} does not have. */
+    public void deleteRulesIfUnchanged(AclInfo seen, String resource) {
+        String subject = String.valueOf(seen.subject());
+        Set<String> names = new TreeSet<>(List.of(
+                ObjectFields.rule(AclInfo.Policy.CUSTOM, resource),
+                ObjectFields.rule(AclInfo.Policy.DEFAULT, resource)));
+        FieldChange fields = FieldChange.of(names).requiring(names, ObjectFields.ofRules(seen));
+        calls.catalog().change(() -> fields.addTo(deletingRules(subject, resource)), "deleting rules for " + subject);
+    }
+
+    private static Command deletingRules(String subject, @Nullable String resource) {
+        return Command.request(RequestCode.AUTH_DELETE_ACL)
+                .with("subject", subject)
+                .with("resource", resource);
     }
 
     /**
@@ -165,6 +213,10 @@ public final class Users {
                 address,
                 Command.request(RequestCode.AUTH_DELETE_ACL).with("subject", subject),
                 "deleting rules for " + subject + " at " + address);
+    }
+
+    private static Command putting(int code, UserInfo user) {
+        return Command.request(code).with("username", user.username()).withBody(user.toJson());
     }
 
     private static Command putting(AclInfo rules) {

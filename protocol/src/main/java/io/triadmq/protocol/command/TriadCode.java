@@ -161,6 +161,9 @@ public final class TriadCode {
     /** Response to a send with {@link SendField#LAYOUT}: this attempt stored nothing. The remark names the layout to use. */
     public static final int LAYOUT_CHANGED = 21129;
 
+    /** Response to a request with a {@code FieldChange} whose values are stale. The remark says what has changed. */
+    public static final int STALE_CHANGE = 21128;
+
     /** Asks a broker group for the progress of a migration from RocketMQ. Answer: {@code Migration}. */
     public static final int GET_MIGRATION = 21090;
 

@@ -31,7 +31,8 @@ public final class Statuses {
 
     public static Code codeOf(Cause cause) {
         return switch (cause) {
-            case INVALID_REQUEST, INVALID_PARAMETER, ILLEGAL_MESSAGE, ILLEGAL_OPERATION -> Code.BAD_REQUEST;
+            case INVALID_REQUEST, INVALID_PARAMETER, ILLEGAL_MESSAGE, ILLEGAL_OPERATION, STALE_CHANGE ->
+                Code.BAD_REQUEST;
             case FORBIDDEN -> Code.FORBIDDEN;
             case NO_SUCH_TOPIC -> Code.TOPIC_NOT_FOUND;
             case NO_SUCH_GROUP -> Code.CONSUMER_GROUP_NOT_FOUND;

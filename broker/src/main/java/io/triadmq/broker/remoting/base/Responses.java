@@ -47,6 +47,7 @@ public final class Responses {
             case NO_SUCH_GROUP -> ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST;
             case NO_SUCH_USER -> ResponseCode.USER_NOT_EXIST;
             case ILLEGAL_OPERATION -> ResponseCode.ILLEGAL_OPERATION;
+            case STALE_CHANGE -> TriadCode.STALE_CHANGE;
             case NO_SUBSCRIPTION -> ResponseCode.SUBSCRIPTION_NOT_EXIST;
             case INVALID_FILTER -> ResponseCode.SUBSCRIPTION_PARSE_FAILED;
             case NOT_LEASED -> ResponseCode.NO_MESSAGE;

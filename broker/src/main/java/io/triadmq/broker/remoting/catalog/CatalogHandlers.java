@@ -38,11 +38,13 @@ import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Cluster;
 import io.triadmq.broker.store.catalog.LocalRecord;
+import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.protocol.audit.Audit;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogStatus;
 import io.triadmq.protocol.catalog.CatalogTopics;
+import io.triadmq.protocol.catalog.FieldChange;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
@@ -284,6 +286,9 @@ public final class CatalogHandlers {
                 page.put(name, new CatalogTopics.Topic(placement, List.copyOf(known.subscribers(name))));
             }
         });
-        responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(new CatalogTopics(page).toJson()));
+        Topic single = only == null ? null : catalog.topic(only);
+        responder.respond(Command.response(request, ResponseCode.SUCCESS)
+                .with(FieldChange.TOPIC_ID, single == null ? null : Long.toString(single.id()))
+                .withBody(new CatalogTopics(page).toJson()));
     }
 }

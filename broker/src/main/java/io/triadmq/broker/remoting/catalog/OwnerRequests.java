@@ -21,6 +21,7 @@ import io.triadmq.broker.store.catalog.Version;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogDelivery;
+import io.triadmq.protocol.catalog.FieldChange;
 import io.triadmq.protocol.catalog.TopicUpdate;
 import io.triadmq.protocol.catalog.TrashParts;
 import io.triadmq.protocol.cluster.ClusterSetting;
@@ -39,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -129,7 +131,11 @@ public final class OwnerRequests {
 
     /** The classes that make the owner's decisions. */
     public record Decisions(
-            TopicDecisions topics, DeletionDecisions deletions, MemberDecisions members, OwnerReconciler reconciler) {}
+            TopicDecisions topics,
+            DeletionDecisions deletions,
+            MemberDecisions members,
+            OwnerReconciler reconciler,
+            ConditionalChanges conditional) {}
 
     /** Executes one kind of request. Blocks, and returns the remark for the response. */
     private interface Change {
@@ -171,26 +177,30 @@ public final class OwnerRequests {
                 ClusterCode.PLACE_TOPIC,
                 (group, request) -> putTopic(request.fields().required("brokerName"), request));
         on(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, this::putTopics);
-        on(ClusterCode.CHANGE_TOPIC, (group, request) -> owner.topics()
-                .update(
-                        request.fields().required("topic"),
-                        BodyCodec.decode(request.body(), TopicUpdate.class),
-                        List.of(),
-                        request.fields().booleanOr("ifAbsent", false)));
-        on(ClusterCode.CHANGE_LAYOUT, (group, request) -> owner.topics()
-                .changeLayout(
-                        request.fields().required("topic"),
-                                QueueLayout.parse(request.fields().required("layout")),
-                        request.fields().requiredLong("pauseMillis"),
-                                request.fields().booleanOr("drain", false)));
+        on(ClusterCode.CHANGE_TOPIC, (group, request) -> changeTopic(request));
+        on(
+                ClusterCode.CHANGE_LAYOUT,
+                (group, request) -> owner.topics()
+                        .changeLayout(
+                                request.fields().required("topic"),
+                                        QueueLayout.parse(request.fields().required("layout")),
+                                request.fields().requiredLong("pauseMillis"),
+                                        request.fields().booleanOr("drain", false)));
         on(RequestCode.DELETE_TOPIC_IN_BROKER, this::deleteTopic);
         on(ClusterCode.DELETE_CLUSTER_TOPIC, (group, request) -> deleteTopic(null, request));
-        on(ClusterCode.DELETE_CLUSTER_GROUP, (group, request) -> owner.deletions()
-                .deleteGroup(
-                        request.fields().required("groupName"), request.fields().booleanOr("cleanOffset", false)));
-        on(ClusterCode.FORGET_SUBSCRIPTION, (group, request) -> owner.deletions()
-                .forgetSubscription(
-                        request.fields().required("group"), request.fields().required("topic")));
+        on(
+                ClusterCode.DELETE_CLUSTER_GROUP,
+                (group, request) -> owner.deletions()
+                        .deleteGroup(
+                                request.fields().required("groupName"),
+                                request.fields().booleanOr("cleanOffset", false),
+                                request.fields().get(FieldChange.REQUEST_ID)));
+        on(
+                ClusterCode.FORGET_SUBSCRIPTION,
+                (group, request) -> owner.deletions()
+                        .forgetSubscription(
+                                request.fields().required("group"),
+                                request.fields().required("topic")));
         on(ClusterCode.UNDELETE, (group, request) -> undelete(request.fields()));
         on(ClusterCode.CHANGE_ROUTE_RULE, (group, request) -> changeRule(request.fields()));
         on(ClusterCode.MOVE_OWNER, (group, request) -> owner.members().handOver(group));
@@ -198,8 +208,12 @@ public final class OwnerRequests {
             owner.members().forget(request.fields().required("brokerName"));
             awaitReconciler();
         });
-        changes.put(ClusterCode.ADD_MEMBER, (group, request) -> owner.members()
-                .add(request.fields().required("brokerName"), request.fields().required("address")));
+        changes.put(
+                ClusterCode.ADD_MEMBER,
+                (group, request) -> owner.members()
+                        .add(
+                                request.fields().required("brokerName"),
+                                request.fields().required("address")));
     }
 
     private void on(int code, BiConsumer<String, Command> change) {
@@ -261,7 +275,10 @@ public final class OwnerRequests {
         var unused = earlier.handle((done, failure) -> true)
                 .thenRunAsync(
                         () -> Objects.requireNonNull(ordinaryHandlers.get(request.code()))
-                                .handle(NoConnection.INSTANCE, request, response::complete),
+                                .handle(
+                                        NoConnection.INSTANCE,
+                                        owner.conditional().resolve(request),
+                                        response::complete),
                         pool)
                 .exceptionally(failure -> {
                     response.completeExceptionally(failure);
@@ -286,6 +303,18 @@ public final class OwnerRequests {
                     }
                     return awaited ? new CatalogDelivery(delivery.reached(), pending).addTo(response) : response;
                 });
+    }
+
+    private void changeTopic(Command request) {
+        String name = request.fields().required("topic");
+        TopicUpdate update = BodyCodec.decode(request.body(), TopicUpdate.class);
+        FieldChange change = FieldChange.in(request);
+        owner.topics()
+                .update(
+                        name,
+                        now -> change == null ? update : ConditionalChanges.resolve(name, now, update, change),
+                        List.of(),
+                        request.fields().booleanOr("ifAbsent", false));
     }
 
     private void putTopic(String group, Command request) {
@@ -329,7 +358,11 @@ public final class OwnerRequests {
             throw RefusedException.invalid(
                     problem != null ? problem : "The topic[" + topic + "] is conflict with system topic.");
         }
-        owner.topics().delete(topic, group, request.fields().longOr(TOPIC_ID, 0));
+        String seenIds = request.fields().get(FieldChange.TOPIC_IDS);
+        OptionalLong toDelete = seenIds == null
+                ? OptionalLong.of(request.fields().longOr(TOPIC_ID, 0))
+                : owner.conditional().topicToDelete(topic, seenIds);
+        toDelete.ifPresent(id -> owner.topics().delete(topic, group, id));
     }
 
     private void undelete(HeaderFields fields) {

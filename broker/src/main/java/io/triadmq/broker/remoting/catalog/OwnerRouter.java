@@ -246,8 +246,7 @@ public final class OwnerRouter {
                         if (failure == null
                                 || PeerLink.Unreached.kindOf(failure) != PeerLink.Unreached.Kind.SILENT
                                 || failure.getCause() instanceof RefusedException) {
-                            throw CatalogFailure.retryable("broker group " + owner
-                                    + ", which owns the catalog, has changed its leader; try again");
+                            return newLeader(request, owner);
                         }
                         return Command.response(
                                 request,
@@ -256,6 +255,16 @@ public final class OwnerRouter {
                                         + ", which owns the catalog, has not answered; the change may have been made");
                     });
         });
+    }
+
+    /** The request was not executed. TriadMQ's tools, which ask for a delivery report, get a code that they retry. */
+    private static Command newLeader(Command request, String owner) {
+        String reason = "broker group " + owner + ", which owns the catalog, has changed its leader; try again";
+        if (!request.fields().booleanOr(CatalogDelivery.AWAIT, false)) {
+            throw CatalogFailure.retryable(reason);
+        }
+        return Command.response(request, ResponseCode.SERVICE_NOT_AVAILABLE, reason)
+                .with(TriadCode.SendField.NOT_EXECUTED, "true");
     }
 
     /** Handles a NameServer's CHANGE_ROUTE_RULE, and passes other requests on. */

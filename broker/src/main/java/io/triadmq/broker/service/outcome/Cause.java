@@ -15,6 +15,8 @@ public enum Cause {
     NO_SUCH_USER,
     /** The operation does not apply to the message that it names, for example a recall after the delivery. */
     ILLEGAL_OPERATION,
+    /** The object has changed since the sender of a conditional change read it. */
+    STALE_CHANGE,
     /** The broker does not know the consumer's subscription yet. The client may retry after its next heartbeat. */
     NO_SUBSCRIPTION,
     /** A filter expression has a syntax error. */

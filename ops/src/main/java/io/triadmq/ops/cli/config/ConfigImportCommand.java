@@ -132,7 +132,7 @@ final class ConfigImportCommand implements Callable<Integer> {
             });
             for (Step<SubscriptionGroupConfig> step : groupSteps) {
                 if (!step.change.isNothing() && !dryRun.isGiven()) {
-                    admin.consumerGroups().put(SettingsChange.request(step.change), step.brokers);
+                    admin.consumerGroups().update(step.change.now(), SettingsChange.request(step.change), step.brokers);
                 }
                 say("group", step);
             }
@@ -365,13 +365,20 @@ final class ConfigImportCommand implements Callable<Integer> {
         dryRun.say(step.change.isNothing() ? "left " + what + " as it is" : "put " + what + ": " + step.change.words());
     }
 
+    /** Leaves out the settings that stay, so that the import does not undo a concurrent change of them. */
     private static TopicSpec spec(@Nullable TopicConfig now, TopicConfig wanted) {
         return new TopicSpec(
                 wanted.topicName(),
-                wanted.readQueueNums(),
-                wanted.writeQueueNums(),
-                wanted.perm(),
-                wanted.order(),
+                ifChanged(now, wanted, TopicConfig::readQueueNums),
+                ifChanged(now, wanted, TopicConfig::writeQueueNums),
+                ifChanged(now, wanted, TopicConfig::perm),
+                ifChanged(now, wanted, TopicConfig::order),
                 TopicSpec.attributeChanges(now == null ? Map.of() : now.attributes(), wanted.attributes()));
+    }
+
+    private static <T> @Nullable T ifChanged(
+            @Nullable TopicConfig now, TopicConfig wanted, Function<TopicConfig, T> setting) {
+        T value = setting.apply(wanted);
+        return now != null && value.equals(setting.apply(now)) ? null : value;
     }
 }

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes consumer groups, and restores topics and consumer groups from the trash.
@@ -83,10 +84,18 @@ public final class DeletionDecisions {
         return deletion == null || group.equals(topic) ? LayoutChanger.newId() : deletion.id();
     }
 
-    public void deleteGroup(String name, boolean withOffsets) {
+    /** @param requestId the text that all attempts of one request share; null if the sender gives none */
+    public void deleteGroup(String name, boolean withOffsets, @Nullable String requestId) {
         CatalogFailure.await(writer.decide(draft -> {
-            drop(draft, name, withOffsets);
-            record(draft, /* ofTopic= */ false, name, LayoutChanger.newId(), withOffsets);
+            // The id follows from the request, so the deletion's record tells a new leader that a retry is done.
+            long id = requestId == null
+                    ? LayoutChanger.newId()
+                    : CatalogRecord.derivedId(draft.cluster().id() + "/" + name + "/" + requestId);
+            CatalogRecord.Deletion last = draft.deletion(/* ofTopic= */ false, name);
+            if (last == null || last.id() != id) {
+                drop(draft, name, withOffsets);
+                record(draft, /* ofTopic= */ false, name, id, withOffsets);
+            }
         }));
     }
 
@@ -118,6 +127,9 @@ public final class DeletionDecisions {
      * @param force restores a topic although parts are missing, so that its keys can lose their order
      */
     public void undelete(PeerCall.Trashed deleted, String name, boolean force, boolean dryRun) {
+        if (!dryRun && isRestored(deleted, name)) {
+            return; // a retry whose first response was lost
+        }
         String what = (deleted.ofTopic() ? "topic " : "consumer group ") + deleted.name();
         Set<String> members = catalog.cluster().active();
         // A drained member may be switched off, so the owner asks it only if it runs.
@@ -169,6 +181,18 @@ public final class DeletionDecisions {
         } else {
             layoutChanger.change(name, TopicUpdate.KeyOrder.NEVER, 0, edit);
         }
+    }
+
+    private boolean isRestored(PeerCall.Trashed deleted, String name) {
+        if (deleted.id() == 0) {
+            return false;
+        }
+        if (deleted.ofTopic()) {
+            Topic topic = catalog.topic(name);
+            return topic != null && topic.parts().values().stream().allMatch(part -> part.restores() == deleted.id());
+        }
+        CatalogRecord.ConsumerGroup group = catalog.group(name);
+        return group != null && group.restores() == deleted.id();
     }
 
     /** A member that is down restores its part when it returns. */

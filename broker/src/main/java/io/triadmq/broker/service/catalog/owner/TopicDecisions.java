@@ -88,19 +88,28 @@ public final class TopicDecisions {
      * @param awaitedBy the consumer groups that start at the first message in a broker group that gets the topic
      */
     public void update(String name, TopicUpdate update, List<String> awaitedBy) {
-        update(name, update, awaitedBy, /* ifAbsent= */ false);
+        update(name, now -> update, awaitedBy, /* ifAbsent= */ false);
     }
 
-    /** As {@link #update(String, TopicUpdate, List)}. With {@code ifAbsent}, an existing topic stays as it is. */
-    public void update(String name, TopicUpdate update, List<String> awaitedBy, boolean ifAbsent) {
+    /**
+     * As {@link #update(String, TopicUpdate, List)}, for an update that depends on the current topic.
+     *
+     * @param resolve gets the topic, or null if there is none, and may refuse. It runs more than once, and last when no
+     *     other change can come between. Only the settings in its result may vary
+     * @param ifAbsent whether an existing topic stays as it is
+     */
+    public void update(
+            String name, Function<@Nullable Topic, TopicUpdate> resolve, List<String> awaitedBy, boolean ifAbsent) {
         awaitedBy.forEach(GroupValidator::checkName);
-        awaitJoining(update.parts().keySet());
-        update.parts().forEach(this::validate);
-        layoutChanger.change(name, update.keyOrder(), update.pauseMillis(), draft -> {
-            Topic topic = liveOrNew(draft, name, update.parts().keySet());
+        TopicUpdate expected = resolve.apply(catalog.topic(name));
+        awaitJoining(expected.parts().keySet());
+        expected.parts().forEach(this::validate);
+        layoutChanger.change(name, expected.keyOrder(), expected.pauseMillis(), draft -> {
+            Topic topic = liveOrNew(draft, name, expected.parts().keySet());
             if (ifAbsent && !topic.parts().isEmpty()) {
                 return;
             }
+            TopicUpdate update = resolve.apply(draft.topic(name));
             Map<String, Integer> entry = new LinkedHashMap<>(entryOf(draft, name));
             boolean hasEntry = !entry.isEmpty();
             for (Map.Entry<String, TopicConfig> each : update.parts().entrySet()) {
