@@ -22,6 +22,7 @@ import io.triadmq.raftlog.jvm.UnsafeAccess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -142,16 +143,12 @@ final class NodeRecoverCommand implements Callable<Integer> {
             output.warn("Nothing had to be changed: " + self + " is the only member of " + name + ". Start it.");
             return;
         }
-        Survivors survivors;
-        try (RpcClient rpc = RpcClients.create()) {
-            survivors = new SurvivorSearch(rpc, nameServers.addressesOr(config.nameServers()))
-                    .around(name, identity, roster);
-        }
+        Survivors survivors = search(config, identity, roster);
         output.show(listing(survivors));
         // Skip the majority check where no leader can be elected anyway: in a broker group that a later recovery or
         // restore has replaced (superseded), and on a corrupt single node.
-        (superseded || roster.size() == 1 ? survivors.betterSurvivorThan(self) : survivors.refusalOf(self))
-                .ifPresent(NodeRecoverCommand::refuse);
+        boolean cannotElect = superseded || roster.size() == 1;
+        refusal(survivors, self, cannotElect).ifPresent(NodeRecoverCommand::refuse);
         if (superseded) {
             output.warn("A newer generation of " + name
                     + " has superseded this store. Everything that it has stored since will be lost.");
@@ -167,6 +164,10 @@ final class NodeRecoverCommand implements Callable<Integer> {
         }
         if (!yes) {
             Confirmation.require(spec, nameServers, "broker group", name);
+            // The question can stay open for long. A missing node may have returned, or this one may have run.
+            requireSameStore(node, stored, self);
+            refusal(search(config, identity, roster), self, cannotElect)
+                    .ifPresent(reason -> refuse("the broker group has changed since the question: " + reason));
         }
         try {
             int dropped = salvage == null ? 0 : salvage.run(identity.founded());
@@ -184,6 +185,33 @@ final class NodeRecoverCommand implements Callable<Integer> {
                 self + " is now the only member of " + name + ". Stop "
                         + (roster.size() == 1 ? "all other nodes" : survivors.othersThan(self)) + ", and start " + self
                         + ". Run triad store export on each old store before you delete it, then add nodes with triad node add.");
+    }
+
+    private Survivors search(BrokerConfig config, GroupIdentity identity, List<Survivor> roster)
+            throws InterruptedException {
+        try (RpcClient rpc = RpcClients.create()) {
+            return new SurvivorSearch(rpc, nameServers.addressesOr(config.nameServers()))
+                    .around(config.identity().group(), identity, roster);
+        }
+    }
+
+    private static Optional<String> refusal(Survivors survivors, String self, boolean cannotElect) {
+        return cannotElect ? survivors.betterSurvivorThan(self) : survivors.refusalOf(self);
+    }
+
+    private static void requireSameStore(StoppedNode node, StoredReplica shown, String self) {
+        StoredReplica now;
+        try {
+            StoreSalvage salvage = node.salvage();
+            now = salvage == null ? node.inspect() : salvage.result();
+        } catch (IOException e) {
+            throw new CommandFailure(
+                    "nothing was changed: cannot read the store of " + self + " again: " + e.getMessage());
+        }
+        if (!now.equals(shown)) {
+            refuse("the store of " + self + " has changed since the question: its log ended at entry "
+                    + shown.lastIndex() + ", and now ends at entry " + now.lastIndex() + "; run the command again");
+        }
     }
 
     private static List<Survivor> roster(StoredReplica stored, String self) {
