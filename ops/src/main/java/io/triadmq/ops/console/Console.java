@@ -157,10 +157,10 @@ public final class Console implements AutoCloseable {
     static Map<String, Action> actions() {
         return Map.ofEntries(
                 Map.entry("create-topic", new Action(TopicEditor::createForm, TopicEditor::create)),
-                Map.entry("edit-topic", new Action(TopicEditor::editForm, TopicEditor::edit)),
+                Map.entry("edit-topic", Action.editing(TopicEditor::editForm, TopicEditor::edit)),
                 Map.entry("delete-topic", Action.withoutForm(TopicEditor::delete)),
                 Map.entry("create-group", new Action(GroupChanges::createForm, GroupChanges::create)),
-                Map.entry("edit-group", new Action(GroupChanges::editForm, GroupChanges::edit)),
+                Map.entry("edit-group", Action.editing(GroupChanges::editForm, GroupChanges::edit)),
                 Map.entry("delete-group", Action.withoutForm(GroupChanges::delete)),
                 Map.entry("undelete", new Action(TrashPages::undeleteForm, TrashPages::undelete)),
                 Map.entry("purge", Action.withoutForm(TrashPages::purge)),
@@ -179,11 +179,16 @@ public final class Console implements AutoCloseable {
                         "recheck-transaction",
                         Action.withoutForm(TransactionPages::recheck).ofCluster()),
                 Map.entry("create-user", new Action(UserChanges::createForm, UserChanges::create).ofCluster()),
-                Map.entry("edit-user", new Action(UserChanges::editForm, UserChanges::edit).ofCluster()),
+                Map.entry(
+                        "edit-user",
+                        Action.editing(UserChanges::editForm, UserChanges::edit).ofCluster()),
                 Map.entry("delete-user", Action.withoutForm(UserChanges::delete).ofCluster()),
                 Map.entry("add-rule", new Action(RuleChanges::addForm, RuleChanges::add).ofCluster()),
                 Map.entry("delete-rule", Action.withoutForm(RuleChanges::delete).ofCluster()),
-                Map.entry("edit-setting", new Action(BrokerChanges::settingForm, BrokerChanges::setting).ofCluster()),
+                Map.entry(
+                        "edit-setting",
+                        Action.editing(BrokerChanges::settingForm, BrokerChanges::setting)
+                                .ofCluster()),
                 Map.entry(
                         "move-leader",
                         Action.withoutForm(BrokerChanges::moveLeader).ofCluster()));

@@ -223,13 +223,15 @@ final class ConsoleChangesIT {
     }
 
     @Test
-    void valueThatTheBrokerRefuses_isBadInput() throws Exception {
+    void attributeThatTheBrokersWouldRefuse_getsNoReview() throws Exception {
         operator.open("/change/create-topic")
                 .fill("name", "Forever")
                 .fill("attributes", "reserve.time=720")
-                .reviewAndConfirm()
-                .shows("expected 1 to");
+                .press("review")
+                .shows("expected 1 to")
+                .hides("id=\"confirm\"");
         assertEquals(400, operator.status());
+        operator.fill("attributes", "reserve.tiem=24").press("review").shows("there is no topic attribute");
     }
 
     @Test
@@ -361,7 +363,7 @@ final class ConsoleChangesIT {
         operator.fill("body", " <i>一</i>\n+%20 ").press("review");
         String form = "csrf=" + operator.valueOf("csrf") + "&ticket=" + operator.valueOf("ticket");
         operator.press("confirm").follow("Open").shows("<i>一</i>", "华东");
-        assertEquals(409, operator.post("/confirm", form));
+        assertEquals(303, operator.post("/confirm", form));
 
         List<ReceivedMessage> stored = admin.messages().byKey("Typed", "k2", 0, Long.MAX_VALUE, 10);
         assertEquals(1, stored.size());
@@ -385,12 +387,35 @@ final class ConsoleChangesIT {
         operator.press("confirm");
         assertEquals("48", admin.nodes().settings(node).get("fileReservedTime"));
 
-        operator.open("/brokers?find=fileReserved")
-                .follow("Edit")
-                .fill("value", "soon")
-                .reviewAndConfirm()
-                .shows("A broker answered with an error", "soon");
+        for (String key : BrokerChanges.LIVE_SETTINGS) {
+            operator.open("/change/edit-setting?broker=broker-a&key=" + key)
+                    .press("review")
+                    .shows("Nothing has been changed yet");
+            operator.open("/change/edit-setting?broker=broker-a&key=" + key)
+                    .fill("value", "soon:x")
+                    .press("review")
+                    .shows("soon:x")
+                    .hides("id=\"confirm\"");
+        }
         assertEquals("48", admin.nodes().settings(node).get("fileReservedTime"));
+    }
+
+    @Test
+    void badSourceAddress_getsNoReview() throws Exception {
+        admin.users().create(new UserInfo("remote", "secret", UserInfo.NORMAL, UserInfo.ENABLE));
+        operator.open("/change/add-rule?user=remote")
+                .fill("resourceName", "Orders")
+                .fill("actions", "Pub")
+                .fill("sources", "10.0.0.300")
+                .press("review")
+                .shows("is not an address")
+                .hides("id=\"confirm\"");
+    }
+
+    @Test
+    void address_cannotClaimAResend() throws Exception {
+        operator.open("/dead-letters/nobody?resent=5").hides("Messages resent");
+        assertEquals(200, operator.status());
     }
 
     @Test

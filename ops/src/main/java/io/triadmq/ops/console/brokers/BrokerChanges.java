@@ -1,5 +1,8 @@
 package io.triadmq.ops.console.brokers;
 
+import io.triadmq.broker.config.ConfigException;
+import io.triadmq.broker.config.LiveConfig;
+import io.triadmq.broker.config.NameServerList;
 import io.triadmq.client.admin.Nodes;
 import io.triadmq.ops.console.forms.Form;
 import io.triadmq.ops.console.forms.Inputs;
@@ -10,7 +13,10 @@ import io.triadmq.ops.console.web.Problem;
 import io.triadmq.ops.console.web.Reply;
 import io.triadmq.ops.console.web.UiTexts;
 import io.triadmq.protocol.command.NodeStatus;
+import io.triadmq.protocol.message.DelayLevels;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The console's actions that change a setting of a running broker group, or transfer its leadership. */
 public final class BrokerChanges {
@@ -49,12 +55,16 @@ public final class BrokerChanges {
         String key = key(request);
         String value = Inputs.line(request, "value");
         List<NodeStatus> nodes = nodes(request);
-        List<Change.Row> rows = nodes.stream()
-                .map(node -> new Change.Row(
-                        List.of(node.nodeId(), brokers.settings(node.address()).getOrDefault(key, ""), value)))
-                .toList();
-        return new Change.Builder(request, "editSetting", key, Links.to("brokers", group))
-                .fact("broker", group)
+        Change.Builder change = new Change.Builder(request, "editSetting", key, Links.to("brokers", group));
+        List<Change.Row> rows = new ArrayList<>();
+        for (NodeStatus node : nodes) {
+            Map<String, String> settings = brokers.settings(node.address());
+            requireValid(settings, key, value);
+            String now = settings.getOrDefault(key, "");
+            rows.add(new Change.Row(List.of(node.nodeId(), now, value)));
+            change.dependsOn(now, "valueAt", node.nodeId());
+        }
+        return change.fact("broker", group)
                 .preview(List.of("node", "valueNow", "value"), rows)
                 .warnIf(nodes.size() < nodes.get(0).peers().size(), "nodesAway")
                 .warnIf(key.equals("fileReservedTime") || key.equals(PER_NODE), "mayDeleteLog")
@@ -66,6 +76,30 @@ public final class BrokerChanges {
                     }
                     return new Change.Done(said.toString(), Links.to("brokers", group));
                 });
+    }
+
+    /** Parses the value as the node will, so that a bad one gets no review. */
+    private static void requireValid(Map<String, String> settings, String key, String value) {
+        try {
+            switch (key) {
+                case "namesrvAddr" -> {
+                    if (NameServerList.parse(value).isEmpty()) {
+                        throw new IllegalArgumentException("namesrvAddr has no address; expected host:port;host:port");
+                    }
+                }
+                case "messageDelayLevel" -> {
+                    var _ = DelayLevels.parse(value);
+                }
+                case "enablePropertyFilter" -> {
+                    if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
+                        throw new IllegalArgumentException(key + " is true or false, not '" + value + "'");
+                    }
+                }
+                default -> LiveConfig.check(settings, key, value);
+            }
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     public static Change moveLeader(ConsoleRequest request) throws InterruptedException {

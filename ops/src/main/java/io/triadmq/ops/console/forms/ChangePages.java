@@ -4,6 +4,7 @@ import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.SendException;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.ops.console.signin.SignInPage;
+import io.triadmq.ops.console.web.Basis;
 import io.triadmq.ops.console.web.Change;
 import io.triadmq.ops.console.web.ConsoleRequest;
 import io.triadmq.ops.console.web.Page;
@@ -11,7 +12,11 @@ import io.triadmq.ops.console.web.Problem;
 import io.triadmq.ops.console.web.Reply;
 import io.triadmq.ops.console.web.Session;
 import io.triadmq.ops.console.web.Templates;
+import io.triadmq.ops.console.web.Ticket;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.command.TriadCode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -19,7 +24,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes each {@link Action} through its form, a confirmation page with a preview, and its execution. Only {@link
- * #confirm} changes the cluster. It requires a session, that session's CSRF token, and a single-use ticket.
+ * #confirm} changes the cluster. It requires a session, that session's CSRF token, and a {@link Ticket}.
+ *
+ * <p>A confirmation plans the change again, and refuses it if its {@link Basis} differs from the review's. A change of the
+ * catalog then carries the values of that plan, and the catalog's owner compares them once more when it decides.
  */
 public final class ChangePages implements Page {
     /** Logging configurations select the audit log by this name, so it does not follow the package. */
@@ -43,7 +51,7 @@ public final class ChangePages implements Page {
         this.templates = templates;
     }
 
-    record Asking(Form form, String action, String error) {}
+    record Asking(Form form, List<Form.Seen> seen, String action, String error) {}
 
     record Confirming(String nameServers, Change change, String ticket, String error) {}
 
@@ -63,26 +71,71 @@ public final class ChangePages implements Page {
         request.cluster().requireRightOnGroup(request.field("group"));
         Action.Step<Form> form = action.form();
         if (form == null) {
-            return propose(request, session, action.plan().of(request));
+            return review(request, session, action);
         }
         if (!request.isPost()) {
-            return templates.page(request, "form", new Asking(form.of(request), request.link(), ""));
+            return ask(Reply.OK, request, action, form, "");
         }
+        ConsoleRequest input = refreshed(request, action);
         String error;
         try {
-            return propose(request, session, action.plan().of(request));
+            return review(input, session, action);
         } catch (Problem e) {
             error = e.in(request.words());
         } catch (IllegalArgumentException | TriadClientException e) {
             error = String.valueOf(e.getMessage());
         }
-        return templates.page(Reply.BAD_REQUEST, request, "form", new Asking(form.of(request), request.link(), error));
+        return ask(Reply.BAD_REQUEST, input, action, form, error);
     }
 
-    /** Asks the user to confirm a change. */
-    public Reply propose(ConsoleRequest request, Session session, Change change) {
+    private Reply ask(int status, ConsoleRequest request, Action action, Action.Step<Form> step, String error)
+            throws InterruptedException {
+        Form form = step.of(request);
         return templates.page(
-                request, "confirm", new Confirming(request.cluster().nameServers(), change, session.hold(change), ""));
+                status,
+                request,
+                "form",
+                new Asking(form, action.edits() ? form.seen() : List.of(), request.link(), error));
+    }
+
+    private static ConsoleRequest refreshed(ConsoleRequest request, Action action) throws InterruptedException {
+        Action.Step<Form> form = action.form();
+        return form != null && action.edits() ? form.of(request).refreshed() : request;
+    }
+
+    private Reply review(ConsoleRequest request, Session session, Action action) throws InterruptedException {
+        Change change = action.plan().of(request);
+        return propose(request, session, new Ticket.Review(change, () -> recheck(request, action, change)));
+    }
+
+    /**
+     * Returns the change to make. For an edit that is the new plan, which has the current values of the other fields, so it
+     * must not need a warning that the user has not read. Any other action does exactly what its review showed.
+     */
+    private static Change recheck(ConsoleRequest request, Action action, Change reviewed) throws InterruptedException {
+        Change current = action.plan().of(refreshed(request, action));
+        List<String> differences = new ArrayList<>(current.basis().differencesFrom(reviewed.basis(), request.words()));
+        if (action.edits() && differences.isEmpty()) {
+            differences.addAll(current.basis().warningsMissingIn(reviewed.basis()));
+        }
+        if (!differences.isEmpty()) {
+            throw new Problem(Reply.CONFLICT, "differences", String.join(" ", differences));
+        }
+        return action.edits() ? current : reviewed;
+    }
+
+    /** Asks the user to confirm a change whose conditions the brokers alone check. */
+    public Reply propose(ConsoleRequest request, Session session, Change change) {
+        return propose(request, session, new Ticket.Review(change, () -> change));
+    }
+
+    private Reply propose(ConsoleRequest request, Session session, Ticket.Review review) {
+        return reviewPage(Reply.OK, request, review.change(), session.hold(review), "");
+    }
+
+    private Reply reviewPage(int status, ConsoleRequest request, Change change, String ticketId, String error) {
+        return templates.page(
+                status, request, "confirm", new Confirming(request.cluster().nameServers(), change, ticketId, error));
     }
 
     public Reply confirm(ConsoleRequest request) {
@@ -90,54 +143,86 @@ public final class ChangePages implements Page {
             return Reply.redirect("/");
         }
         Session session = request.requireCsrfToken();
-        String ticket = request.field("ticket");
-        Change change = session.held(ticket).orElseThrow(ChangePages::expired);
-        if (!change.typedName().equals(request.field("typed"))) {
-            return templates.page(
-                    Reply.BAD_REQUEST,
-                    request,
-                    "confirm",
-                    new Confirming(
-                            request.cluster().nameServers(),
-                            change,
-                            ticket,
-                            request.say("typedOther", change.typedName())));
+        Ticket.Result result = session.held(request.field("ticket"))
+                .orElseThrow(() -> new Problem(Reply.CONFLICT, "ticketExpired"))
+                .confirm(review -> confirm(request, session, review));
+        Change.Done done = result.done();
+        if (done != null) {
+            session.leaveNotice(done);
         }
-        if (!session.redeem(ticket)) {
-            throw expired();
+        return result.reply();
+    }
+
+    private Ticket.Result confirm(ConsoleRequest request, Session session, Ticket.Review review) {
+        Change reviewed = review.change();
+        if (!reviewed.typedName().equals(request.field("typed"))) {
+            return askAgain(Reply.BAD_REQUEST, request, reviewed, request.say("typedOther", reviewed.typedName()));
+        }
+        Change change;
+        try {
+            change = review.recheck().current();
+        } catch (Problem e) {
+            return e.status() == Reply.BROKERS_FAILED
+                    ? notChecked(request, reviewed, e.in(request.words()))
+                    : failed(
+                            request,
+                            session,
+                            reviewed,
+                            e.status() == Reply.FORBIDDEN ? "lacksRight" : "reviewStale",
+                            e.in(request.words()));
+        } catch (IllegalArgumentException e) {
+            return failed(request, session, reviewed, "reviewStale", String.valueOf(e.getMessage()));
+        } catch (TriadClientException e) {
+            String said = String.valueOf(e.getMessage());
+            return switch (verdict(e)) {
+                case "outcomeUnknown" -> notChecked(request, reviewed, said);
+                case "lacksRight" -> failed(request, session, reviewed, "lacksRight", said);
+                default -> failed(request, session, reviewed, "reviewStale", said);
+            };
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return notChecked(request, reviewed, "the console is shutting down");
         }
         try {
             Change.Done done = request.cluster().make(change, request.words());
             log(request, session, change, "done");
-            session.leaveNotice(done);
-            return Reply.redirect(done.link());
+            return new Ticket.Result(Reply.redirect(done.link()), done, /* isFinal= */ true);
         } catch (TriadClientException e) {
-            String verdict = verdict(e);
-            log(request, session, change, verdict);
-            int status = switch (verdict) {
-                case "lacksRight" -> Reply.FORBIDDEN;
-                case "refused" -> Reply.BAD_REQUEST;
-                default -> Reply.BROKERS_FAILED;
-            };
-            return templates.page(
-                    status,
-                    request,
-                    "failed",
-                    new Failed(change, request.say(verdict), String.valueOf(e.getMessage())));
+            return failed(request, session, change, verdict(e), String.valueOf(e.getMessage()));
         }
     }
 
-    private static Problem expired() {
-        return new Problem(Reply.CONFLICT, "ticketExpired");
+    private Ticket.Result notChecked(ConsoleRequest request, Change change, String cause) {
+        return askAgain(Reply.BROKERS_FAILED, request, change, request.say("notChecked", cause));
     }
 
-    /** Classifies a failure as denied, refused or unknown, and returns the matching translation key. */
+    private Ticket.Result askAgain(int status, ConsoleRequest request, Change change, String error) {
+        Reply page = reviewPage(status, request, change, request.field("ticket"), error);
+        return new Ticket.Result(page, null, /* isFinal= */ false);
+    }
+
+    private Ticket.Result failed(ConsoleRequest request, Session session, Change change, String verdict, String said) {
+        log(request, session, change, verdict);
+        int status = switch (verdict) {
+            case "lacksRight" -> Reply.FORBIDDEN;
+            case "refused" -> Reply.BAD_REQUEST;
+            case "reviewStale" -> Reply.CONFLICT;
+            default -> Reply.BROKERS_FAILED;
+        };
+        Reply page = templates.page(status, request, "failed", new Failed(change, request.say(verdict), said));
+        return new Ticket.Result(page, null, /* isFinal= */ true);
+    }
+
+    /** Classifies a failure as denied, stale, refused or unknown, and returns the matching translation key. */
     static String verdict(TriadClientException failure) {
         if (failure instanceof SendException send) {
             return send.mayBeStored() ? "outcomeUnknown" : "notStored";
         }
         if (failure instanceof RequestFailedException request && request.code() == ResponseCode.NO_PERMISSION) {
             return "lacksRight";
+        }
+        if (failure instanceof RequestFailedException request && request.code() == TriadCode.STALE_CHANGE) {
+            return "reviewStale";
         }
         return failure instanceof RequestFailedException request && REFUSALS.contains(request.code())
                 ? "refused"

@@ -4,7 +4,9 @@ import io.triadmq.ops.console.web.ConsoleRequest;
 import io.triadmq.ops.console.web.UiTexts;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -12,6 +14,8 @@ import java.util.stream.Stream;
  * {@link UiTexts}. After an error the fields keep what the user typed, except passwords.
  */
 public final class Form {
+    private static final String SEEN = "seen.";
+
     /** @param type of an {@code input} element, or {@code textarea}, {@code select} or {@code checkboxes} */
     record Field(String name, String type, String label, String hint, String value, List<Option> options) {
         /** Keeps a browser from filling in the password of the user who is signed in. */
@@ -44,12 +48,18 @@ public final class Form {
         }
     }
 
+    /** A hidden field that tells the next request which value the form began with. */
+    record Seen(String name, String value) {}
+
     record Option(String value, String text, boolean chosen) {}
 
     private final ConsoleRequest request;
     private final String title;
     private final String back;
     private final List<Field> fields = new ArrayList<>();
+
+    /** The value of each field in the cluster, as a browser would post it. */
+    private final Map<String, List<String>> initials = new LinkedHashMap<>();
 
     /**
      * @param subject the name of what is changed; may be empty
@@ -71,6 +81,38 @@ public final class Form {
 
     List<Field> fields() {
         return fields;
+    }
+
+    List<Seen> seen() {
+        return initials.entrySet().stream()
+                .map(field -> new Seen(SEEN + field.getKey(), text(field.getValue())))
+                .toList();
+    }
+
+    /**
+     * Returns this form's request as if the user had just opened the form and made the same edits. Each field that the user
+     * has not edited gets its current value, so an old form undoes no later change.
+     */
+    ConsoleRequest refreshed() {
+        Map<String, List<String>> posted = new LinkedHashMap<>(request.form());
+        initials.forEach((name, now) -> {
+            if (!isEdited(request, name)) {
+                posted.put(name, now);
+            }
+            posted.put(SEEN + name, List.of(text(now)));
+        });
+        return request.withForm(posted);
+    }
+
+    /** Whether a posted field differs from the value that its form began with. */
+    public static boolean isEdited(ConsoleRequest request, String name) {
+        List<String> seen = request.all(SEEN + name);
+        return seen.isEmpty() || !text(seen).equals(text(request.all(name)));
+    }
+
+    /** Browsers send every line break as CR LF. */
+    private static String text(List<String> values) {
+        return String.join("\n", values).replace("\r\n", "\n");
     }
 
     public Form input(String name, String type, Object initial) {
@@ -103,6 +145,7 @@ public final class Form {
     }
 
     public Form checkboxes(String name, Collection<String> values, Collection<String> initial) {
+        initials.put(name, values.stream().filter(initial::contains).toList());
         Collection<String> chosen = request.isPost() ? request.all(name) : initial;
         return add(
                 name,
@@ -121,6 +164,7 @@ public final class Form {
     }
 
     private String valueOf(String name, String initial) {
+        initials.put(name, List.of(initial));
         return request.isPost() ? request.raw(name) : initial;
     }
 

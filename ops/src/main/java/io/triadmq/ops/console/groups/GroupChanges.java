@@ -1,22 +1,27 @@
 package io.triadmq.ops.console.groups;
 
 import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.DeletedItem;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.QueueProgress;
 import io.triadmq.ops.console.forms.Form;
 import io.triadmq.ops.console.forms.Inputs;
 import io.triadmq.ops.console.history.InternalNames;
 import io.triadmq.ops.console.web.Change;
+import io.triadmq.ops.console.web.ClusterClient;
 import io.triadmq.ops.console.web.ConsoleRequest;
 import io.triadmq.ops.console.web.Links;
 import io.triadmq.ops.console.web.Problem;
 import io.triadmq.ops.console.web.UiTexts;
 import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
+import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.message.NameRules;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The console's forms and actions that create, edit and delete consumer groups, in all broker groups. */
 public final class GroupChanges {
@@ -34,7 +39,7 @@ public final class GroupChanges {
     }
 
     public static Form editForm(ConsoleRequest request) {
-        GroupSpec now = editable(request);
+        GroupSpec now = GroupSpec.from(editable(request));
         return fields(new Form(request, "editGroup", now.name(), Links.to("groups", now.name())), now);
     }
 
@@ -82,22 +87,28 @@ public final class GroupChanges {
         if (settingsOf(request.admin(), name).isPresent()) {
             throw Problem.badInput("exists", name);
         }
-        GroupSpec wanted = wanted(request, name);
-        return put(request, new Change.Builder(request, "createGroup", name, "/groups"), wanted, wanted, "created");
+        return put(request, new Change.Builder(request, "createGroup", name, "/groups"), null, wanted(request, name));
     }
 
     public static Change edit(ConsoleRequest request) {
-        GroupSpec now = editable(request);
-        Change.Builder change = new Change.Builder(request, "editGroup", now.name(), Links.to("groups", now.name()));
-        return put(request, change, now, wanted(request, now.name()), "savedChange");
+        SubscriptionGroupConfig stored = editable(request);
+        String name = stored.groupName();
+        Change.Builder change = new Change.Builder(request, "editGroup", name, Links.to("groups", name));
+        return put(request, change, stored, wanted(request, name));
     }
 
     public static Change resume(ConsoleRequest request) {
-        GroupSpec now = editable(request);
-        GroupSpec resumed = new GroupSpec(
-                now.name(), /* consumes= */ true, now.broadcasts(), now.retries(), now.orderly(), now.attributes());
-        Change.Builder change = new Change.Builder(request, "resumeGroup", now.name(), Links.to("groups", now.name()));
-        return put(request, change, now, resumed, "savedChange");
+        String name = request.field("group");
+        String link = Links.to("groups", name);
+        return new Change.Builder(request, "resumeGroup", name, link)
+                .changed("consumes", editable(request).consumeEnable(), true)
+                .doing(() -> {
+                    SubscriptionGroupConfig stored = editable(request);
+                    GroupSpec resumed = new GroupSpec(
+                            name, /* consumes= */ true, stored.consumeBroadcastEnable(), stored.retryMaxTimes());
+                    request.admin().consumerGroups().putIfUnchanged(stored, resumed);
+                    return new Change.Done(request.say("savedChange", name), link);
+                });
     }
 
     private static GroupSpec wanted(ConsoleRequest request, String name) {
@@ -124,8 +135,11 @@ public final class GroupChanges {
         return order.equals(UNORDERED) ? spec.withOrderly(false) : spec.withDefaultOrder();
     }
 
+    /** @param stored null for a new consumer group */
     private static Change put(
-            ConsoleRequest request, Change.Builder change, GroupSpec now, GroupSpec wanted, String done) {
+            ConsoleRequest request, Change.Builder change, @Nullable SubscriptionGroupConfig stored, GroupSpec wanted) {
+        GroupSpec now = stored == null ? wanted : GroupSpec.from(stored);
+        String done = stored == null ? "created" : "savedChange";
         change.changed("retries", retriesOf(now), retriesOf(wanted))
                 .changed("consumes", now.consumes(), wanted.consumes())
                 .changed("broadcasts", now.broadcasts(), wanted.broadcasts())
@@ -133,15 +147,16 @@ public final class GroupChanges {
         for (Attribute<?> attribute : GroupAttributes.ALL) {
             change.changed(UiTexts.nameOf(attribute), shown(attribute, now), shown(attribute, wanted));
         }
-        return change.warnIf(!wanted.consumes(), "pausesGroup").doing(() -> {
-            request.admin().consumerGroups().put(wanted);
-            return new Change.Done(request.say(done, wanted.name()), Links.to("groups", wanted.name()));
-        });
+        return change.warnIf(!wanted.consumes() && (stored == null || now.consumes()), "pausesGroup")
+                .doing(() -> {
+                    request.admin().consumerGroups().putIfUnchanged(stored, wanted);
+                    return new Change.Done(request.say(done, wanted.name()), Links.to("groups", wanted.name()));
+                });
     }
 
     public static Change delete(ConsoleRequest request) {
         Admin admin = request.admin();
-        String name = editable(request).name();
+        String name = editable(request).groupName();
         int members = admin.consumerGroups().members(name).size();
         return new Change.Builder(request, "deleteGroup", name, Links.to("groups", name))
                 .fact("members", members)
@@ -152,11 +167,21 @@ public final class GroupChanges {
                                 .sum())
                 .warnIf(true, "deletesOffsets")
                 .warnIf(members > 0, "groupComesBack")
+                .dependsOn(members > 0, "hasMembers")
+                .dependsOn(lastDeletion(admin, name), "lastDeleted")
                 .mustType(name)
                 .doing(() -> {
                     admin.consumerGroups().delete(name, true);
                     return new Change.Done(request.say("deleted", name), "/groups");
                 });
+    }
+
+    /** A consumer group has no id, so its name's last deletion tells it from a later one. Empty if there is none. */
+    private static Object lastDeletion(Admin admin, String name) {
+        List<DeletedItem> deletions = ClusterClient.ifAvailable(
+                        () -> admin.trash().list(DeletedItem.Kind.GROUP, name))
+                .orElse(List.of());
+        return deletions.isEmpty() ? "" : deletions.getLast().deletedAt();
     }
 
     /** The consumer group's settings, from the first broker group that has them. */
@@ -166,10 +191,12 @@ public final class GroupChanges {
                 .map(GroupSpec::from);
     }
 
-    private static GroupSpec editable(ConsoleRequest request) {
+    private static SubscriptionGroupConfig editable(ConsoleRequest request) {
         String name = request.field("group");
         refuseInternal(name);
-        return settingsOf(request.admin(), name).orElseThrow(() -> Problem.notFound("noSuchGroup", name));
+        return request.admin().consumerGroups().settingsOf(name).values().stream()
+                .findFirst()
+                .orElseThrow(() -> Problem.notFound("noSuchGroup", name));
     }
 
     private static void refuseInternal(String name) {

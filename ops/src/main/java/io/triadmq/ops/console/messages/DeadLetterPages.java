@@ -71,15 +71,8 @@ public final class DeadLetterPages implements Page {
         }
     }
 
-    /**
-     * @param resent the number of messages that the previous request has resent
-     * @param newer the link to the page of newer dead letters; empty if there is none
-     */
-    record Letters(Group group, int resent, List<Letter> letters, String newer, String older) {
-        boolean hasResent() {
-            return resent > 0;
-        }
-    }
+    /** @param newer the link to the page of newer dead letters; empty if there is none */
+    record Letters(Group group, List<Letter> letters, String newer, String older) {}
 
     @Override
     public Reply answer(ConsoleRequest request) {
@@ -144,7 +137,6 @@ public final class DeadLetterPages implements Page {
                 "letters",
                 new Letters(
                         Group.of(group, queues),
-                        request.number("resent"),
                         rows,
                         page == 0 ? "" : request.with("page", Integer.toString(page - 1)),
                         more ? request.with("page", Integer.toString(page + 1)) : ""));

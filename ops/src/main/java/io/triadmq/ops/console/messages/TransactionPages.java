@@ -102,6 +102,7 @@ public final class TransactionPages implements Page {
                                 .map(each ->
                                         new Change.Row(List.of(each.messageId(), each.topic(), each.brokerGroup())))
                                 .toList())
+                .dependsOn(messages.size(), "messages")
                 .warnIf(isFinal, "resolutionIsFinal")
                 .mustType(isFinal ? id : "")
                 .doing(() -> {

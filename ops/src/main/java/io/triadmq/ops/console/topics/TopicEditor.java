@@ -1,5 +1,6 @@
 package io.triadmq.ops.console.topics;
 
+import io.triadmq.broker.remoting.topic.SettingsCheck;
 import io.triadmq.broker.service.catalog.topic.TopicValidator;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMembers;
@@ -13,6 +14,7 @@ import io.triadmq.ops.console.forms.Inputs;
 import io.triadmq.ops.console.history.InternalNames;
 import io.triadmq.ops.console.messages.ScheduledCounts;
 import io.triadmq.ops.console.web.Change;
+import io.triadmq.ops.console.web.ClusterClient;
 import io.triadmq.ops.console.web.ConsoleRequest;
 import io.triadmq.ops.console.web.Formats;
 import io.triadmq.ops.console.web.Links;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,6 +67,10 @@ public final class TopicEditor {
             throw Problem.badInput("exists", name);
         }
         TopicPlan plan = admin.planTopic(TopicChange.of(spec, brokers));
+        if (plan.parts().stream().anyMatch(part -> part.before() != null)) {
+            throw Problem.badInput("exists", name);
+        }
+        requireValid(request, plan);
         return new Change.Builder(request, "createTopic", name, "/topics")
                 .fact("team", team(attributes))
                 .fact("queues", queues)
@@ -71,7 +78,7 @@ public final class TopicEditor {
                 .fact("permission", request.say("permission." + permission))
                 .fact("attributes", otherAttributes(attributes))
                 .doing(() -> {
-                    plan.apply(Set.of());
+                    plan.applyIfUnchanged(Set.of());
                     plan.awaitRoute();
                     return new Change.Done(request.say("created", name), Links.to("topics", name));
                 });
@@ -100,46 +107,45 @@ public final class TopicEditor {
         List<String> brokers = Inputs.someOf(request, "brokers", choices(request, present));
         String permission = Inputs.oneOf(request, "permission", PERMISSIONS);
         Map<String, String> attributes = attributes(request);
-        List<TopicConfig> replaced = brokers.stream()
-                .flatMap(broker -> Stream.ofNullable(present.get(broker)))
-                .toList();
-
+        // The form shows the first broker group's settings. If the user leaves a broker group out, the ticked ones get
+        // all
+        // those values. Otherwise a field that the user has not edited keeps its value in each broker group.
+        boolean setsAll = !brokers.containsAll(present.keySet());
+        Predicate<String> sets = field -> setsAll || Form.isEdited(request, field);
+        Map<String, String> shown = present.values().iterator().next().attributes();
         Map<String, TopicSpec> specs = new TreeMap<>();
         for (String broker : brokers) {
             TopicConfig now = present.get(broker);
-            int bits = Integer.parseInt(permission) | (now == null ? 0 : now.perm() & INHERIT);
             specs.put(
                     broker,
-                    new TopicSpec(
-                            name,
-                            read,
-                            write,
-                            bits,
-                            null,
-                            TopicSpec.attributeChanges(now == null ? Map.of() : now.attributes(), attributes)));
+                    now == null
+                            ? new TopicSpec(name, read, write, Integer.valueOf(permission), null, attributes)
+                            : new TopicSpec(
+                                    name,
+                                    sets.test("readQueues") ? read : null,
+                                    sets.test("writeQueues") ? write : null,
+                                    sets.test("permission")
+                                            ? Integer.parseInt(permission) | (now.perm() & INHERIT)
+                                            : null,
+                                    null,
+                                    TopicSpec.attributeChanges(setsAll ? now.attributes() : shown, attributes)));
         }
         TopicPlan plan = admin.planTopic(TopicChange.of(name, specs));
+        requireValid(request, plan);
         Set<TopicPlan.Problem> confirmed = Set.of(TopicPlan.Problem.HIDES_QUEUES);
         plan.check(confirmed);
         boolean hidesQueues = plan.parts().stream().anyMatch(TopicPlan.Part::hidesQueues);
         boolean inOrder = plan.movesKeysInOrder();
         boolean unordered = plan.movesKeys() && !inOrder;
         Set<String> uncommitted = inOrder ? admin.layouts().uncommittedReaders(name) : Set.of();
-        return new Change.Builder(request, "editTopic", name, Links.to("topics", name))
-                .fact("brokers", String.join(", ", brokers))
-                .changed("team", before(replaced, now -> team(now.attributes())), team(attributes))
-                .changed(
-                        "writeQueues", before(replaced, now -> Formats.text(now.writeQueueNums())), Formats.text(write))
-                .changed("readQueues", before(replaced, now -> Formats.text(now.readQueueNums())), Formats.text(read))
-                .changed(
-                        "permission",
-                        before(replaced, now -> permissionOf(now, request.words())),
-                        request.say("permission." + permission))
-                .changed(
-                        "attributes",
-                        before(replaced, now -> otherAttributes(now.attributes())),
-                        otherAttributes(attributes))
-                .warnIf(inOrder, "movesKeysInOrder")
+        Change.Builder change = new Change.Builder(request, "editTopic", name, Links.to("topics", name))
+                .fact("brokers", String.join(", ", brokers));
+        compare(change, plan, "team", settings -> team(settings.attributes()));
+        compare(change, plan, "writeQueues", settings -> Formats.text(settings.writeQueueNums()));
+        compare(change, plan, "readQueues", settings -> Formats.text(settings.readQueueNums()));
+        compare(change, plan, "permission", settings -> permissionOf(settings, request.words()));
+        compare(change, plan, "attributes", settings -> otherAttributes(settings.attributes()));
+        return change.warnIf(inOrder, "movesKeysInOrder")
                 .warnIf(!uncommitted.isEmpty(), "stopsUncommitted", String.join(", ", uncommitted))
                 .warnIf(unordered, "movesKeys")
                 .warnIf(
@@ -152,7 +158,7 @@ public final class TopicEditor {
                         plan.parts().stream().mapToLong(plan::hiddenMessages).sum())
                 .mustType(hidesQueues ? name : "")
                 .doing(() -> {
-                    plan.apply(confirmed);
+                    plan.applyIfUnchanged(confirmed);
                     plan.awaitRoute();
                     return new Change.Done(request.say("savedChange", name), Links.to("topics", name));
                 });
@@ -176,10 +182,12 @@ public final class TopicEditor {
                 .warnIf(scheduled.foundIn(name), "deletesScheduled", scheduled.text(name))
                 .warnIf(true, "deletesMessages")
                 .warnIf(plan.pendingTransactions(), "deletesPending")
+                .dependsOn(String.join(", ", plan.ids()), "topicId")
+                .dependsOn(String.join(", ", plan.brokerGroups()), "brokers")
+                .dependsOn(plan.messages() > 0 || scheduled.foundIn(name), "hasMessages")
                 .mustType(name)
                 .doing(() -> {
-                    admin.deleteTopic(name);
-
+                    admin.deleteTopic(name, plan);
                     return new Change.Done(request.say("deleted", name), "/topics");
                 });
     }
@@ -249,7 +257,62 @@ public final class TopicEditor {
         return Inputs.lines(others);
     }
 
-    private static String before(List<TopicConfig> replaced, Function<TopicConfig, String> value) {
-        return replaced.stream().map(value).distinct().collect(Collectors.joining(" / "));
+    /** Shows a setting before and after the change. Values that differ between the broker groups are joined. */
+    private static void compare(
+            Change.Builder change, TopicPlan plan, String label, Function<TopicConfig, String> value) {
+        String before = plan.parts().stream()
+                .flatMap(part -> Stream.ofNullable(part.before()))
+                .map(value)
+                .distinct()
+                .collect(Collectors.joining(" / "));
+        String after = plan.parts().stream()
+                .map(TopicPlan.Part::after)
+                .map(value)
+                .distinct()
+                .collect(Collectors.joining(" / "));
+        change.changed(label, before, after);
+    }
+
+    /** Runs the brokers' own checks of the attributes that the plan sets, so that a bad one gets no review. */
+    private static void requireValid(ConsoleRequest request, TopicPlan plan) {
+        for (TopicPlan.Part part : plan.parts()) {
+            Map<String, String> set = new TreeMap<>(part.after().attributes());
+            TopicConfig before = part.before();
+            if (before != null) {
+                set.entrySet().removeAll(before.attributes().entrySet());
+            }
+            long logHours = set.containsKey(TopicAttributes.RESERVE_TIME.name())
+                    ? logHours(request, part.brokerName())
+                    : Integer.MAX_VALUE;
+            String problem = SettingsCheck.problemOf(
+                    new TopicConfig(
+                            part.after().topicName(),
+                            1,
+                            1,
+                            TopicSpec.READ_WRITE,
+                            TopicConfig.SINGLE_TAG,
+                            0,
+                            false,
+                            set),
+                    logHours);
+            if (problem != null) {
+                throw new IllegalArgumentException(problem);
+            }
+        }
+    }
+
+    /** Unlimited if the user may not read the broker group's settings. The brokers still check the topic. */
+    private static long logHours(ConsoleRequest request, String broker) {
+        Admin admin = request.admin();
+        return admin.groups().stream()
+                .filter(group ->
+                        group.brokerName().equals(broker) && request.cluster().seesWholeCluster())
+                .flatMap(group -> Stream.ofNullable(group.leader()))
+                .flatMap(leader -> ClusterClient.ifAvailable(() -> admin.nodes().settings(leader)).stream())
+                .flatMap(settings -> Stream.ofNullable(settings.get("fileReservedTime")))
+                .filter(hours -> hours.matches("\\d{1,9}"))
+                .mapToLong(Long::parseLong)
+                .findFirst()
+                .orElse(Integer.MAX_VALUE);
     }
 }

@@ -103,6 +103,7 @@ public final class TrashPages implements Page {
         return new Change.Builder(request, title, item.name(), "/trash")
                 .fact("deletedAt", timeOf(item))
                 .fact("brokers", String.join(", ", item.brokerGroups()))
+                .dependsOn(timeOf(item), "deletedAt")
                 .fact("messages", item.messages());
     }
 }

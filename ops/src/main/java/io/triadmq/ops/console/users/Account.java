@@ -86,6 +86,11 @@ public record Account(String name, boolean isSuper, boolean enabled, String miss
         return isSuper ? UserInfo.SUPER : UserInfo.NORMAL;
     }
 
+    /** Without a password. */
+    UserInfo info() {
+        return new UserInfo(name, null, type(), enabled ? UserInfo.ENABLE : UserInfo.DISABLE);
+    }
+
     String subject() {
         return "User:" + name;
     }

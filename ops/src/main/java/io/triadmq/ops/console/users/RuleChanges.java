@@ -7,7 +7,10 @@ import io.triadmq.ops.console.web.Change;
 import io.triadmq.ops.console.web.ConsoleRequest;
 import io.triadmq.ops.console.web.Problem;
 import io.triadmq.protocol.body.AclInfo;
+import io.triadmq.protocol.catalog.ObjectFields;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The console's actions that add and delete a user's access rules, in all broker groups. */
@@ -41,11 +44,15 @@ public final class RuleChanges {
                 account.subject(),
                 List.of(new AclInfo.Policy(
                         AclInfo.Policy.CUSTOM, List.of(new AclInfo.Entry(resource, actions, sources, decision)))));
-        String problem = RuleCheck.problemOf(rules, null);
+        String cluster = request.cluster().clusterName();
+        String problem =
+                RuleCheck.problemOf(rules, kind.equals("Cluster") && isOnly(request, cluster) ? cluster : null);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }
+        AclInfo seen = request.admin().users().rulesOf(account.subject());
         return new Change.Builder(request, "addRule", account.name(), "/users")
+                .dependsOn(describe(seen, resource), "ruleFor", resource)
                 .fact("resource", resource)
                 .fact("actions", String.join(", ", actions))
                 .fact("decision", request.say("decision." + decision))
@@ -57,9 +64,23 @@ public final class RuleChanges {
                         "replacesRule",
                         resource)
                 .doing(() -> {
-                    request.admin().users().putRules(rules);
+                    request.admin().users().putRulesIfUnchanged(seen, rules);
                     return new Change.Done(request.say("savedChange", resource), "/users");
                 });
+    }
+
+    /** NameServers can serve several clusters. */
+    private static boolean isOnly(ConsoleRequest request, String cluster) {
+        return request.admin().groups().stream()
+                .allMatch(group -> group.cluster().equals(cluster));
+    }
+
+    /** The subject's rules for one resource; empty if it has none. */
+    private static String describe(AclInfo rules, String resource) {
+        Map<String, String> all = ObjectFields.ofRules(rules);
+        return Stream.of(AclInfo.Policy.CUSTOM, AclInfo.Policy.DEFAULT)
+                .flatMap(policy -> Stream.ofNullable(all.get(ObjectFields.rule(policy, resource))))
+                .collect(Collectors.joining("; "));
     }
 
     /** The name may repeat the kind, as the list of rules and {@code triad acl} write it. */
@@ -84,11 +105,13 @@ public final class RuleChanges {
         if (rules.isEmpty()) {
             throw Problem.notFound("noSuchRule", account.name(), resource);
         }
-        Change.Builder change =
-                new Change.Builder(request, "deleteRule", account.name(), "/users").fact("resource", resource);
+        AclInfo seen = request.admin().users().rulesOf(account.subject());
+        Change.Builder change = new Change.Builder(request, "deleteRule", account.name(), "/users")
+                .fact("resource", resource)
+                .dependsOn(describe(seen, resource), "ruleFor", resource);
         rules.forEach(rule -> change.fact(rule.denies() ? "decision.Deny" : "decision.Allow", rule.actions()));
         return change.doing(() -> {
-            request.admin().users().deleteRules(account.subject(), resource);
+            request.admin().users().deleteRulesIfUnchanged(seen, resource);
             return new Change.Done(request.say("deleted", resource), "/users");
         });
     }

@@ -54,11 +54,12 @@ public final class UserChanges {
         Account now = Account.of(request);
         String type = Inputs.oneOf(request, "userType", TYPES);
         String password = request.raw("password");
+        String status = request.has("enabled") ? UserInfo.ENABLE : UserInfo.DISABLE;
         UserInfo user = new UserInfo(
                 now.name(),
                 password.isEmpty() ? null : password,
-                type,
-                request.has("enabled") ? UserInfo.ENABLE : UserInfo.DISABLE);
+                type.equals(now.type()) ? null : type,
+                request.has("enabled") == now.enabled() ? null : status);
         return new Change.Builder(request, "editUser", now.name(), "/users")
                 .fact("password", request.say(password.isEmpty() ? "unchanged" : "replaced"))
                 .changed("userType", request.say("userType." + now.type()), request.say("userType." + type))
@@ -66,7 +67,7 @@ public final class UserChanges {
                 .warnIf(!now.isSuper() && type.equals(UserInfo.SUPER), "superUser")
                 .warnIf(isSelf(request, now), "ownUser")
                 .doing(() -> {
-                    request.admin().users().update(user);
+                    request.admin().users().updateIfUnchanged(now.info(), user);
                     return new Change.Done(request.say("savedChange", now.name()), "/users");
                 });
     }
@@ -78,9 +79,12 @@ public final class UserChanges {
                 .fact("rules", now.rules().size())
                 .warnIf(true, "deletesRules")
                 .warnIf(isSelf(request, now), "ownUser")
+                .dependsOn(request.say("userType." + now.type()), "userType")
+                .dependsOn(now.enabled(), "enabled")
+                .dependsOn(now.rules().size(), "rules")
                 .mustType(now.name())
                 .doing(() -> {
-                    request.admin().users().delete(now.name());
+                    request.admin().users().deleteIfUnchanged(now.info());
                     return new Change.Done(request.say("deleted", now.name()), "/users");
                 });
     }

@@ -6,13 +6,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A validated change to the cluster that awaits the user's confirmation. The session stores it, so the console runs
- * exactly the change that it previewed.
+ * A validated change to the cluster that awaits the user's confirmation.
  *
  * @param summary one line for the console's log, without passwords or message bodies
  * @param preview a table of the effects; may be null
  * @param typedName the name that the user must type to confirm a destructive change; otherwise empty
  * @param back the target of the Cancel link
+ * @param basis the values that must still hold when the user confirms
  */
 public record Change(
         String title,
@@ -22,6 +22,7 @@ public record Change(
         List<String> warnings,
         String typedName,
         String back,
+        Basis basis,
         Supplier<Done> work) {
     /** @param before the value that is replaced; empty if there is none */
     record Fact(String label, String before, String value) {}
@@ -49,6 +50,7 @@ public record Change(
         private final String back;
         private final List<Fact> facts = new ArrayList<>();
         private final List<String> warnings = new ArrayList<>();
+        private final Basis basis = new Basis();
         private @Nullable Table preview;
         private String typedName = "";
 
@@ -62,14 +64,30 @@ public record Change(
 
         /** An empty value is left out. */
         public Builder fact(String label, Object value) {
-            return changed(label, value, value);
+            if (!value.equals("")) {
+                facts.add(new Fact(words.say(label), "", text(value)));
+            }
+            return this;
         }
 
+        /** A field of the changed object. If the change sets it, the change is refused once {@code before} is stale. */
         public Builder changed(String label, Object before, Object after) {
             boolean same = before.equals(after);
-            if (!same || !after.equals("")) {
-                facts.add(new Fact(words.say(label), same ? "" : text(before), text(after)));
+            basis.addValue(words.say(label), text(before), /* matters= */ !same);
+            if (same) {
+                return fact(label, after);
             }
+            facts.add(new Fact(words.say(label), text(before), text(after)));
+            return this;
+        }
+
+        /**
+         * Has the change refused if this value is another one when the user confirms.
+         *
+         * @param arguments those of the label
+         */
+        public Builder dependsOn(Object value, String label, Object... arguments) {
+            basis.addValue(words.say(label, arguments), text(value), /* matters= */ true);
             return this;
         }
 
@@ -88,6 +106,7 @@ public record Change(
         public Builder warnIf(boolean condition, String text, Object... arguments) {
             if (condition) {
                 warnings.add(words.say(text, arguments));
+                basis.addWarning(text, warnings.getLast());
             }
             return this;
         }
@@ -104,7 +123,7 @@ public record Change(
 
         public Change doing(Supplier<Done> work) {
             return new Change(
-                    title, summary, List.copyOf(facts), preview, List.copyOf(warnings), typedName, back, work);
+                    title, summary, List.copyOf(facts), preview, List.copyOf(warnings), typedName, back, basis, work);
         }
     }
 }

@@ -114,6 +114,11 @@ public record ConsoleRequest(
         return new ConsoleRequest(isPost, path, query, form, words, guest);
     }
 
+    /** This request with other fields of its form. */
+    public ConsoleRequest withForm(Map<String, List<String>> fields) {
+        return new ConsoleRequest(isPost, path, query, fields, words, visitor);
+    }
+
     public String address() {
         return visitor.address();
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ public final class Session {
     /** After this time a preview no longer describes the cluster. */
     public static final Duration CONFIRM_TIMEOUT = Duration.ofMinutes(10);
 
-    /** The limit of unconfirmed changes, of which each open tab can have one. At the limit the oldest expires. */
+    /** The limit of unconfirmed changes, of which each open tab can have one. At the limit the oldest expires. As many results are kept. */
     private static final int MAX_PENDING = 8;
 
     /**
@@ -29,7 +30,7 @@ public final class Session {
         }
     }
 
-    private record Pending(Change change, Instant expires) {}
+    private record Pending(Ticket ticket, Instant expires) {}
 
     private final String id = Secrets.random();
     private final String csrfToken = Secrets.random();
@@ -88,26 +89,28 @@ public final class Session {
         return ownClient;
     }
 
-    /** Keeps a change until it is confirmed, and returns the ticket that confirms it. */
-    public synchronized String hold(Change change) {
-        if (pending.size() == MAX_PENDING) {
-            pending.remove(pending.keySet().iterator().next());
-        }
-        String ticket = Secrets.random();
-        pending.put(ticket, new Pending(change, clock.instant().plus(CONFIRM_TIMEOUT)));
-        return ticket;
+    /** Keeps a review until it is confirmed, and returns the id of its ticket. */
+    public synchronized String hold(Ticket.Review review) {
+        dropOldest(/* used= */ false, MAX_PENDING - 1);
+        dropOldest(/* used= */ true, MAX_PENDING);
+        String ticketId = Secrets.random();
+        pending.put(ticketId, new Pending(new Ticket(review), clock.instant().plus(CONFIRM_TIMEOUT)));
+        return ticketId;
     }
 
-    /** The change of a ticket that has not expired. */
-    public synchronized Optional<Change> held(String ticket) {
-        return Optional.ofNullable(pending.get(ticket))
-                .filter(each -> clock.instant().isBefore(each.expires()))
-                .map(Pending::change);
+    private void dropOldest(boolean used, int keep) {
+        List<String> ids = pending.entrySet().stream()
+                .filter(each -> each.getValue().ticket().isUsed() == used)
+                .map(Map.Entry::getKey)
+                .toList();
+        ids.subList(0, Math.max(0, ids.size() - keep)).forEach(pending::remove);
     }
 
-    /** True for one caller only, so a double click or a reload cannot run a change twice. */
-    public synchronized boolean redeem(String ticket) {
-        return pending.remove(ticket) != null;
+    /** Empty if the ticket is unknown, or has expired unused. */
+    public synchronized Optional<Ticket> held(String ticketId) {
+        return Optional.ofNullable(pending.get(ticketId))
+                .filter(each -> each.ticket().isUsed() || clock.instant().isBefore(each.expires()))
+                .map(Pending::ticket);
     }
 
     /** Leaves the result of a change for the next page. */

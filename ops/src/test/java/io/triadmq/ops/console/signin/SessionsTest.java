@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Credentials;
+import io.triadmq.ops.console.web.Basis;
 import io.triadmq.ops.console.web.Change;
 import io.triadmq.ops.console.web.Session;
+import io.triadmq.ops.console.web.Ticket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -71,8 +73,9 @@ final class SessionsTest {
     @Test
     void ticket_expires() {
         Session session = sessions.open("admin", null);
-        String ticket =
-                session.hold(new Change("", "", List.of(), null, List.of(), "", "/", () -> new Change.Done("", "/")));
+        Change change =
+                new Change("", "", List.of(), null, List.of(), "", "/", new Basis(), () -> new Change.Done("", "/"));
+        String ticket = session.hold(new Ticket.Review(change, () -> change));
         assertTrue(session.held(ticket).isPresent());
         now = now.plus(Session.CONFIRM_TIMEOUT);
         assertTrue(session.held(ticket).isEmpty());

@@ -21,6 +21,7 @@ import io.triadmq.ops.cluster.LocalCluster;
 import io.triadmq.ops.console.Console;
 import io.triadmq.ops.console.ConsoleConfig;
 import io.triadmq.protocol.body.AclInfo;
+import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.body.UserInfo;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -365,6 +366,59 @@ final class ConsoleBrowserIT {
         check("en", 94);
         awaitText("/explain?q=order-17", "An operator has skipped the message");
         check("en", 95);
+    }
+
+    @Test
+    @Order(8)
+    void oldReviewOfATopic_keepsTheQueuesThatWereAddedSince() {
+        browser.open("/change/create-topic?lang=en");
+        browser.find("[name=name]").sendKeys("Raised");
+        browser.follow("#review");
+        admin.putTopic(TopicSpec.of("Raised", 10));
+        browser.follow("#confirm");
+        assertTrue(browser.text("main").contains("Raised already exists"), browser.text("main"));
+        browser.errors(); // the browser logs the status 409
+
+        browser.open("/change/edit-topic?topic=Raised");
+        browser.find("[name=team]").sendKeys("payments");
+        browser.follow("#review");
+        admin.putTopic(TopicSpec.of("Raised", 12));
+        browser.follow("#confirm");
+
+        TopicConfig topic = admin.topicSettings("Raised", BROKERS).orElseThrow();
+        assertEquals("payments", topic.attributes().get("team"), browser.text("main"));
+        assertEquals(List.of(12, 12), List.of(topic.readQueueNums(), topic.writeQueueNums()));
+    }
+
+    @Test
+    @Order(9)
+    void oldReviewOfAPassword_leavesADisabledUserDisabled() {
+        admin.users().create(new UserInfo("leaver", "first", UserInfo.NORMAL, UserInfo.ENABLE));
+        browser.open("/change/edit-user?lang=en&user=leaver");
+        browser.find("[name=password]").sendKeys("second");
+        browser.follow("#review");
+        admin.users().update(new UserInfo("leaver", null, null, UserInfo.DISABLE));
+        browser.follow("#confirm");
+
+        assertTrue(browser.text("[role=status]").contains("leaver"), browser.text("main"));
+        assertTrue(admin.users().all().get(BROKERS).stream()
+                .anyMatch(user -> "leaver".equals(user.username()) && UserInfo.DISABLE.equals(user.userStatus())));
+    }
+
+    @Test
+    @Order(10)
+    void doubleClickOnConfirm_showsTheResult() {
+        browser.open("/change/create-topic?lang=en");
+        browser.find("[name=name]").sendKeys("Clicked");
+        browser.follow("#review");
+        // A second click drops the first response. Chromium merges clicks that come too fast, so the script sends the
+        // first.
+        browser.script("const form = document.querySelector('form.dialog');"
+                + "fetch(form.action, {method: 'POST', redirect: 'manual', keepalive: true,"
+                + " body: new URLSearchParams(new FormData(form))});");
+        browser.follow("#confirm");
+
+        assertEquals("Created Clicked.", browser.text("[role=status]").strip(), browser.text("main"));
     }
 
     private static void awaitText(String link, String text) {
