@@ -3,6 +3,7 @@ package io.triadmq.ops.outbox;
 import com.zaxxer.hikari.HikariDataSource;
 import io.triadmq.client.internal.ErrorText;
 import io.triadmq.client.internal.sql.ConnectionLease;
+import io.triadmq.client.internal.sql.SqlConflicts;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcProducerBuilder;
 import io.triadmq.client.jdbc.OutboxStatus;
@@ -133,6 +134,7 @@ public final class RelayService implements AutoCloseable {
         String state =
                 String.valueOf(failure instanceof LoginException login ? login.driverState() : failure.getSQLState());
         return state.matches("(?!08004)(08|40|53|57)...|25006")
+                || SqlConflicts.isSnapshotConflict(failure)
                 || failure instanceof SQLTransientException
                 || String.valueOf(failure.getMessage()).contains("Too many connections");
     }

@@ -241,7 +241,7 @@ abstract class BatchedOnceContract extends ReusedIdContract {
     }
 
     /** One character for each message: {@code +} is consumed, {@code .} is left for the next call, and {@code -} is neither. */
-    private static String fates(List<ReceivedMessage> messages, CallResult result) {
+    static String fates(List<ReceivedMessage> messages, CallResult result) {
         return messages.stream()
                 .map(message -> result.of(message).isConsumed() ? "+" : result.isLeftForNextCall(message) ? "." : "-")
                 .collect(Collectors.joining());

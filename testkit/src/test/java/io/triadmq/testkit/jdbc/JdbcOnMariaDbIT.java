@@ -5,14 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.dedup.JdbcDedupStore;
+import io.triadmq.client.consume.dedup.OnceListener;
 import io.triadmq.client.internal.sql.Statements;
+import io.triadmq.client.jdbc.JdbcTransaction;
 import io.triadmq.database.ConnectionPool;
 import io.triadmq.database.DatabaseServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.annotation.Isolation;
@@ -37,6 +41,31 @@ class JdbcOnMariaDbIT extends JdbcServerContract {
         });
 
         expectDelivered("a");
+    }
+
+    @Test
+    void snapshotConflict_isRepeatedWithoutAnAttempt() throws Exception {
+        List<ReceivedMessage> input = inputs("a");
+        AtomicInteger runs = new AtomicInteger();
+        try (Connection other = DriverManager.getConnection(url)) {
+            OnceListener<JdbcTransaction> listener = producer.once(topic, (ReceivedMessage _, JdbcTransaction tx) -> {
+                        Statements.update(tx.connection(), "SET innodb_snapshot_isolation = ON");
+                        try {
+                            Statements.number(tx.connection(), "SELECT sum(version) FROM account");
+                            if (runs.incrementAndGet() == 1) {
+                                increment(other, 1);
+                            }
+                            increment(tx.connection(), 1);
+                        } finally {
+                            Statements.update(tx.connection(), "SET innodb_snapshot_isolation = DEFAULT");
+                        }
+                    })
+                    .batched(TIMEOUT);
+
+            assertEquals("+", fates(input, listener.orderly().consume(input)));
+        }
+        assertEquals(2, runs.get());
+        assertEquals(2, increments());
     }
 
     @Test

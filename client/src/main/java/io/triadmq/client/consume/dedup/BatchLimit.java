@@ -4,6 +4,7 @@ import io.triadmq.client.BatchingListener;
 import io.triadmq.client.internal.batch.CallProgress;
 import io.triadmq.client.internal.batch.StallGuard;
 import io.triadmq.client.route.Settings;
+import io.triadmq.client.internal.sql.SqlConflicts;
 import io.triadmq.protocol.env.Environment;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -87,12 +88,17 @@ public final class BatchLimit {
     public static boolean repeatsAlone(Throwable failure, int tries) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < MAX_CAUSES && tries < TRIES_ALONE; depth++) {
-            if (cause instanceof SQLException sql && TRANSIENT_STATES.contains(String.valueOf(sql.getSQLState()))) {
+            if (cause instanceof SQLException sql && isTransient(sql)) {
                 return true;
             }
             cause = cause.getCause();
         }
         return false;
+    }
+
+    private static boolean isTransient(SQLException failure) {
+        return TRANSIENT_STATES.contains(String.valueOf(failure.getSQLState()))
+                || SqlConflicts.isSnapshotConflict(failure);
     }
 
     /** Runs the effect of a transaction's next message. */

@@ -1,5 +1,6 @@
 package io.triadmq.client.jdbc.internal.binding;
 
+import io.triadmq.client.internal.sql.SqlConflicts;
 import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import java.sql.Connection;
@@ -38,8 +39,7 @@ public record BindingRow(Schema schema, String group) {
             }
             connection.commit();
         } catch (SQLException e) {
-            boolean writtenByAnother = String.valueOf(e.getSQLState()).matches("(23|40)...|90131");
-            if (!writtenByAnother) {
+            if (!SqlConflicts.isWrittenByAnother(e)) {
                 throw e;
             }
             connection.rollback();

@@ -1,5 +1,6 @@
 package io.triadmq.client.jdbc.internal.outbox;
 
+import io.triadmq.client.internal.sql.SqlConflicts;
 import io.triadmq.client.internal.sql.SqlDialect;
 import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.internal.database.Schema;
@@ -117,8 +118,7 @@ final class Turn {
                     connection, "INSERT INTO " + schema.metadataTable() + " (name, content) VALUES (?, 0)", rowName);
             connection.commit();
         } catch (SQLException e) {
-            boolean createdByAnother = String.valueOf(e.getSQLState()).matches("(23|40)...|90131");
-            if (!createdByAnother) {
+            if (!SqlConflicts.isWrittenByAnother(e)) {
                 throw e;
             }
         }

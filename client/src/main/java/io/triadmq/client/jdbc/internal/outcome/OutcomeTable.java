@@ -1,6 +1,7 @@
 package io.triadmq.client.jdbc.internal.outcome;
 
 import io.triadmq.client.internal.sql.DriverConnection;
+import io.triadmq.client.internal.sql.SqlConflicts;
 import io.triadmq.client.internal.sql.SqlDialect;
 import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.internal.database.Schema;
@@ -239,7 +240,8 @@ public final class OutcomeTable {
      */
     private boolean isConflict(SQLException e) {
         return e instanceof SQLTimeoutException
-                || String.valueOf(e.getSQLState()).matches("(23|40)...|55P03|57014|70100|90131")
+                || SqlConflicts.isWrittenByAnother(e)
+                || String.valueOf(e.getSQLState()).matches("55P03|57014|70100")
                 || (schema.dialect().isMySqlFamily()
                         && (e.getErrorCode() == MYSQL_LOCK_TIMEOUT || e.getErrorCode() == MYSQL_LOCK_NOWAIT));
     }
