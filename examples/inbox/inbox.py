@@ -24,6 +24,9 @@ DURABLE = (
     " THEN set_config('synchronous_commit', 'on', true) END"
 )
 FIND_UNFINISHED = "SELECT 1 FROM inbox" + OF_KEY + " AND applied_at > '9000-01-01'"
+# On PostgreSQL, this setting lasts until the transaction ends. The confirmation finds it if that has not happened.
+MARK_OPEN = "SET LOCAL inbox.transaction = 'open'"
+FIND_OPEN = "SELECT 1 WHERE current_setting('inbox.transaction', true) = 'open'"
 MYSQL_DUPLICATE_KEY = 1062
 log = logging.getLogger(__name__)
 
@@ -72,6 +75,8 @@ class Inbox:
                     cursor.execute(finish, (self.group, message.topic, key))
             else:
                 log.info("skipped a duplicate of message %s", message.message_id)
+            if confirm and self.dialect == POSTGRESQL:
+                self._execute(transaction, MARK_OPEN)
         if confirm:
             self._confirm_commit(message.topic, key)
 
@@ -84,12 +89,21 @@ class Inbox:
         """Inserts the key again, which must find it. A context manager can end without a commit or an error."""
         error = RuntimeError("nothing was committed: `transaction` must commit, raise its errors, and not be nested")
         with self.transaction() as transaction:
-            self._execute(transaction, "ROLLBACK AND CHAIN")  # An open transaction would find its own key.
-            if not self._claim_key(transaction, topic, key):
+            if self._leaves_earlier_transaction(transaction) and not self._claim_key(transaction, topic, key):
                 return
             self._execute(transaction, "ROLLBACK AND CHAIN")
             raise error
         raise error  # The context manager has hidden it.
+
+    def _leaves_earlier_transaction(self, transaction: Any) -> bool:
+        """Returns False if the effect's transaction is still open, and would find its own key."""
+        if self.dialect != POSTGRESQL:
+            self._execute(transaction, "ROLLBACK AND CHAIN")  # On MySQL, a rollback undoes neither SET nor USE.
+            return True
+        # On PostgreSQL, a rollback would undo a SET of the context manager, such as a tenant's search_path.
+        with closing(self.cursor(transaction)) as cursor:
+            cursor.execute(FIND_OPEN)
+            return not cursor.fetchall()
 
     def _claim_key(self, transaction: Any, topic: str, key: bytes) -> bool:
         """Returns True for a new key, and False for one whose effect is complete."""
@@ -107,7 +121,7 @@ class Inbox:
             try:
                 cursor.execute(self.dialect, (self.group, topic, key))
             except Exception as error:  # Only this error is exact on MySQL: an upsert's count depends on the driver.
-                if error.args[:1] == (MYSQL_DUPLICATE_KEY,):
+                if _is_duplicate_key(error):
                     return False
                 raise
             return bool(cursor.rowcount == 1)
@@ -128,6 +142,13 @@ class Inbox:
     def _execute(self, transaction: Any, sql: str) -> None:
         with closing(self.cursor(transaction)) as cursor:
             cursor.execute(sql)
+
+
+def _is_duplicate_key(error: BaseException | None) -> bool:
+    """A driver has the code in `errno`, or as its first argument. Django has the driver's error as the cause."""
+    if error is None:
+        return False
+    return MYSQL_DUPLICATE_KEY in (getattr(error, "errno", None), *error.args[:1]) or _is_duplicate_key(error.__cause__)
 
 
 def reconnecting(connect: Callable[[], Any]) -> Callable[[], AbstractContextManager[Any]]:

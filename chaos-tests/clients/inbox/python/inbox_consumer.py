@@ -4,8 +4,8 @@ import os
 import queue
 import sys
 import threading
-from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, closing, contextmanager
 from typing import Any
 
 from inbox import MYSQL, POSTGRESQL, Inbox, reconnecting
@@ -54,10 +54,26 @@ def django_transaction() -> Iterator[Any]:
     from django import db
     from django.db.transaction import atomic
 
-    if not db.connection.in_atomic_block:
-        db.close_old_connections()
-    with atomic():
-        yield db.connection
+    try:
+        with atomic():
+            yield db.connection
+    except Exception:
+        if not db.connection.in_atomic_block:
+            db.close_old_connections()
+        raise
+
+
+def tenant_transaction() -> Callable[[], AbstractContextManager[Any]]:
+    """Only a SET at the start of each transaction makes the tables visible."""
+    plain = reconnecting(lambda: connect("psycopg", options="-c search_path=nowhere"))
+
+    @contextmanager
+    def transaction() -> Iterator[Any]:
+        with plain() as connection:
+            connection.execute("SET LOCAL search_path = public")
+            yield connection
+
+    return transaction
 
 
 def inbox_for(driver: str) -> Inbox:
@@ -65,6 +81,8 @@ def inbox_for(driver: str) -> Inbox:
     if driver == "django":
         start_django()
         return Inbox(GROUP, dialect, django_transaction, key, effect_on_connection)
+    if driver == "psycopg+tenant":
+        return Inbox(GROUP, dialect, tenant_transaction(), key, effect_on_connection)
     if driver.startswith("sqlalchemy+"):
         sessions = sqlalchemy_sessions(driver.removeprefix("sqlalchemy+"))
         return Inbox(

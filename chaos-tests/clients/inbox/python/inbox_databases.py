@@ -10,9 +10,10 @@ NAME = URL.path.removeprefix("/")
 IS_POSTGRES = URL.scheme == "postgresql"
 
 
-def connect(driver: str) -> Any:
+def connect(driver: str, **more: str) -> Any:
     name = {"dbname" if IS_POSTGRES else "database": NAME}
-    return importlib.import_module(driver).connect(host=URL.hostname, port=URL.port, user=URL.username, **name)
+    module = importlib.import_module(driver)
+    return module.connect(host=URL.hostname, port=URL.port, user=URL.username, **name, **more)
 
 
 def sqlalchemy_sessions(driver: str) -> Any:
@@ -23,11 +24,11 @@ def sqlalchemy_sessions(driver: str) -> Any:
 
 
 def start_django(*apps: str) -> None:
-    """Django chooses psycopg or mysqlclient. The connection lasts, so that the judge can end it while it is idle."""
+    """Django chooses psycopg or mysqlclient."""
     import django
     from django.conf import settings
 
-    database = {"NAME": NAME, "HOST": URL.hostname, "PORT": URL.port, "USER": URL.username, "CONN_MAX_AGE": 600}
+    database = {"NAME": NAME, "HOST": URL.hostname, "PORT": URL.port, "USER": URL.username}
     settings.configure(
         DATABASES={"default": {"ENGINE": f"django.db.backends.{URL.scheme}", **database}}, INSTALLED_APPS=apps
     )

@@ -134,6 +134,8 @@ final class InboxRecipesIT {
         "PYTHON, sqlalchemy+pymysql,         MARIADB,    200",
         "PYTHON, pymysql,                    MARIADB,    200",
         "PYTHON, mysql.connector,            MARIADB,    200",
+        "PYTHON, mariadb,                    MARIADB,    200",
+        "PYTHON, psycopg+tenant,             POSTGRESQL, 200",
         "NODE,   mariadb,                    MARIADB,    200",
         "GO,     postgres,                   POSTGRESQL, 200",
         "GO,     mysql,                      MARIADB,    200"
