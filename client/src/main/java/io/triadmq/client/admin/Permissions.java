@@ -87,6 +87,16 @@ public final class Permissions {
                 && lacks(/* groups= */ false, "Sub,Update,Get", SystemTopic.deadLetterTopic(group));
     }
 
+    /** Whether the lists of topics are whole for this user. */
+    public boolean listsAllTopics() {
+        return ask(/* groups= */ false, GET, List.of(SystemTopic.SELF_TEST)).listsAll();
+    }
+
+    /** Whether the lists of consumer groups are whole for this user. The brokers say so with the answer for any name. */
+    public boolean listsAllGroups() {
+        return ask(/* groups= */ true, GET, SystemTopic.TOOL_GROUPS).listsAll();
+    }
+
     private boolean hides(boolean groups, String name) {
         try {
             Verdict verdict = ask(groups, ANY_ACTION, List.of(name));

@@ -36,6 +36,7 @@ import io.triadmq.ops.cli.outbox.OutboxCommand;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.OutputOption;
+import io.triadmq.ops.cli.output.StandardOutput;
 import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.cli.perf.PerfCommand;
 import io.triadmq.ops.cli.store.BackupCommand;
@@ -60,7 +61,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExecutionException;
@@ -130,15 +130,8 @@ public final class Triad {
 
     public static void main(String[] args) {
         CommandLine line = commandLineIn(System.getenv(), args);
-        System.exit(run(line.setOut(inUtf8(FileDescriptor.out)).setErr(inUtf8(FileDescriptor.err)), args));
-    }
-
-    /**
-     * Bypasses System.out, which hides write errors and prints question marks for characters outside the locale's
-     * charset.
-     */
-    private static PrintWriter inUtf8(FileDescriptor stream) {
-        return new PrintWriter(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
+        PrintWriter err = new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+        System.exit(run(line.setOut(new StandardOutput()).setErr(err), args));
     }
 
     /** Runs a command, given in triad's or mqadmin's syntax, and returns its exit code. */
@@ -155,7 +148,7 @@ public final class Triad {
             requireReadable(typed);
             translated = MqadminNames.translate(args);
         } catch (CommandFailure failure) {
-            printError(line.getErr(), failure.getMessage());
+            Terminal.fail(line.getErr(), failure.getMessage());
             return failure.exitCode();
         }
         return line.execute(translated);
@@ -281,7 +274,7 @@ public final class Triad {
             String typed = unmatched.getUnmatched().get(0);
             Optional<String> meant = IntendedCommand.of(command, typed);
             if (meant.isPresent()) {
-                printError(
+                Terminal.fail(
                         command.getErr(),
                         "there is no command '" + typed + "'; did you mean " + meant.get() + "? See "
                                 + command.getCommandSpec().qualifiedName() + " --help");
@@ -291,28 +284,28 @@ public final class Triad {
         // The parser quotes a misplaced argument, and a JDBC URL can hold a password.
         String problem = String.valueOf(failure.getMessage())
                 .replaceAll("(?s)(?<=['=])(jdbc:\\w+:|\\w+://(?=\\S*@)).*'", "$1...'");
-        printError(
+        Terminal.fail(
                 command.getErr(), problem + "; see " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;
     }
 
     private static int failed(Exception failure, PrintWriter err) throws Exception {
         if (failure instanceof CommandFailure known) {
-            printError(err, known.getMessage());
+            Terminal.fail(err, known.getMessage());
             return known.exitCode();
         }
         if (failure instanceof ClusterException
                 || failure instanceof TriadClientException
                 || failure instanceof UnsafeUnavailableException) {
-            printError(err, failure.getMessage());
+            Terminal.fail(err, failure.getMessage());
             return ExitCode.FAILED;
         }
         if (failure instanceof InterruptedException) {
-            printError(err, "interrupted");
+            Terminal.fail(err, "interrupted");
             return ExitCode.FAILED;
         }
         if (isWrongArgument(failure)) {
-            printError(err, failure.getMessage());
+            Terminal.fail(err, failure.getMessage());
             return ExitCode.USAGE;
         }
         // Any other exception is a bug, so let picocli print the stack trace.
@@ -328,11 +321,5 @@ public final class Triad {
         return failure instanceof IllegalArgumentException
                 && trace.length > 0
                 && trace[0].getClassName().startsWith("io.triadmq.client.");
-    }
-
-    private static void printError(PrintWriter err, @Nullable String message) {
-        String line = Objects.toString(message, "failed").strip().replaceAll("\\s*\\R\\s*", " ");
-        err.println("triad: " + Terminal.escaped(line));
-        err.flush();
     }
 }

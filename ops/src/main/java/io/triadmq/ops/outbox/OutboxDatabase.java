@@ -6,22 +6,19 @@ import io.triadmq.client.jdbc.internal.database.ServerRole;
 import io.triadmq.client.jdbc.internal.outbox.RowSecurity;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.function.Consumer;
 
 /** Finds the tables of an outbox without writing to them, which a producer's start would do. */
 public final class OutboxDatabase {
     private OutboxDatabase() {}
 
     /**
-     * Throws if the server is a replica. On a replica, a relay would send the primary's rows a second time, and any write can stop
-     * the replication. The SQLSTATE is that of a read-only server, because a failover can end either state.
+     * Throws unless the server is known to be a primary. On a replica, a relay would send the primary's rows a second time, and any
+     * write can stop the replication. For a replica, the SQLSTATE is that of a read-only server, because a failover can end either
+     * state. A missing right needs an operator.
      *
-     * @param allowsReplica whether to accept a replica that is writable
-     * @param warnings gets a warning if the server may be a replica
+     * @param allowsReplica whether to accept any writable server
      */
-    public static void requirePrimary(
-            Connection connection, String prefix, boolean allowsReplica, Consumer<String> warnings)
-            throws SQLException {
+    public static void requirePrimary(Connection connection, String prefix, boolean allowsReplica) throws SQLException {
         ServerRole role = ServerRole.of(connection, prefix);
         if (role == ServerRole.READ_ONLY) {
             throw new SQLException("the server is read-only; give --url the primary", "25006");
@@ -36,8 +33,11 @@ public final class OutboxDatabase {
         }
         String doubt = role.doubt();
         if (doubt != null) {
-            warnings.accept("--url may lead to a replica: " + doubt
-                    + ". On a replica, a relay sends each row a second time, and a write can stop the replication.");
+            throw new SQLException(
+                    "--url may lead to a replica: " + doubt
+                            + ". On a replica, a relay sends each row a second time, and a write can stop the replication."
+                            + " Add --allow-replica if your programs insert the rows on this server",
+                    role == ServerRole.UNKNOWN ? "42000" : "25006");
         }
     }
 

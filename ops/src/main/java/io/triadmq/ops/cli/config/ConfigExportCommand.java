@@ -2,6 +2,7 @@ package io.triadmq.ops.cli.config;
 
 import io.triadmq.client.admin.Admin;
 import io.triadmq.ops.cli.input.NameServerOption;
+import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Json;
 import io.triadmq.ops.cli.output.Listing;
@@ -25,7 +26,8 @@ import picocli.CommandLine.Option;
         name = "export",
         description = {
             "Export topic and consumer group settings.",
-            "System topics and system consumer groups are omitted, and so are those that your user may not see.",
+            "System topics and system consumer groups are omitted.",
+            "A file, JSON or YAML has the whole cluster, or the command fails; see --partial.",
             "triad config import reads each output format. --file replaces an existing file."
         },
         footer = "triad config export -o json --file settings.json",
@@ -46,34 +48,63 @@ final class ConfigExportCommand implements Callable<Integer> {
     @Option(names = "--groups", description = "Consumer groups only.")
     private boolean onlyGroups;
 
+    @Option(
+            names = "--partial",
+            description = "Export a part if your user may not see everything, or if a broker group is down.")
+    private boolean partial;
+
     @Override
     public Integer call() {
         try (Admin admin = nameServers.admin()) {
-            Listing listing = new Listing("broker", "name", "settings");
-            Map<String, SortedMap<String, TopicConfig>> topics = new TreeMap<>();
-            if (!onlyGroups || onlyTopics) {
-                topics.putAll(admin.catalog().readEach(admin::topicSettings));
-                admin.catalog().offlineTopics().forEach(topics::putIfAbsent);
+            Listing listing = read(admin);
+            if ((hasTopics() && !admin.permissions().listsAllTopics())
+                    || (hasGroups() && !admin.permissions().listsAllGroups())) {
+                acceptPart("your user lacks Get on the cluster, so the export has only what that user may see");
             }
-            Map<String, SortedMap<String, SubscriptionGroupConfig>> groups =
-                    !onlyTopics || onlyGroups ? admin.catalog().readEach(admin.consumerGroups()::settings) : Map.of();
-            Set<String> brokers = new TreeSet<>(topics.keySet());
-            brokers.addAll(groups.keySet());
-            for (String broker : brokers) {
-                topics.getOrDefault(broker, Collections.emptySortedMap()).values().stream()
-                        .filter(ConfigExportCommand::isMadeByUsers)
-                        .forEach(topic -> listing.row(broker, topic.topicName(), Json.of(topic)));
-                groups.getOrDefault(broker, Collections.emptySortedMap()).values().stream()
-                        .filter(ConfigExportCommand::isMadeByUsers)
-                        .forEach(group -> listing.row(broker, group.groupName(), Json.of(group)));
+            for (String group : admin.catalog().offlineGroups()) {
+                acceptPart("broker group " + group + " is down, so the export has only what the others know of it");
             }
-            admin.catalog()
-                    .offlineGroups()
-                    .forEach(group -> output.warn("Warning: broker group " + group
-                            + " is down, so the export has only what the others know of it."));
             output.show(listing);
         }
         return ExitCode.OK;
+    }
+
+    private boolean hasTopics() {
+        return onlyTopics || !onlyGroups;
+    }
+
+    private boolean hasGroups() {
+        return onlyGroups || !onlyTopics;
+    }
+
+    /** A saved part looks like the whole, and would replace an earlier export. */
+    private void acceptPart(String reason) {
+        if (output.isSaved() && !partial) {
+            throw new CommandFailure("nothing was exported: " + reason + ". To export that part, add --partial");
+        }
+        output.warn("Warning: " + reason + ".");
+    }
+
+    private Listing read(Admin admin) {
+        Listing listing = new Listing("broker", "name", "settings");
+        Map<String, SortedMap<String, TopicConfig>> topics = new TreeMap<>();
+        if (hasTopics()) {
+            topics.putAll(admin.catalog().readEach(admin::topicSettings));
+            admin.catalog().offlineTopics().forEach(topics::putIfAbsent);
+        }
+        Map<String, SortedMap<String, SubscriptionGroupConfig>> groups =
+                hasGroups() ? admin.catalog().readEach(admin.consumerGroups()::settings) : Map.of();
+        Set<String> brokers = new TreeSet<>(topics.keySet());
+        brokers.addAll(groups.keySet());
+        for (String broker : brokers) {
+            topics.getOrDefault(broker, Collections.emptySortedMap()).values().stream()
+                    .filter(ConfigExportCommand::isMadeByUsers)
+                    .forEach(topic -> listing.row(broker, topic.topicName(), Json.of(topic)));
+            groups.getOrDefault(broker, Collections.emptySortedMap()).values().stream()
+                    .filter(ConfigExportCommand::isMadeByUsers)
+                    .forEach(group -> listing.row(broker, group.groupName(), Json.of(group)));
+        }
+        return listing;
     }
 
     static boolean isMadeByUsers(TopicConfig topic) {

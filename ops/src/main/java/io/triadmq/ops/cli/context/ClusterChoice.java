@@ -4,6 +4,7 @@ import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Terminal;
+import io.triadmq.protocol.internal.ShellWords;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /**
  * Decides for every command whether it uses a context. The first of these sources wins:
@@ -23,23 +25,35 @@ import picocli.CommandLine.Model.CommandSpec;
  *   <li>the local cluster.
  * </ol>
  *
+ * <p>If the environment and the current context name different clusters, a command that deletes, purges or resets refuses to run.
+ *
  * <p>Invariant: a context applies whole or not at all. A command without a {@link NameServerOption} uses no context.
  */
 public final class ClusterChoice {
     private static final List<String> ADDRESS_VARIABLES = List.of("NAMESRV_ADDR", "TRIAD_CLUSTER_DIR");
 
-    /** The commands that give up messages or access, and have no {@code --dry-run}. */
+    /** The commands that delete or give up messages, offsets, settings, nodes or access. */
     private static final Set<String> DESTRUCTIVE_VERBS = Set.of(
             "cancel",
+            "clean",
+            "clone",
             "delete",
             "discard",
             "dismiss",
             "drain",
             "drop-previous-password",
+            "forget",
+            "prune",
+            "purge",
+            "recover",
             "remove",
             "replace",
+            "replay",
+            "reset",
+            "return",
             "rollback",
             "skip",
+            "takeover",
             "writes");
 
     private final Map<String, String> environment;
@@ -104,9 +118,32 @@ public final class ClusterChoice {
                 .filter(current -> addressArgument(command).isEmpty())
                 .flatMap(current -> consequenceOfIgnoring(current, option));
         if (consequence.isPresent()) {
+            if (destroysNow(command)) {
+                contexts.current().ifPresent(current -> requireSameCluster(current, option));
+            }
             warnIfOverridden(spec, contexts, consequence.get());
         } else if (isDestructive(spec) && (contexts.currentName() != null || Terminal.isInteractive())) {
             addressesOf(option).ifPresent(addresses -> Terminal.inform(spec, "Cluster: " + addresses));
+        }
+    }
+
+    /** A dry run changes nothing. {@code topic copy} moves a consumer group's offsets only with {@code --unread-by}. */
+    private static boolean destroysNow(CommandLine command) {
+        ParseResult given = command.getParseResult();
+        boolean dryRun = given.matchedOptionValue("--dry-run", false);
+        return !dryRun
+                && (DESTRUCTIVE_VERBS.contains(command.getCommandName()) || given.hasMatchedOption("--unread-by"));
+    }
+
+    private void requireSameCluster(ClusterContext current, NameServerOption option) {
+        String addresses = addressesOf(option).orElse(null);
+        if (addresses != null && !current.hasNameServers(addresses)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "nothing was done: the current context is " + current + ", but with "
+                            + String.join(" and ", overrides()) + " this command would go to " + addresses
+                            + ". Name the cluster: add --context " + ShellWords.quote(current.name()) + ", or -n "
+                            + ShellWords.quote(addresses));
         }
     }
 

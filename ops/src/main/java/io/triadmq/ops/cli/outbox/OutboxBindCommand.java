@@ -117,7 +117,7 @@ final class OutboxBindCommand implements Callable<Integer> {
     }
 
     private Move bind(Connection connection, BindingRow row, Binding next) throws SQLException {
-        OutboxDatabase.requirePrimary(connection, row.schema().prefix(), replica.isAllowed(), nameServers::warn);
+        OutboxDatabase.requirePrimary(connection, row.schema().prefix(), replica.isAllowed());
         if (!new OutboxSurvey(row.schema()).hasEverHadRelay(connection, row.group())) {
             throw new CommandFailure("no relay of producer group " + row.group()
                     + " has run on this database; check --group, --namespace and --url."

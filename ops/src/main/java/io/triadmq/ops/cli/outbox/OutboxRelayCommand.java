@@ -9,6 +9,7 @@ import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.metrics.MetricsConfig;
 import io.triadmq.metrics.MetricsServer;
 import io.triadmq.ops.cli.input.NameServerOption;
+import io.triadmq.ops.cli.input.StopSignal;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Terminal;
@@ -141,7 +142,7 @@ final class OutboxRelayCommand implements Callable<Integer> {
     }
 
     private void checkDatabase(Connection connection) throws SQLException {
-        OutboxDatabase.requirePrimary(connection, database.tablePrefix(), replica.isAllowed(), nameServers::warn);
+        OutboxDatabase.requirePrimary(connection, database.tablePrefix(), replica.isAllowed());
         OutboxDatabase.requireAllRowsVisible(connection, database.tablePrefix());
         if (drain && !createTables) {
             requireKnownGroup(connection, OutboxDatabase.schemaOf(connection, database.tablePrefix()));

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.triadmq.client.jdbc.internal.database.Schema;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.cli.output.StandardOutput;
 import io.triadmq.ops.cli.output.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,9 +59,7 @@ final class OutboxSchemaCommand implements Callable<Integer> {
         };
         Terminal.say(
                 command, script.replace(Schema.DEFAULT_PREFIX, tables.prefix()).strip());
-        if (command.commandLine().getOut().checkError()) {
-            throw new CommandFailure("cannot write to the standard output: the disk is full or the pipe is closed");
-        }
+        StandardOutput.requireWritten(command.commandLine().getOut());
         return ExitCode.OK;
     }
 

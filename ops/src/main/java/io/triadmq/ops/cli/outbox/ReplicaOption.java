@@ -6,7 +6,9 @@ import picocli.CommandLine.Option;
 final class ReplicaOption {
     @Option(
             names = "--allow-replica",
-            description = "Write to a server that replicates from another, such as the active one of two primaries.")
+            description =
+                    "Write to a server that replicates from another, such as the active one of two primaries, or that"
+                            + " does not show whether it replicates.")
     private boolean allowed;
 
     boolean isAllowed() {

@@ -114,6 +114,11 @@ public final class OutputOption {
         return format == OutputFormat.TABLE;
     }
 
+    /** Whether the output is for a file or a program, rather than for a reader who sees the warnings too. */
+    public boolean isSaved() {
+        return file != null || !isTable();
+    }
+
     public void show(Listing listing) {
         show(listing.render(format));
     }
@@ -135,9 +140,7 @@ public final class OutputOption {
         }
         PrintWriter out = command.commandLine().getOut();
         out.print(text);
-        if (out.checkError()) { // also flushes
-            throw new CommandFailure("cannot write to the standard output: the disk is full or the pipe is closed");
-        }
+        StandardOutput.requireWritten(out);
     }
 
     private static void write(Path file, String text) {

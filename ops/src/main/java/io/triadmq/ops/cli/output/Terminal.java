@@ -3,9 +3,11 @@ package io.triadmq.ops.cli.output;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Prints single lines to a command's standard streams. */
@@ -39,6 +41,12 @@ public final class Terminal {
     /** Prints progress or a hint to the standard error, which keeps it out of JSON and YAML. */
     public static void inform(CommandSpec command, String line) {
         print(command.commandLine().getErr(), line);
+    }
+
+    /** Prints the reason for a command's failure as one line. */
+    public static void fail(PrintWriter err, @Nullable String message) {
+        String line = Objects.toString(message, "failed").strip().replaceAll("\\s*\\R\\s*", " ");
+        print(err, "triad: " + line);
     }
 
     private static void print(PrintWriter stream, String line) {

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -148,6 +150,49 @@ final class ContextTest {
         shell.run(0, "context use --none");
         shell.environment.put("NAMESRV_ADDR", "other.invalid");
         assertEquals(List.of("destroyed"), destroy("destroy"));
+    }
+
+    /** Stands for the commands whose verb destroys something. */
+    @Command(name = "purge")
+    static final class Purge implements Runnable {
+        @Mixin
+        NameServerOption cluster;
+
+        @Mixin
+        DryRunOption dryRun;
+
+        @Override
+        public void run() {
+            dryRun.say("purged");
+        }
+    }
+
+    @Test
+    void purge_isRefused_whileTheEnvironmentAndTheContextNameDifferentClusters() {
+        shell.environment.put("NAMESRV_ADDR", "other.invalid");
+
+        String refusal = shell.run(2, "purge", new Purge());
+
+        assertSays("add --context prod, or -n 'other.invalid:9876'", refusal);
+        assertFalse(refusal.contains("purged"), refusal);
+        for (String command : List.of("purge -n other.invalid", "purge --context prod", "purge --dry-run")) {
+            assertSays("purged", shell.run(0, command, new Purge()));
+        }
+        shell.environment.put("NAMESRV_ADDR", "prod.invalid");
+        assertSays("purged", shell.run(0, "purge", new Purge()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "topic delete Orders",
+                "dlq purge billing",
+                "group reset billing --topic Orders --to begin",
+                "topic copy Orders Relief --unread-by billing"
+            })
+    void realCommandThatDestroys_isRefusedToo(String command) {
+        shell.environment.put("NAMESRV_ADDR", "127.0.0.1:1");
+        assertSays("Name the cluster", shell.run(2, command));
     }
 
     private List<String> destroy(String command) {

@@ -17,6 +17,7 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.internal.PermittedField;
 import io.triadmq.protocol.transport.RpcClient;
 import io.triadmq.testing.Waiter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +62,16 @@ final class TeamDuringOutageIT {
                 assertTrue(result.output().contains("orders-far"), result.output());
                 TwoTeams.assertNothingForeign(command, result.output());
             }
+            Path saved = Files.writeString(directory.resolve("saved.json"), "[\"whole\"]");
+            String export = "config export -o json --file " + saved + " -n " + nameServers;
+            TwoTeams.Result refused = TwoTeams.runAsAnn(export.split(" "));
+            assertEquals(ExitCode.FAILED, refused.exitCode(), refused.output());
+            assertTrue(refused.output().contains("lacks Get on the cluster"), refused.output());
+            assertEquals("[\"whole\"]", Files.readString(saved));
+            assertEquals(
+                    ExitCode.OK,
+                    TwoTeams.runAsAnn((export + " --partial").split(" ")).exitCode());
+            assertTrue(Files.readString(saved).contains("orders-far"));
         }
     }
 

@@ -91,7 +91,7 @@ final class TeamUserIT {
             dlq discard orders-mail LETTER
             dlq resend orders-mail LETTER
             dlq purge orders-mail --dry-run
-            config export -o json --file DIRECTORY/settings.json
+            config export -o json --file DIRECTORY/settings.json --partial => lacks Get on the cluster
             config export => orders-billing
             config import DIRECTORY/settings.json => orders-audit
             group delete orders-audit

@@ -84,7 +84,7 @@ final class OutboxCopiesIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL", "MARIADB"})
-    void writableReplica_isRefused_orGetsAWarningThatEndsTheDoubt(Kind kind) {
+    void writableReplica_isRefused_andSoIsAServerWhoseRoleIsUnknown(Kind kind) {
         assumeTrue(kind.isInstalled(), kind + " is not installed");
         try (ReplicatedDatabase servers = new ReplicatedDatabase(kind)) {
             DatabaseServer primary = servers.primary();
@@ -104,19 +104,26 @@ final class OutboxCopiesIT {
             assertFails(outbox("relay", replica.url(), "--drain", "--wait=1"), "is a replica");
             assertFails(outbox("bind", replica.url()), "is a replica");
             String withoutRight = replica.url().replace("user=test", "user=app");
-            assertFails(outbox("bind", withoutRight), kind == Kind.MYSQL ? "grant REPLICATION CLIENT" : "is a replica");
+            String cause = kind == Kind.MYSQL ? "grant REPLICATION CLIENT" : "is a replica";
+            assertFails(outbox("bind", withoutRight), cause);
+            assertFails(outbox("relay", withoutRight, "--drain", "--wait=1"), cause);
             if (kind == Kind.MYSQL) {
                 replica.execute("STOP REPLICA");
-                assertFails(outbox("bind", replica.url()), "RESET REPLICA ALL");
+                assertFails(outbox("relay", replica.url(), "--drain", "--wait=1"), "RESET REPLICA ALL");
             }
             assertEquals("0", replica.execute("SELECT count(*) FROM triad_metadata"));
+            assertEquals(0, stored());
 
-            Result certain = assertSucceeds(outbox("relay", primary.url(), "--drain"));
-            assertFalse(certain.err().contains("replica"), certain::toString);
+            // The user has exactly the rights that the manual names.
+            String asApp = primary.url().replace("user=test", "user=app");
+            if (kind == Kind.MYSQL) {
+                assertFails(outbox("relay", asApp, "--drain"), "--allow-replica");
+                assertSucceeds(outbox("relay", asApp, "--drain", "--allow-replica"));
+                primary.execute("GRANT REPLICATION CLIENT ON *.* TO app@'127.0.0.1'");
+            }
             primary.execute(insert(1));
-            Result doubtful =
-                    assertSucceeds(outbox("relay", primary.url().replace("user=test", "user=app"), "--drain"));
-            assertEquals(kind == Kind.MYSQL, doubtful.err().contains("grant REPLICATION CLIENT"), doubtful::toString);
+            Result certain = assertSucceeds(outbox("relay", asApp, "--drain"));
+            assertFalse(certain.err().contains("--allow-replica"), certain::toString);
             assertEquals(2, stored());
         }
     }

@@ -203,7 +203,8 @@ final class RelayOperationIT {
             createTablesWithARow(mysql);
             mysql.execute(
                     "CREATE USER relay IDENTIFIED BY 'old-s3cret'",
-                    "GRANT SELECT, INSERT, UPDATE, DELETE ON test.* TO relay");
+                    "GRANT SELECT, INSERT, UPDATE, DELETE ON test.* TO relay",
+                    "GRANT REPLICATION CLIENT ON *.* TO relay");
             String plain = mysql.url().replace("jdbc:mysql:", "jdbc:mariadb:").replaceFirst("[?].*", "?user=relay");
             // The defaults of the driver's versions 4 and 3.
             for (String address : List.of(plain, plain + "&sslMode=disable")) {

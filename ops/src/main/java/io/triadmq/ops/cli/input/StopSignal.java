@@ -1,29 +1,42 @@
-package io.triadmq.ops.cli.outbox;
+package io.triadmq.ops.cli.input;
 
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Tells a command of SIGTERM or Ctrl-C, and keeps the JVM alive until the command closes this object. Thread-safe. */
-final class StopSignal implements AutoCloseable {
+public final class StopSignal implements AutoCloseable {
     /** Longer than a producer's close, and shorter than the 30 s after which Kubernetes kills a pod. */
     private static final long STOP_TIMEOUT_SECONDS = 20;
 
     private final CountDownLatch requested = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Thread hook = new Thread(this::requestAndWait, "triad-stop");
+    private final Runnable onSignal;
 
-    StopSignal() {
+    /** For a command that calls {@link #await}. */
+    public StopSignal() {
+        this(() -> {});
+    }
+
+    private StopSignal(Runnable onSignal) {
+        this.onSignal = onSignal;
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
+    /** The signal interrupts the calling thread. That thread must print its last line before it closes the result. */
+    public static StopSignal interrupting() {
+        return new StopSignal(Thread.currentThread()::interrupt);
+    }
+
     /** Returns whether the signal has arrived within the time. */
-    boolean await(Duration time) throws InterruptedException {
+    public boolean await(Duration time) throws InterruptedException {
         return requested.await(time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void requestAndWait() {
         requested.countDown();
+        onSignal.run();
         try {
             boolean unused = ended.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
@@ -34,5 +47,10 @@ final class StopSignal implements AutoCloseable {
     @Override
     public void close() {
         ended.countDown();
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException _) {
+            // The JVM is shutting down, and the hook is running.
+        }
     }
 }
