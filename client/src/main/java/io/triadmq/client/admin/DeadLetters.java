@@ -3,6 +3,7 @@ package io.triadmq.client.admin;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.copy.MessageContent;
 import io.triadmq.client.internal.SendStamps;
 import io.triadmq.protocol.audit.AuditCode;
 import io.triadmq.protocol.body.BodyCodec;
@@ -16,12 +17,8 @@ import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.deadletter.DeadLetterStates;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.ShellWords;
-import io.triadmq.protocol.message.MessageProperties;
-import io.triadmq.protocol.message.PropertyName;
-import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -197,26 +194,23 @@ public final class DeadLetters {
     void send(String group, ReceivedMessage letter) {
         String topic = SystemTopic.retryTopic(group);
         MessageQueue queue = retryQueue(topic, letter.queue().brokerName());
-        Map<String, String> properties = new LinkedHashMap<>(letter.properties());
-        PropertyName.DELAYS.forEach(properties::remove); // the original delay has already passed
-        properties.remove(PropertyName.DLQ_REASON);
-        properties.putIfAbsent(PropertyName.RETRY_TOPIC, letter.topic());
+        MessageContent content = MessageContent.of(letter).asRedelivery(letter.topic());
         Command request = Command.request(RequestCode.SEND_MESSAGE)
                 .with("producerGroup", SENDER)
                 .with("topic", topic)
                 .with("defaultTopic", SystemTopic.TEMPLATE)
                 .with("defaultTopicQueueNums", 1)
                 .with("queueId", queue.queueId())
-                .with("sysFlag", letter.sysFlag() & SysFlag.KEPT_IN_COPY)
+                .with("sysFlag", content.sysFlag())
                 .with("bornTimestamp", letter.bornTimestamp())
-                .with("flag", letter.flag())
-                .with("properties", MessageProperties.format(properties))
+                .with("flag", content.flag())
+                .with("properties", content.propertiesText())
                 .with("reconsumeTimes", 0)
                 .with(
                         AuditCode.DEAD_LETTER,
                         letter.queue().brokerName() + ":" + letter.queue().queueId() + ":" + letter.queueOffset())
                 .with("unitMode", "false")
-                .withBody(letter.storedBody());
+                .withBody(content.body());
         SendStamps.Stamp stamp = stamps.acquire();
         try {
             calls.call(queue.brokerName(), () -> stamp.addTo(request.copy()), "resending " + letter.msgId());

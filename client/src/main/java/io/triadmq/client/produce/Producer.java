@@ -11,6 +11,7 @@ import io.triadmq.client.SendInterceptor;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.SendResult;
 import io.triadmq.client.SendUnknownException;
+import io.triadmq.client.copy.MessageContent;
 import io.triadmq.client.produce.internal.dispatch.BatchSender;
 import io.triadmq.client.produce.internal.dispatch.ProducerConfig;
 import io.triadmq.client.produce.internal.dispatch.QueueChooser;
@@ -453,6 +454,11 @@ public final class Producer implements AutoCloseable {
     /** The setting {@code zone} of the queue's leader; empty if it is unknown. */
     public String zoneOf(MessageQueue queue) {
         return runtime.routes().group(queue.brokerName()).zone();
+    }
+
+    /** See {@link CopyProducer#sendAsync}. */
+    CompletableFuture<SendResult> sendCopyAsync(Message envelope, MessageContent content, Address address) {
+        return dispatcher.sendCopyAsync(envelope, content, address, config.sendTimeout());
     }
 
     /**

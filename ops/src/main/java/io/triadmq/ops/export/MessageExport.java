@@ -98,11 +98,6 @@ public final class MessageExport {
         fields.put("id", Objects.requireNonNullElse(message.uniqueKey(), ""));
         fields.put("stored", Instant.ofEpochMilli(send.logTime()).toString());
         fields.put("keys", Objects.requireNonNullElse(message.property(PropertyName.KEYS), ""));
-        // The import then keeps the order of this key also if the key has changed its queue.
-        String selectorKey = message.property(PropertyName.SELECTOR_KEY);
-        if (selectorKey != null && message.property(PropertyName.SHARDING_KEY) == null) {
-            fields.put("shardingKey", selectorKey);
-        }
         if (send.request().later()) {
             fields.put(
                     "deliverAt",

@@ -11,17 +11,26 @@ import java.util.stream.Collectors;
 public final class Findings {
     private static final int MAX_SHOWN = 10;
 
+    /** A file of any size can have a finding in each line. */
+    private static final int MAX_KEPT = 1_000;
+
     private final Set<String> errors = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
+    private long errorsLeftOut;
+
     /** Records something that stops the import. */
     public void error(String where, String problem) {
-        errors.add(where + ": " + problem);
+        if (errors.size() < MAX_KEPT) {
+            errors.add(where + ": " + problem);
+        } else {
+            errorsLeftOut++;
+        }
     }
 
     /** Records something that the import leaves out or interprets. */
     public void warn(String where, String remark) {
-        warnings.add(where + ": " + remark);
+        warnings.add(warnings.size() < MAX_KEPT ? where + ": " + remark : "further warnings are left out");
     }
 
     void unknownKey(String where, String key, Collection<String> known) {
@@ -38,7 +47,7 @@ public final class Findings {
 
     /** The errors in one line. */
     public String errors() {
-        String more = errors.size() > MAX_SHOWN ? "; and " + (errors.size() - MAX_SHOWN) + " more" : "";
+        String more = errors.size() > MAX_SHOWN ? "; and " + (errors.size() - MAX_SHOWN + errorsLeftOut) + " more" : "";
         return errors.stream().limit(MAX_SHOWN).collect(Collectors.joining("; ")) + more;
     }
 

@@ -21,7 +21,18 @@ final class JsonOrYaml {
     /** Comments, and then a document marker, a list item or a key. */
     private static final Pattern YAML_START = Pattern.compile("(?:\\s++|#.*+)*+(?:---|-\\s|\\w+:\\s)");
 
-    private static final JsonMapper JSON = JsonMappers.builder()
+    /** A consumer can receive a body that expands to 64 MiB, which has 90 million characters in Base64. */
+    private static final int MAX_STRING_CHARS = 100_000_000;
+
+    private static final JsonMapper JSON = JsonMapper.builder(JsonMappers.factory()
+                    .rebuild()
+                    .streamReadConstraints(JsonMappers.factory()
+                            .streamReadConstraints()
+                            .rebuild()
+                            .maxStringLength(MAX_STRING_CHARS)
+                            .build())
+                    .build())
+            .configureForJackson2()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_YAML_COMMENTS)
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA, JsonReadFeature.ALLOW_SINGLE_QUOTES)

@@ -1,5 +1,6 @@
 package io.triadmq.ops.imports;
 
+import io.triadmq.ops.copy.SourceQueue;
 import java.util.HashMap;
 import java.util.Map;
 

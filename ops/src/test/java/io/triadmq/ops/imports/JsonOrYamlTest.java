@@ -54,6 +54,6 @@ final class JsonOrYamlTest {
         String text = line.formatted("plain").repeat(2000) + line.formatted("订单");
         MessageFile file = new MessageFile(
                 Files.write(directory.resolve("in"), text.getBytes(Charset.forName("GBK"))), null, new Findings());
-        assertThrows(CharacterCodingException.class, () -> file.read(_ -> {}));
+        assertThrows(CharacterCodingException.class, () -> file.read(_ -> true));
     }
 }

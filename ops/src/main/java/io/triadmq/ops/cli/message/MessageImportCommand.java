@@ -1,33 +1,30 @@
 package io.triadmq.ops.cli.message;
 
-import io.triadmq.client.TriadClientException;
 import io.triadmq.client.admin.Admin;
-import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.ImportFile;
 import io.triadmq.ops.cli.input.LocalPaths;
 import io.triadmq.ops.cli.input.NameServerOption;
+import io.triadmq.ops.cli.input.StopSignal;
 import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.FileErrors;
-import io.triadmq.ops.cli.output.WaitProgress;
+import io.triadmq.ops.cli.output.Terminal;
+import io.triadmq.ops.copy.CopySender;
+import io.triadmq.ops.copy.QueueRule;
+import io.triadmq.ops.copy.SourceQueue;
 import io.triadmq.ops.imports.MessageFile;
 import io.triadmq.ops.imports.QueueMerges;
-import io.triadmq.ops.imports.SourceQueue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,11 +46,6 @@ import picocli.CommandLine.Spec;
         footer = "triad message import dead-letters.jsonl --topic OrdersReplay",
         mixinStandardHelpOptions = true)
 final class MessageImportCommand implements Callable<Integer> {
-    /** Longer than an election. */
-    private static final Duration SEND_TIMEOUT = Duration.ofMinutes(1);
-    /** Bounds the number of messages with an unknown outcome after a failure. */
-    private static final int MAX_IN_FLIGHT = 256;
-
     @Spec
     private CommandSpec command;
 
@@ -72,20 +64,19 @@ final class MessageImportCommand implements Callable<Integer> {
             description = "Send all messages to this topic. Default: the topic that each one names.")
     private @Nullable String topic;
 
-    @Option(names = "--skip", paramLabel = "N", description = "Skip the first N messages, to continue after a failure.")
+    @Option(
+            names = "--skip",
+            paramLabel = "N",
+            description = "Skip the first N messages, to continue after a failure or Ctrl-C.")
     private long skip;
 
-    private final Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
     private long total;
-    private long position;
-    private long stored;
 
     @Override
     public Integer call() {
         try {
             if (Files.isRegularFile(file) && !file.toString().equals("-")) {
-                importFrom(file);
-                return ExitCode.OK;
+                return importFrom(file);
             }
             // A pipe can be read only once.
             Path copy = Files.createTempFile("triad-import", null);
@@ -94,32 +85,57 @@ final class MessageImportCommand implements Callable<Integer> {
                     OutputStream out = Files.newOutputStream(copy)) {
                 in.transferTo(out);
             }
-            importFrom(copy);
-            return ExitCode.OK;
+            return importFrom(copy);
         } catch (IOException e) {
-            throw new CommandFailure(
-                    position == 0 ? ExitCode.USAGE : ExitCode.FAILED, "cannot read " + file + ": " + FileErrors.of(e));
+            throw new CommandFailure(ExitCode.USAGE, cannotRead(e));
         }
     }
 
-    private void importFrom(Path source) throws IOException {
+    private String cannotRead(IOException cause) {
+        return "cannot read " + file + ": " + FileErrors.of(cause);
+    }
+
+    private int importFrom(Path source) throws IOException {
         ImportFile input = new ImportFile(file);
         MessageFile messages = new MessageFile(source, topic, input.findings());
         Set<String> topics = new TreeSet<>();
         QueueMerges merges = new QueueMerges(input.findings());
         messages.read(entry -> {
-            topics.add(entry.message().topic());
+            topics.add(entry.envelope().topic());
             SourceQueue queue = entry.source();
-            String key = entry.message().shardingKey();
+            String key = entry.content().orderKey();
             if (queue != null && key != null) {
                 merges.add(queue, key);
             }
             total++;
+            return true;
         });
         input.requireValid();
         if (skip < 0 || skip > total) {
             throw new CommandFailure(ExitCode.USAGE, "--skip is " + skip + ", expected 0 to " + total);
         }
+        requireTopics(topics);
+        input.printWarnings(command.commandLine().getErr());
+        String done = "imported " + (total - skip) + " message(s)"
+                + (topics.isEmpty() ? "" : " into " + String.join(", ", topics));
+        if (dryRun.isGiven()) {
+            dryRun.say(done);
+            return ExitCode.OK;
+        }
+        // After Ctrl-C, the JVM lives only until the signal is closed. So a thrown failure might not be printed.
+        try (StopSignal _ = StopSignal.interrupting();
+                CopySender sender = new CopySender(nameServers.addresses())) {
+            String problem = send(messages, merges, sender);
+            if (problem != null) {
+                Terminal.fail(command.commandLine().getErr(), problem);
+                return ExitCode.FAILED;
+            }
+            dryRun.say(done);
+            return ExitCode.OK;
+        }
+    }
+
+    private void requireTopics(Set<String> topics) {
         try (Admin admin = nameServers.admin()) {
             for (String name : topics) {
                 if (admin.topic(name).isEmpty()) {
@@ -129,54 +145,45 @@ final class MessageImportCommand implements Callable<Integer> {
                 }
             }
         }
-        input.printWarnings(command.commandLine().getErr());
-        String into = topics.isEmpty() ? "" : " into " + String.join(", ", topics);
-        dryRun.run("imported " + (total - skip) + " message(s)" + into, () -> send(messages, merges));
     }
 
-    private void send(MessageFile messages, QueueMerges merges) throws IOException {
-        try (Producer producer = Producer.builder("triad-admin")
-                        .nameServers(nameServers.addresses())
-                        .sendTimeout(SEND_TIMEOUT)
-                        .maxMessageBytes(MessageCommand.MAX_MESSAGE_BYTES)
-                        .build();
-                WaitProgress unused = WaitProgress.start(command, "importing messages")) {
-            messages.read(entry -> {
-                if (++position > skip) {
-                    inFlight.add(sendAsync(producer, entry, merges));
-                    awaitUntil(inFlight.getLast().isCompletedExceptionally() ? 0 : MAX_IN_FLIGHT - 1);
-                }
-            });
-            awaitUntil(0);
-        }
-    }
-
-    private static CompletableFuture<?> sendAsync(Producer producer, MessageFile.Entry entry, QueueMerges merges) {
-        SourceQueue source = entry.source();
+    /** Returns why the import has stopped, and how to continue it; null if all messages are stored. */
+    private @Nullable String send(MessageFile messages, QueueMerges merges, CopySender sender) {
+        CountProgress progress = new CountProgress(command, "importing", total);
+        long[] position = {0};
+        String readProblem = file + " has changed during the import";
         try {
-            if (source == null) {
-                return producer.sendAsync(entry.message());
-            }
-            SourceQueue target = merges.targetOf(source);
-            return producer.sendAsync(entry.message(), (queues, message, key) -> target.among(queues), null);
-        } catch (TriadClientException | IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(e);
+            messages.read(entry -> {
+                if (++position[0] <= skip) {
+                    return !Thread.currentThread().isInterrupted();
+                }
+                progress.update(skip + sender.stored());
+                return position[0] <= total
+                        && sender.send(entry.envelope(), entry.content().compressed(), ruleFor(entry, merges));
+            });
+        } catch (IOException e) {
+            readProblem = cannotRead(e);
         }
+        CopySender.Outcome outcome = sender.finish();
+        long stored = skip + outcome.stored();
+        if (stored == total) {
+            return null;
+        }
+        String uncertain = outcome.started() == outcome.stored()
+                ? ""
+                : ", and those up to number " + (skip + outcome.started()) + " may be";
+        return "stopped at message " + (stored + 1) + " of " + total + ": "
+                + Objects.requireNonNullElse(outcome.problem(), readProblem) + ". The earlier ones are stored"
+                + uncertain + "; continue with --skip " + stored;
     }
 
-    /** Waits for the oldest sends, until at most {@code left} are in flight. */
-    private void awaitUntil(int left) {
-        while (inFlight.size() > left) {
-            try {
-                inFlight.remove().join();
-                stored++;
-            } catch (CompletionException e) {
-                long done = skip + stored;
-                throw new CommandFailure("message " + (done + 1) + " of " + total + " failed: "
-                        + Objects.requireNonNullElse(e.getCause(), e).getMessage()
-                        + ". The earlier ones are stored, and those up to number " + position
-                        + " may be; continue with --skip " + done);
-            }
+    private static @Nullable QueueRule ruleFor(MessageFile.Entry entry, QueueMerges merges) {
+        SourceQueue source = entry.source();
+        String key = entry.content().orderKey();
+        if (source != null) {
+            boolean ranked = key == null && entry.content().priority() >= 0;
+            return new QueueRule.LikeSource(merges.targetOf(source), ranked);
         }
+        return key == null || entry.envelope().name() != null ? null : new QueueRule.ByKey(key);
     }
 }

@@ -5,18 +5,24 @@ import io.triadmq.client.TriadClientException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.QueueProgress;
 import io.triadmq.client.admin.QueueSpan;
-import io.triadmq.client.produce.Producer;
+import io.triadmq.client.admin.TopicLayout;
+import io.triadmq.client.copy.MessageContent;
 import io.triadmq.ops.cli.group.GroupCommand;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.Moments;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.ExitCode;
-import io.triadmq.ops.cli.output.Terminal;
-import java.time.Duration;
+import io.triadmq.ops.cli.output.WaitProgress;
+import io.triadmq.ops.copy.CopySender;
+import io.triadmq.ops.copy.TopicReader;
+import io.triadmq.ops.copy.TopicReader.Range;
+import io.triadmq.ops.copy.TopicRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -33,22 +39,14 @@ import picocli.CommandLine.Spec;
         name = "copy",
         description = {
             "Copy messages to another existing topic.",
-            "The copy includes bodies, tags, keys and properties. It omits messages that arrive after"
+            "The copy includes bodies, tags, keys, priorities and properties. It omits messages that arrive after"
                     + " it starts. The source topic does not change.",
-            "Messages with a sharding key keep their order; the others are spread over all queues."
-                    + " Running the command twice creates duplicates."
+            "The messages of a key keep their order, and so do the other messages of a queue. If the target has the same"
+                    + " queues, each message keeps its queue. Running the command twice creates duplicates."
         },
         footer = "triad topic copy Orders OrdersReplay --from-time 2h",
         mixinStandardHelpOptions = true)
 final class TopicCopyCommand implements Callable<Integer> {
-    /** Long enough for a copy to survive a leader election. */
-    private static final Duration SEND_TIMEOUT = Duration.ofMinutes(1);
-
-    /** The largest possible maxMessageSize. Each broker enforces its own limit. */
-    private static final int MAX_MESSAGE_BYTES = 8 << 20;
-
-    private static final long SAY_NANOS = Duration.ofSeconds(2).toNanos();
-
     @Spec
     private CommandSpec command;
 
@@ -77,7 +75,8 @@ final class TopicCopyCommand implements Callable<Integer> {
             description = {
                 "Copy only this consumer group's backlog, then move its offsets past the copied messages.",
                 "Stop its consumers first and restart them afterwards. POP consumers share queues and"
-                        + " need no second topic."
+                        + " need no second topic.",
+                "If the target has other queues, messages without a key are spread over all of them, and lose their order."
             })
     private @Nullable String reader;
 
@@ -87,11 +86,6 @@ final class TopicCopyCommand implements Callable<Integer> {
             description = "With --unread-by, the consumer group that will read the copies, from the first one."
                     + " Default: the same consumer group, which then subscribes to both topics.")
     private @Nullable String nextReader;
-
-    private long lastSaid = System.nanoTime();
-
-    /** The offset range to copy from one queue; {@code end} is exclusive. */
-    private record Part(MessageQueue queue, long begin, long end) {}
 
     @Override
     public Integer call() {
@@ -106,12 +100,19 @@ final class TopicCopyCommand implements Callable<Integer> {
         }
         long millis = time == null ? 0 : Moments.parse(time);
         try (Admin admin = nameServers.admin()) {
-            List<Part> parts = parts(admin, millis);
-            if (admin.topic(to).filter(topic -> !topic.writeQueues().isEmpty()).isEmpty()) {
+            requireWholeSource(admin);
+            List<QueueSpan> spans = admin.messages().spans(from, millis, Long.MAX_VALUE);
+            List<Range> parts = parts(admin, spans);
+            List<MessageQueue> targets =
+                    admin.topic(to).map(TopicLayout::writeQueues).orElse(List.of());
+            if (targets.isEmpty()) {
                 throw new CommandFailure("there is no topic " + to + " that takes messages; create it with: triad topic"
                         + " create " + to);
             }
-            long all = parts.stream().mapToLong(part -> part.end - part.begin).sum();
+            TopicRules rules = new TopicRules(
+                    spans.stream().map(QueueSpan::queue).toList(), targets, /* spreads= */ reader != null);
+            long all =
+                    parts.stream().mapToLong(part -> part.end() - part.begin()).sum();
             String what = "copied " + all + " message(s) from " + from + " to " + to;
             String then = reader == null ? "" : ", and moved the offsets of " + reader + " past them";
             dryRun.run(what + then, () -> {
@@ -119,14 +120,28 @@ final class TopicCopyCommand implements Callable<Integer> {
                 if (reader != null) {
                     commitStartOffsets(admin, nextReader == null ? reader : nextReader);
                 }
-                MessageCopier copier = copy(admin, parts, all);
+                long copied = copy(new TopicReader(admin.messages()), parts, rules, all);
                 if (reader != null) {
-                    skipCopiedMessages(admin, reader, parts, saved, copier.stored());
+                    skipCopiedMessages(admin, reader, parts, saved, copied);
                 }
-                copier.requireRead(all);
+                if (copied < all) {
+                    throw new CommandFailure(
+                            "copied " + copied + " of " + all + " message(s); the others expired during the copy");
+                }
             });
         }
         return ExitCode.OK;
+    }
+
+    /** The route omits a broker group that is down, so the copy would lack its messages without a sign. */
+    private void requireWholeSource(Admin admin) {
+        Set<String> down = admin.catalog().offlineGroups().isEmpty()
+                ? Set.of()
+                : admin.catalog().offline(from).keySet();
+        if (!down.isEmpty()) {
+            throw new CommandFailure("nothing was copied: a part of " + from + " is in broker group "
+                    + String.join(" and ", down) + ", which is down; see triad status");
+        }
     }
 
     private static Map<MessageQueue, Long> saved(Admin admin, String group, String topic) {
@@ -159,10 +174,9 @@ final class TopicCopyCommand implements Callable<Integer> {
         return progress.stream().collect(Collectors.toMap(QueueProgress::queue, QueueProgress::savedOffset));
     }
 
-    private List<Part> parts(Admin admin, long millis) {
-        List<QueueSpan> spans = admin.messages().spans(from, millis, Long.MAX_VALUE);
+    private List<Range> parts(Admin admin, List<QueueSpan> spans) {
         Map<MessageQueue, Long> unread = firstUnread(admin);
-        List<Part> parts = new ArrayList<>();
+        List<Range> parts = new ArrayList<>();
         for (QueueSpan span : spans) {
             // A consumer group's progress names a queue that it cannot read only while it has a backlog there.
             boolean onlyIfNamed = reader != null && !span.consumable();
@@ -175,39 +189,43 @@ final class TopicCopyCommand implements Callable<Integer> {
                 throw new CommandFailure(reader + " has unread messages in "
                         + span.queue().describe() + ", which consumers cannot read; triad status names the remedy");
             }
-            parts.add(new Part(span.queue(), begin, span.endOffset()));
+            parts.add(new Range(span.queue(), begin, span.endOffset()));
         }
         return parts;
     }
 
-    private MessageCopier copy(Admin admin, List<Part> parts, long all) {
-        Producer producer = Producer.builder("triad-admin")
-                .nameServers(nameServers.addresses())
-                .sendTimeout(SEND_TIMEOUT)
-                .closeTimeout(SEND_TIMEOUT)
-                .maxMessageBytes(MAX_MESSAGE_BYTES)
-                .build();
-        MessageCopier copier = new MessageCopier(producer, to);
-        try (producer) {
-            for (Part part : parts) {
-                if (!copier.hasFailed()) {
-                    admin.messages().browse(part.queue, part.begin, part.end, message -> {
-                        copier.copy(message);
-                        reportProgress(copier, all);
-                        return !copier.hasFailed();
-                    });
-                }
+    /** Returns the number of copies, after all messages that could be read are stored. */
+    private long copy(TopicReader source, List<Range> parts, TopicRules rules, long all) {
+        if (rules.needsInspection() && parts.size() > 1) {
+            try (WaitProgress _ = WaitProgress.start(command, "checking the queues of the keys")) {
+                source.read(parts, message -> rules.inspect(message.queue(), MessageContent.of(message)));
             }
         }
-        // Closing the producer has waited for the sends in flight.
-        copier.requireStored(all);
-        return copier;
+        CountProgress progress = new CountProgress(command, "copying", all);
+        try (CopySender sender = new CopySender(nameServers.addresses())) {
+            String readProblem = null;
+            try {
+                source.read(parts, message -> {
+                    progress.update(sender.stored());
+                    MessageContent content = MessageContent.of(message);
+                    return sender.send(CopySender.envelope(to), content, rules.ruleFor(message.queue(), content));
+                });
+            } catch (TriadClientException e) {
+                readProblem = e.getMessage();
+            }
+            CopySender.Outcome outcome = sender.finish();
+            String problem = outcome.problem() != null ? outcome.problem() : readProblem;
+            if (problem != null) {
+                throw new CommandFailure("copied " + outcome.stored() + " of " + all + " message(s), then: " + problem);
+            }
+            return outcome.stored();
+        }
     }
 
     private void skipCopiedMessages(
-            Admin admin, String group, List<Part> parts, Map<MessageQueue, Long> savedBefore, long copied) {
+            Admin admin, String group, List<Range> parts, Map<MessageQueue, Long> savedBefore, long copied) {
         String problem = "copied " + copied + " message(s), but " + group + " will consume them too: ";
-        Map<MessageQueue, Long> ends = parts.stream().collect(Collectors.toMap(Part::queue, Part::end));
+        Map<MessageQueue, Long> ends = parts.stream().collect(Collectors.toMap(Range::queue, Range::end));
         try {
             if (!admin.consumerGroups().members(group).isEmpty()
                     || !saved(admin, group, from).equals(savedBefore)) {
@@ -216,13 +234,6 @@ final class TopicCopyCommand implements Callable<Integer> {
             admin.setOffsets(group, ends);
         } catch (TriadClientException e) {
             throw new CommandFailure(problem + e.getMessage());
-        }
-    }
-
-    private void reportProgress(MessageCopier copier, long all) {
-        if (System.nanoTime() - lastSaid >= SAY_NANOS) {
-            lastSaid = System.nanoTime();
-            Terminal.inform(command, "copying: " + copier.stored() + " of " + all + " messages");
         }
     }
 }

@@ -202,6 +202,9 @@ final class CatalogCommandsIT {
 
         assertSays("topic list", ExitCode.OK, "Ledger");
         assertSays("config export", ExitCode.OK, "Ledger");
+        assertSays("config export -o json", ExitCode.FAILED, "add --partial");
+        assertSays("config export -o json --partial", ExitCode.OK, "Ledger");
+        assertSays("topic copy Ledger Orders", ExitCode.FAILED, "nothing was copied");
         for (String line : List.of(
                 "topic show Ledger", "topic route Ledger", "message list Ledger", "topic create Ledger --group a")) {
             assertSays(line, ExitCode.FAILED, "topic Ledger exists, but its broker groups are down: b");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
@@ -12,16 +13,21 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.ops.cli.OneBrokerFixture;
+import io.triadmq.ops.cli.Triad;
 import io.triadmq.ops.cli.output.ExitCode;
 import java.io.ByteArrayInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -89,6 +95,24 @@ final class MessageImportIT extends OneBrokerFixture {
         assertNotEquals(firstId, copy.msgId());
         copies.remove(copy);
         assertEquals(export.contains("show") ? List.of() : List.of("text"), bodies(copies));
+    }
+
+    @Test
+    void copyOfDeadLetters_hasOnlyWhatTheirSenderGaveThem() {
+        String topic = newTopic();
+
+        done("topic", "copy", "%DLQ%post", topic);
+
+        ReceivedMessage copy = browse(topic).stream()
+                .filter(each -> each.tag() != null)
+                .findFirst()
+                .orElseThrow();
+        assertEquals(topic, copy.topic());
+        assertEquals(0, copy.reconsumeTimes());
+        assertArrayEquals(BINARY, copy.body());
+        assertEquals(
+                browse("Source").getFirst().properties().keySet(),
+                copy.properties().keySet());
     }
 
     @Test
@@ -180,6 +204,13 @@ final class MessageImportIT extends OneBrokerFixture {
             {"topic":"Odrers","body":"x"}                  # Odrers
             {"body":"x"}                                   # line 2: it names no topic
             {"topic":"Orders","body":"cut                  # line 2
+            {"topic":"Orders","body":"x","queue":"three"}  # line 2: queue must be a whole number
+            {"topic":"Orders","body":"x","queue":-1}       # line 2: queue must be 0 or more
+            {"topic":"Orders","body":"x","flag":1.5}       # line 2: flag must be a whole number
+            {"topic":"Orders","body":"x","broker":"a"}     # line 2: broker needs queue
+            {"topic":"Orders","body":"\\ud800"}             # line 2: body has half of a surrogate pair
+            {"topic":"Orders","body":"x","properties":{"DELAY":"3"}}  # line 2: property DELAY is not imported
+            {"topic":"Orders","body":"x","properties":{"PGROUP":"p"}} # line 2: the property name PGROUP is reserved
             "text"                                         # line 2: expected a message
             """)
     void badEntry_isNamed_andNothingIsSent(String entry, String cause) throws IOException {
@@ -187,6 +218,93 @@ final class MessageImportIT extends OneBrokerFixture {
         assertEquals(ExitCode.USAGE, cluster.run("message", "import", file.toString()), cluster.err());
         assertTrue(cluster.err().contains(cause), cluster.err());
         assertEquals(List.of(), browse("Orders"));
+    }
+
+    @Test
+    void numbersThatWereSavedAsText_areUsed() {
+        String topic = newTopic();
+        String lines = """
+                {"queue":"1","flag":"3","body":"1"}
+                {"queue":" 1","flag":3.0,"body":"2"}
+                {"queue":"1.0","flag":"3","stored":"1700000000000","body":"Mw=="}
+                {"queue":1,"flag":"+3","body":"4"}
+                """;
+
+        withInput(lines.getBytes(UTF_8), "message", "import", "-", "-t", topic);
+
+        assertEquals(List.of("1", "2", "3", "4"), bodies(browse(topic)));
+        browse(topic)
+                .forEach(
+                        copy -> assertEquals(List.of(1, 3), List.of(copy.queue().queueId(), copy.flag())));
+    }
+
+    @Test
+    void refusedSend_isNotOvertakenInItsQueue() throws IOException {
+        String topic = newTopic();
+        String large = Base64.getEncoder().encodeToString(incompressible((4 << 20) + 1));
+        Path file = Files.writeString(
+                directory.resolve("large"),
+                "{\"queue\":0,\"bodyBase64\":\"" + large + "\"}\n" + "{\"queue\":0,\"body\":\"later\"}\n".repeat(50));
+
+        assertEquals(ExitCode.FAILED, cluster.run("message", "import", file.toString(), "-t", topic));
+
+        assertTrue(cluster.err().contains("--skip 0"), cluster.err());
+        assertEquals(List.of(), browse(topic));
+    }
+
+    @Test
+    void importThatIsTerminated_printsTheSkipThatContinuesIt() throws Exception {
+        String topic = newTopic();
+        List<String> numbers =
+                IntStream.range(0, 4_000).mapToObj(Integer::toString).toList();
+        Path file = Files.write(
+                directory.resolve("many"),
+                numbers.stream().map("{\"queue\":0,\"body\":\"%s\"}"::formatted).toList());
+        // The quota keeps the import from ending before the signal.
+        done("quota", "set", "topic", topic, "--send-messages", "300");
+        Process process =
+                triad("message", "import", file.toString(), "-t", topic).start();
+        while (process.isAlive() && admin.content(topic).getFirst().endOffset() == 0) {
+            Thread.sleep(20);
+        }
+
+        process.toHandle().destroy();
+
+        String said = new String(process.getErrorStream().readAllBytes(), UTF_8);
+        Matcher advice = Pattern.compile("interrupted. The earlier ones are stored; continue with --skip (\\d+)")
+                .matcher(said);
+        assertTrue(advice.find(), said);
+        done("quota", "delete", "topic", topic);
+        done("message", "import", file.toString(), "-t", topic, "--skip", advice.group(1));
+        assertEquals(numbers, bodies(browse(topic)));
+    }
+
+    @Test
+    void closedPipe_isNoError_butAFullDiskIs() throws Exception {
+        Process piped = triad("message", "list", "Source").start();
+        piped.getInputStream().close();
+        assertEquals("", new String(piped.getErrorStream().readAllBytes(), UTF_8));
+        assertEquals(ExitCode.OK, piped.waitFor());
+
+        File full = new File("/dev/full");
+        assumeTrue(full.exists(), "needs /dev/full");
+        assertEquals(
+                ExitCode.FAILED,
+                triad("message", "list", "Source").redirectOutput(full).start().waitFor());
+    }
+
+    private ProcessBuilder triad(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Triad.class.getName()));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("-n", cluster.nameServers()));
+        return new ProcessBuilder(command);
     }
 
     @Test

@@ -6,15 +6,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
+import io.triadmq.client.QueueSelector;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.admin.QueueProgress;
 import io.triadmq.client.consume.PushConsumer;
+import io.triadmq.client.produce.Producer;
+import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.ops.cli.OneBrokerFixture;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.message.MessageProperties;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copying and expanding topics, against a real broker. */
 final class TopicCommandsIT extends OneBrokerFixture {
@@ -51,6 +64,104 @@ final class TopicCommandsIT extends OneBrokerFixture {
         assertTrue(cluster.err().contains("triad topic create Nowhere"), cluster.err());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"copy", "json", "yaml"})
+    void copyIntoTheSameShape_equalsTheOriginal(String way, @TempDir Path directory) {
+        String source = "Odd-" + way;
+        String target = "Twin-" + way;
+        done("topic", "create", source, "--queues", "4");
+        done("topic", "create", target, "--queues", "4");
+        for (int i = 0; i < 24; i++) {
+            producer.send(message(source, "order " + i), QueueSelector.byHash(), (long) i % 4);
+        }
+        for (int i = 0; i < 6; i++) {
+            producer.send(message(source, "urgent " + i).withPriority(i));
+            producer.send(message(source, "selected " + i), QueueSelector.byHash(), "key" + i);
+        }
+        producer.send(new Message(source, new byte[0]));
+        producer.send(message(source, "compressed ".repeat(1000)));
+        sendUnchecked(source, Map.of("BUYER_ID", "7", "a b", "x\u0001y", "KEYS", " a  \t", "<<", "no", "TAGS", " "));
+        sendUnchecked(source, Map.of("full", "x".repeat(32_767 - 26 - "full".length() - 1)));
+        if (!way.equals("yaml")) { // YAML's parser needs seconds for it.
+            try (Producer large = Producer.builder("shop")
+                    .nameServers(cluster.nameServers())
+                    .sendTimeout(TIMEOUT)
+                    .maxMessageBytes(32 << 20)
+                    .build()) {
+                large.send(message(source, "x".repeat(20_000_001)));
+            }
+        }
+
+        if (way.equals("copy")) {
+            done("topic", "copy", source, target);
+        } else {
+            String file = directory.resolve("saved").toString();
+            done("message", "list", source, "-o", way, "--file", file);
+            done("message", "import", file, "--topic", target);
+        }
+
+        assertEquals(contents(source), contents(target));
+    }
+
+    /** Sends properties that only another client would accept, and no id. */
+    private void sendUnchecked(String topic, Map<String, String> properties) {
+        try (ClientRuntime runtime = new ClientRuntime(cluster.nameServers())) {
+            var _ = runtime.routes().find(topic, TIMEOUT.toMillis());
+            Command answer = runtime.calls()
+                    .call(
+                            runtime.routes().group("broker-a"),
+                            () -> Command.request(RequestCode.SEND_MESSAGE)
+                                    .with("producerGroup", "other")
+                                    .with("topic", topic)
+                                    .with("defaultTopic", "TBW102")
+                                    .with("defaultTopicQueueNums", 4)
+                                    .with("queueId", 1)
+                                    .with("sysFlag", 0)
+                                    .with("bornTimestamp", 1)
+                                    .with("flag", -1)
+                                    .with(
+                                            "properties",
+                                            MessageProperties.format(properties).replaceFirst(".$", ""))
+                                    .withBody(new byte[] {-1}),
+                            TIMEOUT)
+                    .join();
+            assertEquals(0, answer.code(), answer.remark());
+        }
+    }
+
+    private List<List<Object>> contents(String topic) {
+        return browse(topic).stream()
+                .map(message -> {
+                    Map<String, String> properties = new TreeMap<>(message.properties());
+                    properties.remove("UNIQ_KEY");
+                    return List.<Object>of(
+                            message.queue().queueId(), Arrays.hashCode(message.body()), message.flag(), properties);
+                })
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void keyThatHasChangedItsQueue_isCopiedToOneQueueInOrder(int targetQueues) {
+        String source = "Moved" + targetQueues;
+        String target = "Joined" + targetQueues;
+        done("topic", "create", source, "--queues", "2");
+        done("topic", "create", target, "--queues", Integer.toString(targetQueues));
+        for (int i = 0; i < 80; i++) {
+            producer.send(
+                    message(source, "m").withShardingKey("key").withFlag(i),
+                    new MessageQueue(source, "broker-a", i < 40 ? 1 : 0));
+        }
+
+        done("topic", "copy", source, target);
+
+        List<ReceivedMessage> copies = browse(target);
+        assertEquals(1, copies.stream().map(ReceivedMessage::queue).distinct().count());
+        assertEquals(
+                IntStream.range(0, 80).boxed().toList(),
+                copies.stream().map(ReceivedMessage::flag).toList());
+    }
+
     @Test
     void copyOfWhatAGroupHasNotConsumed_letsItGoOnBehind() throws Exception {
         done("topic", "create", "Backlog", "--queues", "2");
@@ -82,6 +193,9 @@ final class TopicCommandsIT extends OneBrokerFixture {
                 .sorted()
                 .toList();
         assertEquals(List.of(4, 6, 8, 9, 10, 11), copied);
+        assertEquals(
+                5,
+                browse("Relief").stream().map(ReceivedMessage::queue).distinct().count());
         producer.send(message("Backlog", "later"));
         assertEquals(1, left("slow", "Backlog"));
         assertEquals(6, left("slow", "Relief"), "it has the copies still to consume");

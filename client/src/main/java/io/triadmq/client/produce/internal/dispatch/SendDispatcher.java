@@ -9,6 +9,7 @@ import io.triadmq.client.SendRefusedException.Reason;
 import io.triadmq.client.SendResult;
 import io.triadmq.client.SendUnknownException;
 import io.triadmq.client.Tracing;
+import io.triadmq.client.copy.MessageContent;
 import io.triadmq.client.internal.intercept.SendInterceptors;
 import io.triadmq.client.produce.internal.send.Callbacks;
 import io.triadmq.client.produce.internal.send.MessageEncoder;
@@ -160,6 +161,30 @@ public final class SendDispatcher {
         } catch (SendException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** As {@link #sendAsync}, for the content of a stored message. The envelope decides about the queue and the delay. */
+    public CompletableFuture<SendResult> sendCopyAsync(
+            Message envelope, MessageContent content, Address address, Duration timeout) {
+        try {
+            PendingSend send =
+                    start(List.of(envelope), address, () -> prepareCopy(envelope, content, address, timeout));
+            return send.isNamed() ? finishNamed(send) : send;
+        } catch (SendException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private PendingSend prepareCopy(Message envelope, MessageContent content, Address address, Duration timeout) {
+        long now = ClientRuntime.monotonicMillis();
+        long deadline = now + timeout.toMillis();
+        QueueChoice choice = chooseQueue(envelope, address, deadline);
+        PendingSend send = pending.ofCopy(envelope, content, choice.queue(), now, deadline);
+        send.setChoice(choice.byKey());
+        if (envelope.name() != null) {
+            send.markNamed();
+        }
+        return send;
     }
 
     /** The future fails with the send's own exception, and completes on the callback executor. */

@@ -3,6 +3,7 @@ package io.triadmq.client.produce.internal.send;
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendRefusedException;
+import io.triadmq.client.copy.MessageContent;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.MessageRecord;
@@ -79,13 +80,9 @@ public final class MessageEncoder {
             long now,
             long deadline,
             boolean callerWaits) {
-        if (message.body().length > maxMessageBytes) {
-            throw rejected(
-                    "the body has " + message.body().length + " bytes, at most " + maxMessageBytes + " are allowed");
-        }
+        requireAllowedSize(message.body());
         String properties = properties(message, added, id);
         BodyCompressor.Packed body = compressor.pack(message.body());
-        long settling = Math.min(MAX_SETTLING_MILLIS, (deadline - now) / SETTLING_SHARE);
         return new PendingSend(
                 queue,
                 id,
@@ -97,9 +94,45 @@ public final class MessageEncoder {
                         | (transactionGroup == null ? SysFlag.TRANSACTION_NONE : halfFlags(added)),
                 clock.millis(),
                 deadline,
-                deadline - settling,
+                settleFrom(now, deadline),
                 message.isDelayed() || isRequest(added),
                 callerWaits);
+    }
+
+    /**
+     * Encodes the content of a stored message as a new message. The body is sent as it is.
+     *
+     * @param envelope adds its properties, such as a delivery time
+     */
+    public PendingSend ofCopy(Message envelope, MessageContent content, MessageQueue queue, long now, long deadline) {
+        requireAllowedSize(content.body());
+        String id = ids.next();
+        MessageContent copy = content.withDefaults(envelope.properties()).withId(id);
+        if (!copy.hasStorableProperties()) {
+            throw propertiesTooLarge();
+        }
+        return new PendingSend(
+                queue,
+                id,
+                copy.body(),
+                copy.propertiesText(),
+                copy.flag(),
+                copy.sysFlag(),
+                clock.millis(),
+                deadline,
+                settleFrom(now, deadline),
+                /* alone= */ envelope.isDelayed(),
+                /* callerWaits= */ false);
+    }
+
+    private void requireAllowedSize(byte[] body) {
+        if (body.length > maxMessageBytes) {
+            throw rejected("the body has " + body.length + " bytes, at most " + maxMessageBytes + " are allowed");
+        }
+    }
+
+    private static long settleFrom(long now, long deadline) {
+        return deadline - Math.min(MAX_SETTLING_MILLIS, (deadline - now) / SETTLING_SHARE);
     }
 
     /** Only a row of an outbox table has its id before the send. */
@@ -127,7 +160,7 @@ public final class MessageEncoder {
         // A char takes at most 3 bytes in UTF-8, so only a long text needs the exact count.
         if (encoded.length() > MessageRecord.MAX_PROPERTIES_BYTES / 3
                 && encoded.getBytes(StandardCharsets.UTF_8).length > MessageRecord.MAX_PROPERTIES_BYTES) {
-            throw rejected("the properties have more than " + MessageRecord.MAX_PROPERTIES_BYTES + " bytes");
+            throw propertiesTooLarge();
         }
         return encoded;
     }
@@ -137,6 +170,10 @@ public final class MessageEncoder {
                 .append(MessageProperties.NAME_SEPARATOR)
                 .append(value)
                 .append(MessageProperties.PAIR_SEPARATOR);
+    }
+
+    private static SendRefusedException propertiesTooLarge() {
+        return rejected("the properties have more than " + MessageRecord.MAX_PROPERTIES_BYTES + " bytes");
     }
 
     private static SendRefusedException rejected(String why) {
