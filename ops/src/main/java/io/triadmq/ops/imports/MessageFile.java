@@ -169,7 +169,8 @@ public final class MessageFile {
             envelope.withName(name);
         }
         try {
-            return envelope.withDeliverAt(Instant.parse(text(fields, "deliverAt", "")));
+            String time = text(fields, "deliverAt", "").strip();
+            return envelope.withDeliverAt(Instant.parse(time.replace(' ', 'T'))); // as RFC 3339 allows
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException("deliverAt must be a time such as 2030-01-31T12:00:00Z", e);
         }
