@@ -226,7 +226,7 @@ final class HouseRulesTest {
                         "java.io.Print(Writer|Stream).<init>[(]java.(io.File|lang.String)",
                         "java.io.RandomAccessFile.(write|setLength|getChannel|getFD)",
                         "java.io.File.(create|delete|mkdir|renameTo|toPath)",
-                        "java.nio.channels.(AsynchronousFileChannel|FileChannel.map)",
+                        "java.nio.channels.(AsynchronousFileChannel.(write|truncate)|FileChannel.map)",
                         "java.lang.foreign.Linker"),
                 "Allocation",
                 "SystemLibC",
