@@ -22,7 +22,7 @@ final class DeadLetterResendIT {
     private static final String GROUP = "billing";
 
     @Test
-    void resendWhoseResponseIsLost_isStoredOnce_andASecondResendIsStoredAgain() throws Exception {
+    void resendWhoseResponseIsLost_isStoredOnce_andOnlyARequestedRepeatIsStoredAgain() throws Exception {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1, Map.of());
                 ClientNetwork network =
                         new ClientNetwork(cluster.nameServers(), cluster.admin().groups());
@@ -35,6 +35,9 @@ final class DeadLetterResendIT {
             assertEquals(1, countRetries(cluster.admin()));
 
             operator.deadLetters().resend(GROUP, letter);
+            assertEquals(1, countRetries(cluster.admin()));
+
+            operator.deadLetters().startResend(GROUP, /* dryRun= */ false).resendAgain(letter);
             assertEquals(2, countRetries(cluster.admin()));
         }
     }

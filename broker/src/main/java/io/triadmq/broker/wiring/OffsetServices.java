@@ -10,7 +10,10 @@ import io.triadmq.broker.service.messaging.offset.OffsetQueries;
 import io.triadmq.broker.service.messaging.offset.OffsetResetService;
 import io.triadmq.broker.service.messaging.offset.OffsetService;
 import io.triadmq.broker.service.messaging.offset.QueueOffsets;
+import io.triadmq.broker.service.messaging.offset.RetryChanges;
 import io.triadmq.broker.service.messaging.offset.SurvivorOffsets;
+import io.triadmq.broker.service.messaging.offset.WaitingRetries;
+import io.triadmq.broker.service.messaging.offset.WorkResets;
 import io.triadmq.broker.service.messaging.rollout.PassedOverService;
 import io.triadmq.broker.service.messaging.rollout.StartSaver;
 import io.triadmq.broker.service.messaging.rollout.SubscriptionRemoval;
@@ -32,6 +35,7 @@ final class OffsetServices {
     final QueueOffsets queueOffsets;
     final SurvivorOffsets survivorOffsets;
     final OffsetResetService resets;
+    final WorkResets workResets;
     final PassedOverService passedOver;
     final SubscriptionRemoval removal;
     final StartSaver startSaver;
@@ -133,6 +137,19 @@ final class OffsetServices {
                 offsetBuffer,
                 proposer.outcomes(),
                 rollouts.tracker::offsetsReset);
+        WaitingRetries retries = new WaitingRetries(
+                state.topics(), state.index(), state.offsets(), state.shared(), state.timers(), replica.lookup());
+        RetryChanges retryChanges = new RetryChanges(
+                retries, shared.topicMaker(), directory, state.featureLevel(), proposer, pools.queries()::tryExecute);
+        workResets = new WorkResets(
+                state.topics(),
+                state.index(),
+                state.offsets(),
+                rollouts.recorded,
+                state.shared(),
+                resets,
+                retries,
+                retryChanges);
         passedOver = new PassedOverService(rollouts.tracker, membership, resets);
         startSaver = new StartSaver(
                 rollouts.tracker,
@@ -144,6 +161,6 @@ final class OffsetServices {
                 offsetBuffer,
                 pools.queries()::tryExecute);
         removal = new SubscriptionRemoval(
-                state.topics(), directory, membership, offsetBuffer, rollouts.tracker, proposer);
+                state.topics(), directory, membership, offsetBuffer, retryChanges, rollouts.tracker, proposer);
     }
 }

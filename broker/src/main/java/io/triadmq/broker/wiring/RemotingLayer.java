@@ -308,7 +308,7 @@ final class RemotingLayer implements ConnectionListener {
                         out.offsetServices.offsetQueries,
                         out.offsetServices.queueOffsets,
                         out.offsetServices.survivorOffsets,
-                        out.offsetServices.resets,
+                        out.offsetServices.workResets,
                         out.lockServices.locks,
                         clients,
                         node.identity().group(),

@@ -5,6 +5,7 @@ import io.triadmq.broker.service.catalog.layout.MovedNames;
 import io.triadmq.broker.service.catalog.layout.SendFence;
 import io.triadmq.broker.service.catalog.topic.TopicCreation;
 import io.triadmq.broker.service.messaging.produce.ProduceService;
+import io.triadmq.broker.service.messaging.produce.ResentLetters;
 import io.triadmq.broker.service.messaging.produce.RetriedSends;
 import io.triadmq.broker.service.messaging.produce.SendRestrictions;
 import io.triadmq.broker.service.outcome.CommandProposer;
@@ -47,7 +48,8 @@ final class SendServices {
                 proposer,
                 services.limiter,
                 fence,
-                services.producing.deletions);
+                services.producing.deletions,
+                new ResentLetters(state.topics(), state.index(), state.featureLevel()));
         movedNames = new MovedNames(
                 node.identity().group(),
                 state.catalog(),

@@ -178,6 +178,25 @@ final class GoldenBytesTest {
         log.commands(
                 "start in all queues",
                 new MetadataCommand.PutTopic(Records.topic("Awaited", 1), false, List.of("starter")));
+        resends(log);
+        log.commands("note a dropped retry", new ConsumerCommand.NoteFailure("starter", 99, 2, "", FailureKind.RESET, 0));
+    }
+
+    private static void resends(Transcript log) {
+        log.commands("topic for dead letters", new MetadataCommand.PutTopic(Records.topic("%DLQ%starter", 1), false));
+        log.commands("topic for resends", new MetadataCommand.PutTopic(Records.topic("%RETRY%starter", 1), false));
+        QueueId letters = new QueueId(log.topicId("%DLQ%starter"), 0);
+        QueueId retries = new QueueId(log.topicId("%RETRY%starter"), 0);
+        log.sends("dead letter to resend", Records.request("%DLQ%starter", letters, null, 0, "bad"));
+        SendRequest.Letter letter = new SendRequest.Letter(letters, 0, 0);
+        log.sends(
+                "resend of an open dead letter",
+                Records.request("%RETRY%starter", retries, new ProducerStamp(91, 1, 0), 0, "bad")
+                        .resending(letter));
+        log.sends(
+                "resend of a closed dead letter",
+                Records.request("%RETRY%starter", retries, new ProducerStamp(92, 1, 0), 0, "bad")
+                        .resending(letter));
     }
 
     private static void levelEight(Transcript log) {

@@ -295,8 +295,8 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Makes a consumer group forget one topic, while its members keep reading the others. Its offsets and leases there are deleted, so
-     * the topic no longer counts as lag or holds back retention. Pending retries and dead letters stay. Nothing changes if a member
+     * Makes a consumer group forget one topic, while its members keep reading the others. Its offsets, leases and waiting retries
+     * there are deleted, so the topic no longer counts as lag or holds back retention. Dead letters stay. Nothing changes if a member
      * still subscribes to the topic. If a broker group fails or is down, repeat the call later.
      */
     public void dropTopic(String group, String topic) {
@@ -429,7 +429,8 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Resets a consumer group's offsets to a point in time, backwards or forwards, whether its members run or not. In each
+     * Resets a consumer group's offsets to a point in time, whether its members run or not. A reset to a time skips nothing: a queue
+     * whose offset is before that time keeps it. A reset to the end skips the backlog, and drops the topic's waiting retries. In each
      * broker group, all queues change or none. Nothing changes unless every broker group has a leader at the start. If a
      * broker group fails later, the error names it and those that are already reset; a retry with the same time completes
      * the reset.
@@ -438,16 +439,48 @@ public final class ConsumerGroups {
      * @return the new offsets
      */
     public Map<MessageQueue, Long> reset(String group, String topic, long millis) {
-        return resetAll(group, topic, millis, /* maySkip= */ true);
+        return resetAll(group, topic, millis, millis == Long.MAX_VALUE ? Direction.EITHER : Direction.BACK, null);
     }
 
-    /** As {@link #reset}, but it skips nothing: a queue whose offset is before that time keeps its offset. */
+    /** As {@link #reset}, but it skips nothing even for the end. */
     public Map<MessageQueue, Long> rewind(String group, String topic, long millis) {
-        return resetAll(group, topic, millis, /* maySkip= */ false);
+        return resetAll(group, topic, millis, Direction.BACK, null);
     }
 
     /**
-     * As {@link #reset}, for one queue and to an offset.
+     * As {@link #reset}, but it only skips: it gives up the messages before a time, and their waiting retries. A queue that has passed
+     * the time keeps its offset.
+     *
+     * @param brokerName null for all broker groups
+     * @return the new offsets of the queues that have moved
+     */
+    public Map<MessageQueue, Long> skipTo(String group, String topic, long millis, @Nullable String brokerName) {
+        return resetAll(group, topic, millis, Direction.FORWARD, brokerName);
+    }
+
+    /** What {@link #reset} would do now. Changes nothing. */
+    public ResetPlan planReset(String group, String topic, long millis) {
+        return new ResetPlans(this, calls).plan(group, topic, millis, /* forwardOnly= */ false, brokerGroupsOf(topic));
+    }
+
+    /** What {@link #skipTo} would do now. Changes nothing. */
+    public ResetPlan planSkipTo(String group, String topic, long millis, @Nullable String brokerName) {
+        List<String> brokerNames = List.copyOf(oneQueueOfEach(topic, brokerName).keySet());
+        return new ResetPlans(this, calls).plan(group, topic, millis, /* forwardOnly= */ true, brokerNames);
+    }
+
+    /**
+     * Counts the retries that wait for their time or in the retry topic, including resent dead letters. A failed message of a POP or
+     * gRPC consumer stays in its queue, and counts as lag instead. Leaves out the broker groups that do not answer or cannot count.
+     *
+     * @param topic null for all topics
+     */
+    public long waitingRetries(String group, @Nullable String topic) {
+        return new ResetPlans(this, calls).waitingRetries(group, topic);
+    }
+
+    /**
+     * As {@link #reset}, for one queue and to an offset. If the queue moves forward, the retries before that offset are dropped.
      *
      * @throws IllegalArgumentException if the offset is negative
      */
@@ -465,15 +498,36 @@ public final class ConsumerGroups {
                 "resetting " + group);
     }
 
-    private Map<MessageQueue, Long> resetAll(String group, String topic, long millis, boolean maySkip) {
+    /** Which way a reset may move a queue. */
+    private enum Direction {
+        BACK,
+        FORWARD,
+        EITHER
+    }
+
+    /** @param only null for all broker groups */
+    private Map<String, MessageQueue> oneQueueOfEach(String topic, @Nullable String only) {
         Map<String, MessageQueue> oneOfEach = new TreeMap<>();
-        calls.requireRoute(topic).readQueues().forEach(queue -> oneOfEach.putIfAbsent(queue.brokerName(), queue));
+        calls.requireRoute(topic).readQueues().stream()
+                .filter(queue -> only == null || queue.brokerName().equals(only))
+                .forEach(queue -> oneOfEach.putIfAbsent(queue.brokerName(), queue));
+        if (only != null && oneOfEach.isEmpty()) {
+            throw new RequestFailedException(
+                    ResponseCode.TOPIC_NOT_EXIST,
+                    topic + " has no readable queue in broker group " + only + ", so nothing is changed");
+        }
+        return oneOfEach;
+    }
+
+    private Map<MessageQueue, Long> resetAll(
+            String group, String topic, long millis, Direction direction, @Nullable String only) {
+        Map<String, MessageQueue> oneOfEach = oneQueueOfEach(topic, only);
         oneOfEach.values().forEach(queue -> offsetAt(queue, millis)); // only a leader that has its majority answers
         Map<MessageQueue, Long> offsets = new TreeMap<>();
         Set<String> done = new TreeSet<>();
         for (String brokerName : oneOfEach.keySet()) {
             try {
-                offsets.putAll(resetIn(brokerName, group, topic, millis, maySkip));
+                offsets.putAll(resetIn(brokerName, group, topic, millis, direction));
             } catch (RequestFailedException e) {
                 throw done.isEmpty()
                         ? e
@@ -485,17 +539,23 @@ public final class ConsumerGroups {
     }
 
     private Map<MessageQueue, Long> resetIn(
-            String brokerName, String group, String topic, long millis, boolean maySkip) {
-        Command answer = calls.call(
-                brokerName,
-                () -> Command.request(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET)
-                        .with("group", group)
-                        .with("topic", topic)
-                        // The protocol uses -1 for the end of the queue.
-                        .with("timestamp", millis == Long.MAX_VALUE ? -1 : millis)
-                        .with("isForce", Boolean.toString(maySkip)),
-                "resetting " + group);
+            String brokerName, String group, String topic, long millis, Direction direction) {
+        int code = direction == Direction.FORWARD ? TriadCode.SKIP_TO_TIME : RequestCode.INVOKE_BROKER_TO_RESET_OFFSET;
+        Command answer = calls.ask(brokerName, () -> Command.request(code)
+                .with("group", group)
+                .with("topic", topic)
+                .with("timestamp", ResetPlans.timestampOf(millis))
+                .with("isForce", Boolean.toString(direction != Direction.BACK)));
         Map<MessageQueue, Long> offsets = new TreeMap<>();
+        if (direction == Direction.FORWARD && answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            for (ResetPlan.Queue queue :
+                    new ResetPlans(this, calls).fromOffsets(group, topic, millis, /* forwardOnly= */ true, brokerName)) {
+                resetQueue(group, queue.queue(), queue.after());
+                offsets.put(queue.queue(), queue.after());
+            }
+            return offsets;
+        }
+        AdminCalls.require(answer, "resetting " + group);
         BodyCodec.decode(answer.body(), ResetOffsetTable.class)
                 .offsetTable()
                 .forEach((queue, offset) ->
@@ -608,7 +668,8 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Copies the committed offsets of one consumer group to another, which must have no members.
+     * Copies the committed offsets and the waiting retries of one consumer group to another, which must have no members. They replace
+     * the target's own. Dead letters are not copied.
      *
      * @param topic null for all topics
      */

@@ -68,20 +68,24 @@ public final class DeadLetters {
     }
 
     private DeadLetterQueue withStates(QueueContent content) {
-        MessageQueue queue = content.queue();
+        Optional<DeadLetterStates> states = statesOf(content.queue());
+        return new DeadLetterQueue(content, states.orElse(DeadLetterStates.ALL_OPEN), states.isPresent());
+    }
+
+    /** Empty if the broker group stores no states. */
+    Optional<DeadLetterStates> statesOf(MessageQueue queue) {
         Command answer = calls.ask(
                 queue.brokerName(),
                 () -> Command.request(DeadLetterCode.GET_DEAD_LETTER_STATES)
                         .with("topic", queue.topic())
                         .with("queueId", queue.queueId()));
         if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            return new DeadLetterQueue(content, DeadLetterStates.ALL_OPEN, /* tracked= */ false);
+            return Optional.empty();
         }
         AdminCalls.require(answer, "the states of " + queue.describe());
-        return new DeadLetterQueue(
-                content,
-                BodyCodec.decode(answer.body(), DeadLetterStates.class),
-                answer.fields().booleanOr(DeadLetterCode.TRACKED, false));
+        return answer.fields().booleanOr(DeadLetterCode.TRACKED, false)
+                ? Optional.of(BodyCodec.decode(answer.body(), DeadLetterStates.class))
+                : Optional.empty();
     }
 
     /**
@@ -161,9 +165,9 @@ public final class DeadLetters {
     }
 
     /**
-     * Redelivers a dead letter to its consumer group only, with a retry count of 0. It stays among the dead letters, as
-     * resent. One call stores the message at most once. If the call fails, the message may be stored while the letter stays open, so
-     * a second call can deliver it twice.
+     * Redelivers an open dead letter to its consumer group only, with a retry count of 0. It stays among the dead letters, as
+     * resent. A dead letter that is already resent or discarded is not sent, so a failed call is safe to retry. To send such a dead
+     * letter, use {@link ResendRun#resendAgain}.
      *
      * @throws RequestFailedException also when {@link #checkResend} refuses
      */
@@ -182,16 +186,22 @@ public final class DeadLetters {
 
     /** RocketMQ's brokers store no states, but still take resends. */
     void markResent(String group, ReceivedMessage letter) {
-        if (!letter.queue().topic().equals(SystemTopic.deadLetterTopic(group))) {
-            return; // The caller has sent another consumer group's dead letter, or a message that is none.
+        if (!isLetterOf(group, letter)) {
+            return;
         }
         Command answer = mark(letter.queue(), letter.queueOffset(), letter.queueOffset() + 1, DeadLetterState.RESENT);
         if (answer.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            AdminCalls.require(answer, letter.msgId() + " was resent, but is not marked as resent");
+            AdminCalls.require(answer, letter.msgId() + " was resent, but may not be marked as resent");
         }
     }
 
-    void send(String group, ReceivedMessage letter) {
+    /** A caller may also send another consumer group's dead letter, or a message that is none. */
+    static boolean isLetterOf(String group, ReceivedMessage letter) {
+        return letter.queue().topic().equals(SystemTopic.deadLetterTopic(group));
+    }
+
+    /** Returns false if {@code onlyIfOpen} is set, and the broker has found the dead letter resent or discarded. */
+    boolean send(String group, ReceivedMessage letter, boolean onlyIfOpen) {
         String topic = SystemTopic.retryTopic(group);
         MessageQueue queue = retryQueue(topic, letter.queue().brokerName());
         MessageContent content = MessageContent.of(letter).asRedelivery(letter.topic());
@@ -211,9 +221,19 @@ public final class DeadLetters {
                         letter.queue().brokerName() + ":" + letter.queue().queueId() + ":" + letter.queueOffset())
                 .with("unitMode", "false")
                 .withBody(content.body());
+        if (onlyIfOpen) {
+            request.with(DeadLetterCode.LETTER_QUEUE, letter.queue().queueId())
+                    .with(DeadLetterCode.LETTER_OFFSET, letter.queueOffset())
+                    .with(DeadLetterCode.LETTER_POSITION, letter.commitLogOffset());
+        }
         SendStamps.Stamp stamp = stamps.acquire();
         try {
-            calls.call(queue.brokerName(), () -> stamp.addTo(request.copy()), "resending " + letter.msgId());
+            Command answer = calls.ask(queue.brokerName(), () -> stamp.addTo(request.copy()));
+            if (onlyIfOpen && answer.code() == ResponseCode.ILLEGAL_OPERATION) {
+                return false;
+            }
+            AdminCalls.require(answer, "resending " + letter.msgId());
+            return true;
         } finally {
             stamps.release(stamp);
         }

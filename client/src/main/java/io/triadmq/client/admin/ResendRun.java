@@ -1,11 +1,16 @@
 package io.triadmq.client.admin;
 
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.protocol.deadletter.DeadLetterState;
+import io.triadmq.protocol.deadletter.DeadLetterStates;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.LateResend;
 import io.triadmq.protocol.message.PropertyName;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
@@ -33,7 +38,12 @@ public final class ResendRun {
     private final String group;
     private final boolean dryRun;
     private final Set<Identity> sent = new HashSet<>();
+
+    /** Read once per queue. A closed dead letter never opens again, and the broker refuses one that has been closed since. */
+    private final Map<MessageQueue, DeadLetterStates> states = new HashMap<>();
+
     private int late;
+    private int leftOut;
 
     ResendRun(DeadLetters deadLetters, String group, boolean dryRun) {
         this.deadLetters = deadLetters;
@@ -41,12 +51,27 @@ public final class ResendRun {
         this.dryRun = dryRun;
     }
 
-    /** Resends the letter's message unless this run has sent it, and marks the letter as resent. See {@link DeadLetters#resend}. */
+    /**
+     * Resends an open dead letter's message unless this run has sent it, and marks the letter as resent. {@linkplain #leftOut Leaves out}
+     * a dead letter that is not open. See {@link DeadLetters#resend}.
+     */
     public void resend(ReceivedMessage letter) {
+        if (stateOf(letter) != DeadLetterState.OPEN || !send(letter, DeadLetters.isLetterOf(group, letter))) {
+            leftOut++;
+        }
+    }
+
+    /** As {@link #resend}, but also for a dead letter that is already resent or discarded. Each run delivers the message once more. */
+    public void resendAgain(ReceivedMessage letter) {
+        send(letter, /* onlyIfOpen= */ false);
+    }
+
+    /** Returns false if the broker has found the dead letter closed. */
+    private boolean send(ReceivedMessage letter, boolean onlyIfOpen) {
         if (!hasSent(letter)) {
             deadLetters.checkResend(group, letter);
-            if (!dryRun) {
-                deadLetters.send(group, letter);
+            if (!dryRun && !deadLetters.send(group, letter, onlyIfOpen)) {
+                return false;
             }
             sent.add(Identity.of(letter));
             late += LateResend.isLate(
@@ -57,6 +82,22 @@ public final class ResendRun {
         if (!dryRun) {
             deadLetters.markResent(group, letter);
         }
+        return true;
+    }
+
+    /** The dead letter's state when this run first read its queue. It is open if the broker group stores no states. */
+    public DeadLetterState stateOf(ReceivedMessage letter) {
+        if (!DeadLetters.isLetterOf(group, letter)) {
+            return DeadLetterState.OPEN;
+        }
+        return states.computeIfAbsent(
+                        letter.queue(), queue -> deadLetters.statesOf(queue).orElse(DeadLetterStates.ALL_OPEN))
+                .of(letter.queueOffset());
+    }
+
+    /** The number of dead letters that {@link #resend} has left out, because they were already resent or discarded. */
+    public int leftOut() {
+        return leftOut;
     }
 
     /** Whether this run has sent the letter's message, from this dead letter or from another. */

@@ -376,6 +376,10 @@ final class NewAdminIT {
         call("ConsumerGroups.offsetsAt", admin -> admin.consumerGroups().offsetsAt(TOPIC, 0));
         call("ConsumerGroups.reset", admin -> admin.consumerGroups().reset("idle", TOPIC, 0));
         call("ConsumerGroups.rewind", admin -> admin.consumerGroups().rewind("idle", TOPIC, 0));
+        call("ConsumerGroups.skipTo", admin -> admin.consumerGroups().skipTo("idle", TOPIC, 0, null));
+        call("ConsumerGroups.planReset", admin -> admin.consumerGroups().planReset("idle", TOPIC, 0));
+        call("ConsumerGroups.planSkipTo", admin -> admin.consumerGroups().planSkipTo("idle", TOPIC, 0, null));
+        call("ConsumerGroups.waitingRetries", admin -> admin.consumerGroups().waitingRetries("idle", null));
         call("ConsumerGroups.resetQueue", admin -> admin.consumerGroups().resetQueue("idle", QUEUE, 0));
         call("ConsumerGroups.replayPassedOver", admin -> admin.consumerGroups().replayPassedOver(GROUP, TOPIC));
         call("ConsumerGroups.dismissPassedOver", admin -> admin.consumerGroups().dismissPassedOver(GROUP, TOPIC));

@@ -138,11 +138,11 @@ final class ConsoleTimelineIT {
 
             repaired.set(true);
             operator.follow("Resend")
-                    .hides("already been resent")
+                    .hides("already resent")
                     .press("confirm")
                     .shows("resent to the consumer group: 1");
             operator.openUntil("/explain?q=" + id, "billing has consumed the message.");
-            operator.open("/change/resend-letter?group=billing&id=" + id).shows("already been resent");
+            operator.open("/change/resend-letter?group=billing&id=" + id).shows("Left out, because already resent");
         }
     }
 
@@ -212,7 +212,7 @@ final class ConsoleTimelineIT {
         assertEquals(1, admin.progress("shipping", "Parcels").get(0).lag());
 
         // The button's reset never moves a queue forward.
-        operator.open("/change/reset-offsets?group=shipping&topic=Parcels&target=back&resetTime=2999-01-01T00:00")
+        operator.open("/change/reset-offsets?group=shipping&topic=Parcels&target=time&resetTime=2999-01-01T00:00")
                 .reviewAndConfirm()
                 .shows("Reset the offsets");
         assertEquals(1, admin.progress("shipping", "Parcels").get(0).lag());

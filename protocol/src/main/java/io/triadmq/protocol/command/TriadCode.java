@@ -336,6 +336,15 @@ public final class TriadCode {
     public static final int DISMISS_PASSED_OVER_BEFORE = 21277;
 
     /**
+     * Tool to leader: what a reset would do. Fields {@code group}, {@code topic}, {@code timestamp} (-1 for the end) and {@code
+     * forwardOnly}. Without a time, it counts the waiting retries of the topic, or of all topics. Answer: {@code ResetEffect}.
+     */
+    public static final int PLAN_RESET = 21240;
+
+    /** Tool to leader: as INVOKE_BROKER_TO_RESET_OFFSET with a {@code timestamp}, but no queue goes back. */
+    public static final int SKIP_TO_TIME = 21241;
+
+    /**
      * Deletes the offsets, locks and leases of consumer group {@code group} in {@code topic}, in one broker group. Refused while a
      * member subscribes to the topic. With {@code dryRun=true} it only checks that.
      */

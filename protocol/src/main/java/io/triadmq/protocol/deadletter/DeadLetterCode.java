@@ -29,6 +29,17 @@ public final class DeadLetterCode {
     /** The name of a {@link SkipAnswer}. */
     public static final String ANSWER = "answer";
 
+    /**
+     * A field of a send to a retry topic, with {@link #LETTER_QUEUE} and {@link #LETTER_POSITION}: the message is stored only if the
+     * consumer group's dead letter at this offset is open. Otherwise the answer is ILLEGAL_OPERATION.
+     */
+    public static final String LETTER_OFFSET = "letterOffset";
+
+    public static final String LETTER_QUEUE = "letterQueueId";
+
+    /** The dead letter's position in the log. */
+    public static final String LETTER_POSITION = "letterPosition";
+
     /** Always true. Clients of 0.8.0 need it. */
     public static final String TRACKED = "tracked";
 

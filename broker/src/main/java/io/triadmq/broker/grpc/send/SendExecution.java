@@ -119,7 +119,8 @@ public final class SendExecution {
                     HostAddress.of(call.remoteAddress()),
                     null,
                     /* oneWay= */ false,
-                    call.user());
+                    call.user(),
+                    /* letter= */ null);
             produce.send(
                     request,
                     outcome -> answer.complete(outcome.map(result -> response(messages, type, stored(result)))));

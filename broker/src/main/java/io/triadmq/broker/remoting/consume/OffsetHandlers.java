@@ -23,10 +23,10 @@ import io.triadmq.broker.service.access.Resources;
 import io.triadmq.broker.service.messaging.group.ClientRegistry;
 import io.triadmq.broker.service.messaging.offset.LockService;
 import io.triadmq.broker.service.messaging.offset.OffsetQueries;
-import io.triadmq.broker.service.messaging.offset.OffsetResetService;
 import io.triadmq.broker.service.messaging.offset.OffsetService;
 import io.triadmq.broker.service.messaging.offset.QueueOffsets;
 import io.triadmq.broker.service.messaging.offset.SurvivorOffsets;
+import io.triadmq.broker.service.messaging.offset.WorkResets;
 import io.triadmq.protocol.body.LockBatchRequest;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode;
@@ -69,10 +69,20 @@ public final class OffsetHandlers {
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER_LINEARIZABLE)
                     .handledBy(it -> it.resets),
+            change(Audits.offsets("offset.reset", "group"), TriadCode.SKIP_TO_TIME)
+                    .requires(Rights.groupAndTopic("group", UPDATE))
+                    .retry(UNSAFE_WHEN_LATE)
+                    .runs(LEADER_LINEARIZABLE)
+                    .handledBy(it -> it.resets::handleSkip),
+            query(TriadCode.PLAN_RESET)
+                    .requires(Rights.groupAndTopic("group", GET))
+                    .retry(IDEMPOTENT)
+                    .runs(LEADER_LINEARIZABLE)
+                    .handledBy(it -> it.resets::handlePlan),
             change(Audits.offsets("offset.clone", "destGroup"), RequestCode.CLONE_GROUP_OFFSET)
                     .requires(Rights.groupAndTopic("destGroup", UPDATE).orClusterUpdate())
                     .retry(IDEMPOTENT)
-                    .runs(LEADER)
+                    .runs(LEADER_LINEARIZABLE)
                     .handledBy(it -> it.resets::handleClone),
             query(RequestCode.GET_MAX_OFFSET)
                     .requires(Rights.READ_TOPIC)
@@ -124,7 +134,7 @@ public final class OffsetHandlers {
             OffsetQueries queries,
             QueueOffsets queues,
             SurvivorOffsets survivor,
-            OffsetResetService resets,
+            WorkResets resets,
             LockService locks,
             ClientRegistry clients,
             String brokerName,

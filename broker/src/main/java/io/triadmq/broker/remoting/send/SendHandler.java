@@ -7,17 +7,21 @@ import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.messaging.produce.ProduceRequest;
 import io.triadmq.broker.service.messaging.produce.ProduceResult;
 import io.triadmq.broker.service.messaging.produce.ProduceService;
+import io.triadmq.broker.service.messaging.produce.ResentLetters;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.HeaderFields;
 import io.triadmq.protocol.command.OffsetRuns;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.SendField;
+import io.triadmq.protocol.deadletter.DeadLetterCode;
 import io.triadmq.protocol.layout.QueueLayout;
 import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
+import org.jspecify.annotations.Nullable;
 
 /** SEND_MESSAGE, SEND_MESSAGE_V2, SEND_BATCH_MESSAGE and the codes for half messages: stores a message or a batch. */
 final class SendHandler implements RequestHandler {
@@ -43,13 +47,23 @@ final class SendHandler implements RequestHandler {
                 RecordHosts.bornHost(connection, request),
                 forwarded ? null : new RemotingSession(connection),
                 request.isOneWay() || (forwarded && request.fields().get(SendField.FORWARDED_ONE_WAY) != null),
-                RequestUser.of(request.fields(), forwarded));
+                RequestUser.of(request.fields(), forwarded),
+                letterOf(request.fields()));
         boolean offersBatches = send.header().stamp() != null
                 && SysFlag.transaction(send.header().sysFlag()) == SysFlag.TRANSACTION_PREPARED;
         produce.send(send, outcome -> {
             Command response = encode(request, outcome);
             responder.respond(offersBatches ? response.with(TriadCode.TransactionField.BATCHES, "true") : response);
         });
+    }
+
+    private static ResentLetters.@Nullable Place letterOf(HeaderFields fields) {
+        return fields.get(DeadLetterCode.LETTER_OFFSET) == null
+                ? null
+                : new ResentLetters.Place(
+                        fields.requiredInt(DeadLetterCode.LETTER_QUEUE),
+                        fields.requiredLong(DeadLetterCode.LETTER_OFFSET),
+                        fields.requiredLong(DeadLetterCode.LETTER_POSITION));
     }
 
     private QueueLayout parseLayout(String text) {

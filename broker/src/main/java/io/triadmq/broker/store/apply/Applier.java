@@ -170,7 +170,8 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
                 commands.timers(),
                 indexWriter,
                 duplicateOffsets,
-                gaplessTime);
+                gaplessTime,
+                deadLetters);
         this.force = force;
         this.onBroken = onBroken;
         this.batch = store.newBatch();

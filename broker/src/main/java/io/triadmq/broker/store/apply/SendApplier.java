@@ -1,6 +1,10 @@
 package io.triadmq.broker.store.apply;
 
+import io.triadmq.broker.store.deadletter.DeadLetterTable;
+import io.triadmq.broker.store.entry.CommandResult;
+import io.triadmq.broker.store.entry.ConsumerCommand;
 import io.triadmq.broker.store.entry.MessageBatchCursor;
+import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.entry.SendResult;
 import io.triadmq.broker.store.entry.SendResult.Status;
 import io.triadmq.broker.store.index.IndexWriter;
@@ -10,6 +14,7 @@ import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.Timer;
 import io.triadmq.broker.store.model.TopicSettings;
+import io.triadmq.protocol.deadletter.DeadLetterState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +38,7 @@ final class SendApplier {
     private final UniqueKeySends byUniqueKey;
     private final DuplicateOffsetLookup duplicateOffsets;
     private final GaplessLogTime gaplessTime;
+    private final DeadLetterTable deadLetters;
 
     SendApplier(
             TopicRegistry topics,
@@ -42,7 +48,8 @@ final class SendApplier {
             TimerApplier timers,
             IndexWriter writer,
             DuplicateOffsetLookup duplicateOffsets,
-            GaplessLogTime gaplessTime) {
+            GaplessLogTime gaplessTime,
+            DeadLetterTable deadLetters) {
         this.topics = topics;
         this.producers = producers;
         this.writer = writer;
@@ -51,6 +58,7 @@ final class SendApplier {
         this.byUniqueKey = new UniqueKeySends(uniqueKeys, writer, this.halves, this.timers);
         this.duplicateOffsets = duplicateOffsets;
         this.gaplessTime = gaplessTime;
+        this.deadLetters = deadLetters;
     }
 
     SendResult[] apply(MessageBatchCursor batchOfMessages, long entryPosition, long storeTime, StoreBatch batch) {
@@ -94,6 +102,11 @@ final class SendApplier {
         long queue = ProducerTable.lane(request.topicId(), request.queueNumber(), apart);
         ProducerRow row = producers.get(queue, request.producerId());
         SendResult refused = judge(request, row, storeTime, results, slot);
+        SendRequest.Letter letter = request.resends();
+        // The sequence comes first, so that the retry of a stored resend is a duplicate and not a refusal.
+        if (refused == null && letter != null) {
+            refused = markResent(letter, storeTime, batch);
+        }
         if (refused != null) {
             request.skipMessages();
             return refused;
@@ -138,6 +151,21 @@ final class SendApplier {
                 last - lastOfRequest,
                 request.messageCount());
         return notStored(Status.DUPLICATE, storeTime, request.queueNumber());
+    }
+
+    /** Closes an open dead letter. Returns null if its resend must be stored, and otherwise the send's result. */
+    private @Nullable SendResult markResent(SendRequest.Letter letter, long storeTime, StoreBatch batch) {
+        if (!topics.hasQueue(letter.queue())) {
+            return notStored(Status.LETTER_NOT_MARKED, storeTime, 0);
+        }
+        if (deadLetters.of(letter.queue()).of(letter.offset()) != DeadLetterState.OPEN) {
+            return notStored(Status.LETTER_CLOSED, storeTime, 0);
+        }
+        ConsumerCommand.MarkDeadLetters mark = new ConsumerCommand.MarkDeadLetters(
+                letter.queue(), letter.offset(), letter.offset() + 1, DeadLetterState.RESENT, letter.firstKept());
+        return deadLetters.mark(mark, batch) instanceof CommandResult.Done
+                ? null
+                : notStored(Status.LETTER_NOT_MARKED, storeTime, 0);
     }
 
     /** Stores half or delayed messages, which have their own sequence space and are identified by log position. */

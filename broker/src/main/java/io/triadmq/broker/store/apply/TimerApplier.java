@@ -158,7 +158,7 @@ final class TimerApplier {
 
     /**
      * Delivers a retry at once if its due time is 0, and otherwise sets a timer, so that the leader can copy an old
-     * record first. Commands of earlier versions compare with log time instead.
+     * record first. Commands without {@code once} compare with log time instead.
      */
     CommandResult sendBack(DelayCommand.SendBack command, long position, long logTime, StoreBatch batch) {
         Timer timer = command.timer().setAt(position);

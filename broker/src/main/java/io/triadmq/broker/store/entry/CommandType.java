@@ -42,6 +42,7 @@ import io.triadmq.broker.store.entry.ProducerCommand.ForgetResolutions;
 import io.triadmq.broker.store.entry.ProducerCommand.GiveUpHalf;
 import io.triadmq.broker.store.entry.ProducerCommand.RecheckHalf;
 import io.triadmq.broker.store.entry.ProducerCommand.ResolveHalf;
+import io.triadmq.broker.store.model.FailureKind;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TrashEntry;
@@ -104,7 +105,7 @@ public enum CommandType {
             bytes(ConsumerCommand.NoteRead.class, ConsumerCommand.NoteRead::encode, ConsumerCommand.NoteRead::decode)),
     NOTE_FAILURE(
             113,
-            needs(Feature.CONSUMPTION_HISTORY),
+            c -> c.kind() == FailureKind.RESET ? Feature.DROPPED_RETRIES : Feature.CONSUMPTION_HISTORY,
             CommandType::sendsPass,
             bytes(
                     ConsumerCommand.NoteFailure.class,

@@ -24,7 +24,8 @@ public sealed interface DelayCommand extends GroupCommand {
      * Schedules a message that a consumer failed to process, for the retry topic or the dead-letter topic.
      *
      * @param timer the record, target queue and due time (0 for at once); it has a {@link Timer#retry} and no id yet
-     * @param once whether apply drops duplicates of this command; false only in logs of earlier versions
+     * @param once whether apply drops duplicates of this command; false in logs of earlier versions, and for a retry
+     *     that an operator's change moves
      */
     record SendBack(Timer timer, boolean once) implements DelayCommand, MessageMove {
         public SendBack(Timer timer) {

@@ -5,6 +5,7 @@ import io.triadmq.broker.store.bytes.ByteCursor;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.NameChange;
 import io.triadmq.broker.store.model.ProducerStamp;
+import io.triadmq.broker.store.model.QueueId;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ public final class MessageBatchCursor {
             | MessageBatchEncoder.KEY_ORDER
             | MessageBatchEncoder.MORE_FLAGS
             | MessageBatchEncoder.NAMED
-            | MessageBatchEncoder.CANCELS;
+            | MessageBatchEncoder.CANCELS
+            | MessageBatchEncoder.RESENDS;
 
     private final ByteCursor heads = new ByteCursor();
     private byte[] payload = new byte[0];
@@ -53,6 +55,7 @@ public final class MessageBatchCursor {
     private long dueMillis;
     private long instead;
     private @Nullable NameChange named;
+    private SendRequest.@Nullable Letter resends;
 
     private int tagHash;
     private int recordAt;
@@ -119,6 +122,9 @@ public final class MessageBatchCursor {
                     : new NameChange(
                             new String(heads.getBytes(heads.getCount()), StandardCharsets.UTF_8),
                             (flags & MessageBatchEncoder.CANCELS) != 0);
+            resends = (flags & MessageBatchEncoder.RESENDS) == 0
+                    ? null
+                    : new SendRequest.Letter(QueueId.unpack(heads.getVarint()), heads.getVarint(), heads.getVarint());
         } catch (IndexOutOfBoundsException e) {
             throw damaged(e.toString());
         }
@@ -218,6 +224,11 @@ public final class MessageBatchCursor {
     /** Null unless the current request sets or cancels a named message. */
     public @Nullable NameChange named() {
         return named;
+    }
+
+    /** See {@link SendRequest#resends}. */
+    public SendRequest.@Nullable Letter resends() {
+        return resends;
     }
 
     /** Returns the current request's stamp. Allocates, so it is not for the hot path. */

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *                 has to wait and with bit 4 when it is due (with neither, from an earlier version: log time tells),
  *                 bit 5 half messages that are checked until resolved, bit 6 keyed messages wait behind the half messages of
  *                 their keys, bit 7 more flags follow. Bits 1 and 2 together: a delayed half message
- *         [1      more flags: bit 0 the delayed message has a name, bit 1 it only cancels that name]
+ *         [1      more flags: bit 0 the delayed message has a name, bit 1 it only cancels that name, bit 2 the
+ *                 request resends a dead letter]
  *         varint  topic id
  *         varint  queue number
  *         varint  number of messages
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *         [varint of a delayed message: when it is due]
  *         [varint of a delayed message: id of the timer that it replaces + 1, or 0]
  *         [varint of a named message: bytes of its name, then the name]
+ *         [varints of a resend: the dead letter's packed queue id, its offset, and that queue's first offset]
  *         per message: 4 tag hash, varint record bytes, [with bit 5: 8 order key]
  * </pre>
  *
@@ -66,6 +68,7 @@ public final class MessageBatchEncoder {
     // In the second byte of flags.
     static final int NAMED = 256;
     static final int CANCELS = 512;
+    static final int RESENDS = 1024;
 
     private final ByteSink heads = new ByteSink(4096);
     private final ByteSink behind = new ByteSink(4096);
@@ -109,7 +112,8 @@ public final class MessageBatchEncoder {
                         : MAX_HEAD_BYTES
                                 + 3L * half.producerGroup().length()
                                 + (long) Long.BYTES * half.orderKeys().size())
-                + bytesOf(request.later());
+                + bytesOf(request.later())
+                + (request.resends() == null ? 0 : MAX_HEAD_BYTES);
         List<SendRequest.Message> messages = request.messages();
         for (int i = 0; i < messages.size(); i++) {
             bytes += messages.get(i).size() + MAX_MESSAGE_HEAD_BYTES;
@@ -134,13 +138,15 @@ public final class MessageBatchEncoder {
         SendRequest.Half half = request.half();
         SendRequest.Later later = request.later();
         NameChange named = later == null ? null : later.named();
+        SendRequest.Letter letter = request.resends();
+        int moreFlags = flagsOf(named) | (letter == null ? 0 : RESENDS);
         heads.putByte((stamp == null ? 0 : STAMPED)
                 | flagsOf(half)
                 | flagsOf(later)
                 | (request.keyOrder() ? KEY_ORDER : 0)
-                | (named == null ? 0 : MORE_FLAGS));
-        if (named != null) {
-            heads.putByte((NAMED | (named.cancels() ? CANCELS : 0)) >> Byte.SIZE);
+                | (moreFlags == 0 ? 0 : MORE_FLAGS));
+        if (moreFlags != 0) {
+            heads.putByte(moreFlags >> Byte.SIZE);
         }
         heads.putVarint(request.queue().topicId())
                 .putVarint(request.queue().number())
@@ -159,6 +165,9 @@ public final class MessageBatchEncoder {
             byte[] name = named.name().getBytes(StandardCharsets.UTF_8);
             heads.putVarint(name.length).putBytes(name);
         }
+        if (letter != null) {
+            heads.putVarint(letter.queue().packed()).putVarint(letter.offset()).putVarint(letter.firstKept());
+        }
         for (int i = 0; i < messages.size(); i++) {
             SendRequest.Message message = messages.get(i);
             heads.putInt(message.tagHash()).putVarint(message.size());
@@ -168,6 +177,10 @@ public final class MessageBatchEncoder {
             recordBytes += message.size();
         }
         requests++;
+    }
+
+    private static int flagsOf(@Nullable NameChange named) {
+        return named == null ? 0 : NAMED | (named.cancels() ? CANCELS : 0);
     }
 
     private static int flagsOf(SendRequest.@Nullable Half half) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     counted apart from those of others.
  * @param keyOrder whether a message with a key waits behind the pending half messages of that key; only without {@code half} and
  *     {@code later}
+ * @param resends null unless the message is stored only if this dead letter is open; needs a stamp
  */
 public record SendRequest(
         QueueId queue,
@@ -25,7 +26,18 @@ public record SendRequest(
         @Nullable ProducerStamp stamp,
         @Nullable Half half,
         @Nullable Later later,
-        boolean keyOrder) {
+        boolean keyOrder,
+        @Nullable Letter resends) {
+    public SendRequest(
+            QueueId queue,
+            List<Message> messages,
+            @Nullable ProducerStamp stamp,
+            @Nullable Half half,
+            @Nullable Later later,
+            boolean keyOrder) {
+        this(queue, messages, stamp, half, later, keyOrder, null);
+    }
+
     public SendRequest(
             QueueId queue,
             List<Message> messages,
@@ -42,6 +54,17 @@ public record SendRequest(
     public SendRequest(QueueId queue, List<Message> messages, @Nullable ProducerStamp stamp, @Nullable Half half) {
         this(queue, messages, stamp, half, null);
     }
+
+    public SendRequest resending(Letter letter) {
+        return new SendRequest(queue, messages, stamp, half, later, keyOrder, letter);
+    }
+
+    /**
+     * The dead letter that a send resends.
+     *
+     * @param firstKept as in {@link ConsumerCommand.MarkDeadLetters}
+     */
+    public record Letter(QueueId queue, long offset, long firstKept) {}
 
     /**
      * The transaction data of half messages.

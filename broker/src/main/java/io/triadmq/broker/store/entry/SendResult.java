@@ -61,6 +61,10 @@ public record SendResult(
         /** The topic is gone or has no such queue; nothing stored. */
         NO_SUCH_QUEUE,
         /** The timer whose message this is was fired or recalled; nothing stored. */
-        NO_SUCH_TIMER
+        NO_SUCH_TIMER,
+        /** The dead letter that the send resends is not open; nothing stored. */
+        LETTER_CLOSED,
+        /** The dead letter that the send resends is purged, or its queue can store no further state; nothing stored. */
+        LETTER_NOT_MARKED
     }
 }

@@ -24,7 +24,10 @@ public enum FailureKind {
     OVERDUE(5),
 
     /** The leader has ended the message's lease, because the members' filter has changed. Needs {@link Feature#DELIVERY_ENDINGS}. */
-    UNWANTED(6);
+    UNWANTED(6),
+
+    /** A reset has dropped the message's scheduled retry. Needs {@link Feature#DROPPED_RETRIES}. */
+    RESET(7);
 
     private final int code;
 

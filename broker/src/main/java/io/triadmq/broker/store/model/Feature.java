@@ -84,6 +84,12 @@ public record Feature(int level) {
     /** The command and the rows that say which dead letters are resent or discarded. */
     public static final Feature DEAD_LETTER_STATES = new Feature(6);
 
+    /** Sends that resend a dead letter. Apply stores such a message only if the dead letter is open, and marks it as resent. */
+    public static final Feature CONDITIONAL_RESENDS = new Feature(9);
+
+    /** The note that a reset has dropped a message's scheduled retry. */
+    public static final Feature DROPPED_RETRIES = new Feature(9);
+
     /** A Raft port without TLS demands the node credentials. An older node cannot prove them. */
     public static final Feature RAFT_PORT_PROOF = new Feature(9);
 

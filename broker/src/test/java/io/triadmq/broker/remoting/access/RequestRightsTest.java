@@ -68,6 +68,8 @@ final class RequestRightsTest {
             UPDATE_AND_CREATE_TOPIC = T.Create
             DELETE_TOPIC_IN_BROKER = T.Delete
             DELETE_SUBSCRIPTIONGROUP = G.Delete
+            SKIP_TO_TIME = G.Update+T.Update
+            PLAN_RESET = G.Get+T.Get
             INVOKE_BROKER_TO_RESET_OFFSET REPLAY_PASSED_OVER DISMISS_PASSED_OVER DISMISS_PASSED_OVER_BEFORE SKIP_MESSAGE = G.Update+T.Update
             LIST_BLOCKING_MESSAGES = G.Get
             GET_DEAD_LETTER_STATES = T.Sub | T.Get

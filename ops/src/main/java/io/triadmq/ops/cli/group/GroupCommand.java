@@ -5,6 +5,7 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMember;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.QueueProgress;
+import io.triadmq.client.admin.ResetPlan;
 import io.triadmq.ops.cli.input.AttributeFlags;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.Moments;
@@ -19,10 +20,12 @@ import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.cli.trash.PurgeCommand;
 import io.triadmq.ops.cli.trash.UndeleteCommand;
 import io.triadmq.ops.cluster.ConsumerSurvey;
+import io.triadmq.ops.cluster.OpenLetters;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.ops.migrate.SystemNames;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.internal.ShellWords;
+import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.RpcClient;
 import java.util.HashMap;
 import java.util.List;
@@ -256,7 +259,8 @@ public final class GroupCommand {
             name = "reset",
             description = {
                 "Reset a consumer group's offsets to a point in time.",
-                "Offsets can move back or forward. Consumers may keep running.",
+                "A reset to a time skips nothing: a queue that is behind the time keeps its offset. A reset to now skips the"
+                        + " backlog, and drops the topic's waiting retries. Consumers may keep running.",
                 "The reset is atomic within each broker group. It starts only if every broker group has a leader."
             },
             footer = {
@@ -288,12 +292,18 @@ public final class GroupCommand {
         try (Admin admin = nameServers.admin()) {
             Map<MessageQueue, Long> before = new HashMap<>();
             admin.progress(group, topic).forEach(queue -> before.put(queue.queue(), queue.savedOffset()));
-            Map<MessageQueue, Long> after =
-                    dryRun ? options.plan(admin, group, topic, millis) : options.reset(admin, group, topic, millis);
+            ResetPlan plan = options.plan(admin, group, topic, millis);
+            Map<MessageQueue, Long> after = new TreeMap<>();
+            if (dryRun) {
+                plan.queues().forEach(queue -> after.put(queue.queue(), queue.after()));
+            } else {
+                after.putAll(options.reset(admin, group, topic, millis));
+            }
             Listing listing = new Listing("broker", "queue", "before", dryRun ? "would be" : "now");
             after.forEach(
                     (queue, offset) -> listing.row(queue.brokerName(), queue.queueId(), before.get(queue), offset));
             output.show(listing);
+            options.describe(plan, millis, output);
             admin.catalog()
                     .offline(topic)
                     .keySet()
@@ -318,7 +328,11 @@ public final class GroupCommand {
 
     @Command(
             name = "clone",
-            description = {"Copy offsets to another consumer group.", "Stop the target's consumers first."},
+            description = {
+                "Copy offsets to another consumer group.",
+                "The waiting retries are copied too, and replace the target's. Dead letters are not. Stop the target's"
+                        + " consumers first."
+            },
             footer = "triad group clone billing billing-v2 --topic Orders",
             mixinStandardHelpOptions = true)
     int clone(
@@ -334,15 +348,23 @@ public final class GroupCommand {
                     String topic,
             @Option(names = "--dry-run", description = "Show the new offsets, and change nothing.") boolean dryRun) {
         try (Admin admin = nameServers.admin()) {
-            List<QueueProgress> source = admin.progress(from, topic);
+            List<QueueProgress> source = admin.progress(from, topic).stream()
+                    .filter(queue -> topic != null || !queue.queue().topic().equals(SystemTopic.retryTopic(from)))
+                    .toList();
             if (source.isEmpty()) {
                 throw new CommandFailure(
                         "consumer group " + from + " has no offsets" + (topic == null ? "" : " in topic " + topic)
                                 + ", so nothing is changed; see triad group list");
             }
+            long retries = admin.consumerGroups().waitingRetries(from, topic);
+            long letters = OpenLetters.count(admin, from);
+            if (letters > 0) {
+                output.warn("Warning: " + letters + " open dead letter(s) stay with " + from + ", and are not copied.");
+            }
             if (!dryRun) {
                 admin.consumerGroups().cloneOffsets(from, to, topic);
-                output.note("copied the offsets of " + source.size() + " queue(s) from " + from + " to " + to);
+                output.note("copied the offsets of " + source.size() + " queue(s) from " + from + " to " + to
+                        + ", with " + retries + " waiting retries");
                 return ExitCode.OK;
             }
             requireNoMembers(admin, to);
@@ -358,6 +380,7 @@ public final class GroupCommand {
                         queue.savedOffset());
             }
             output.show(listing);
+            output.note("would have copied " + retries + " waiting retries too");
         }
         return ExitCode.OK;
     }
@@ -374,7 +397,7 @@ public final class GroupCommand {
             description = {
                 "Delete a consumer group, or one of its topics.",
                 "Its offsets and pending retries go to the trash with it; see triad group undelete. Stop its consumers first.",
-                "With --topic, only its offsets in that topic are deleted, and not to the trash. Consumers of its other topics may"
+                "With --topic, only its offsets and retries in that topic are deleted, and not to the trash. Consumers of its other topics may"
                         + " keep running."
             },
             footer = {"triad group delete billing --dry-run", "triad group delete billing --topic Refunds"},
@@ -407,8 +430,12 @@ public final class GroupCommand {
             }
             requireNoMembers(admin, group);
             KnownGroup.requireDeletable(admin, group, keepOffsets);
+            long retries = admin.consumerGroups().waitingRetries(group, null);
+            long letters = OpenLetters.count(admin, group);
             dryRun.run(
-                    "deleted consumer group " + group + (keepOffsets ? " and kept its offsets" : ""),
+                    "deleted consumer group " + group + (keepOffsets ? " and kept its offsets" : "")
+                            + (retries == 0 ? "" : "; its " + retries + " waiting retries go to the trash")
+                            + (letters == 0 ? "" : "; its " + letters + " open dead letter(s) stay"),
                     () -> admin.consumerGroups().delete(group, !keepOffsets));
         }
         return ExitCode.OK;
@@ -425,8 +452,10 @@ public final class GroupCommand {
         }
         admin.consumerGroups().checkDropTopic(group, topic);
         long unread = queues.stream().mapToLong(QueueProgress::lag).sum();
+        long retries = admin.consumerGroups().waitingRetries(group, topic);
         dryRun.run(
-                "dropped topic " + topic + " from consumer group " + group + ", with " + unread + " unread message(s)",
+                "dropped topic " + topic + " from consumer group " + group + ", with " + unread + " unread message(s)"
+                        + (retries == 0 ? "" : " and " + retries + " waiting retries"),
                 () -> admin.consumerGroups().dropTopic(group, topic));
         admin.catalog()
                 .offline(topic)

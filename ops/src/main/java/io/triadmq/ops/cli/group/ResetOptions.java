@@ -2,22 +2,24 @@ package io.triadmq.ops.cli.group;
 
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.ResetPlan;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
-import java.util.HashMap;
+import io.triadmq.ops.cli.output.OutputOption;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Limits a reset to one direction. A plain reset to a time skips messages in a queue that lags, and repeats them in one that is ahead. */
+/** Chooses the direction of a reset. Only a reset to the end, or one with {@code --forward-only}, skips messages. */
 final class ResetOptions {
-    @Option(names = "--back-only", description = "Skip no message: a queue that is behind the time keeps its offset.")
+    @Option(names = "--back-only", description = "Skip no message. This is the default for every time but now.")
     private boolean backOnly;
 
     @Option(
             names = "--forward-only",
             description =
-                    "Only skip messages: a queue that has passed the time keeps its offset. Queues move one by one.")
+                    "Skip the messages before the time, and drop their waiting retries. A queue that has passed the time"
+                            + " keeps its offset.")
     private boolean forwardOnly;
 
     @Option(
@@ -35,39 +37,37 @@ final class ResetOptions {
         }
     }
 
-    /** Returns the offsets that {@link #reset} would set. */
-    Map<MessageQueue, Long> plan(Admin admin, String group, String topic, long millis) {
-        Map<MessageQueue, Long> targets = admin.consumerGroups().offsetsAt(topic, millis);
-        if (broker != null) {
-            targets.keySet().removeIf(queue -> !queue.brokerName().equals(broker));
-            if (targets.isEmpty()) {
-                throw new CommandFailure(
-                        topic + " has no readable queue in broker group " + broker + ", so nothing is changed");
-            }
-        }
-        if (!backOnly && !forwardOnly) {
-            return targets;
-        }
-        // With a topic, the brokers would also list offsets for a consumer group that has never read it.
-        Map<MessageQueue, Long> saved = new HashMap<>();
-        admin.progress(group, null).forEach(queue -> saved.put(queue.queue(), queue.savedOffset()));
-        if (backOnly) {
-            targets.replaceAll((queue, target) -> Math.min(target, saved.getOrDefault(queue, target)));
-        } else {
-            targets.entrySet().removeIf(target -> saved.getOrDefault(target.getKey(), -1L) >= target.getValue());
-        }
-        return targets;
+    /** Returns what {@link #reset} would do. */
+    ResetPlan plan(Admin admin, String group, String topic, long millis) {
+        return forwardOnly
+                ? admin.consumerGroups().planSkipTo(group, topic, millis, broker)
+                : admin.consumerGroups().planReset(group, topic, target(millis));
     }
 
     /** Returns the new offsets. */
     Map<MessageQueue, Long> reset(Admin admin, String group, String topic, long millis) {
-        if (forwardOnly) {
-            Map<MessageQueue, Long> targets = plan(admin, group, topic, millis);
-            targets.forEach((queue, offset) -> admin.consumerGroups().resetQueue(group, queue, offset));
-            return targets;
+        return forwardOnly
+                ? admin.consumerGroups().skipTo(group, topic, millis, broker)
+                : admin.consumerGroups().reset(group, topic, target(millis));
+    }
+
+    /** A time after all messages finds the end too, but skips nothing. */
+    private long target(long millis) {
+        return backOnly ? Math.min(millis, Long.MAX_VALUE - 1) : millis;
+    }
+
+    /** Says what the reset does to the consumer group's work. */
+    void describe(ResetPlan plan, long millis, OutputOption output) {
+        output.note("Delivered again: " + plan.again() + " message(s). Skipped: " + plan.skipped() + ", including "
+                + plan.retriesDropped() + " waiting retries. To be delivered: " + plan.toDeliver() + ", including "
+                + plan.retriesKept() + " waiting retries.");
+        boolean keepsBacklog = plan.queues().stream()
+                .anyMatch(queue -> queue.after() == queue.before() && queue.after() < queue.end());
+        if (keepsBacklog && !backOnly && !forwardOnly && millis != 0) {
+            output.note("A queue that is behind that time keeps its offset. To skip messages, add --forward-only.");
         }
-        return backOnly
-                ? admin.consumerGroups().rewind(group, topic, millis)
-                : admin.consumerGroups().reset(group, topic, millis);
+        plan.uncounted()
+                .forEach(name -> output.warn("Warning: broker group " + name
+                        + " cannot count or drop waiting retries, so they still arrive."));
     }
 }

@@ -66,7 +66,7 @@ final class StartOptions {
                     // A consumer group that was created earlier keeps the messages since then.
                     admin.consumerGroups().rewind(group, topic, startMillis());
                 } else {
-                    admin.consumerGroups().reset(group, topic, startMillis());
+                    admin.consumerGroups().skipTo(group, topic, startMillis(), null);
                 }
             } else {
                 admin.setOffsets(group, starts);

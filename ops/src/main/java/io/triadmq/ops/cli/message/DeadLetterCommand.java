@@ -32,12 +32,14 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -221,9 +223,8 @@ public final class DeadLetterCommand {
             name = "resend",
             description = {
                 "Redeliver dead letters to their consumer group.",
-                "Select them with --open, by id, with --from or with --all. Only --open leaves out those that are already"
-                        + " resent or discarded. One run sends each message once. Its retry count restarts, and its"
-                        + " dead letter stays in the list as resent.",
+                "Select them with --open, by id, with --from or with --all. Each open dead letter is sent once, so the"
+                        + " command is safe to repeat. Its retry count restarts, and it stays in the list as resent.",
                 "Exit code 1 when a message is not found or not sent. JSON and YAML output still report"
                         + " how many were sent."
             },
@@ -249,15 +250,22 @@ public final class DeadLetterCommand {
                                             + " epoch milliseconds.")
                     @Nullable
                     String from,
-            @Option(names = "--all", description = "Resend all dead letters.") boolean all,
+            @Option(names = "--all", description = "Select all dead letters.") boolean all,
             @Option(names = "--open", description = "Resend the dead letters that are neither resent nor discarded.")
-                    boolean open) {
+                    boolean open,
+            @Option(
+                            names = "--again",
+                            description = "Also send the selected dead letters that are already resent or discarded.")
+                    boolean again) {
         Set<String> missing = new LinkedHashSet<>(ids == null ? List.of() : ids);
         boolean byId = !missing.isEmpty();
         if (Stream.of(byId, from != null, all, open).filter(given -> given).count() != 1) {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "select the dead letters with exactly one of: their ids, --from TIME or --all, or --open");
+        }
+        if (open && again) {
+            throw new CommandFailure(ExitCode.USAGE, "--again cannot be combined with --open; use --all");
         }
         long fromMillis = from == null ? 0 : Moments.parse(from);
         ResendRun run = null;
@@ -269,14 +277,18 @@ public final class DeadLetterCommand {
                     .forEach(reader -> output.warn("Warning: consumer group " + reader
                             + " reads these dead letters, and may have handled them already."));
             run = admin.deadLetters().startResend(group, dryRun.isGiven());
+            Consumer<ReceivedMessage> send = again ? run::resendAgain : run::resend;
+            trouble = null;
             if (open) {
                 resendOpen(admin, group, run);
             } else if (byId) {
-                resendById(admin, group, missing, run);
+                trouble = resendById(admin, group, missing, run, send);
             } else {
-                resendFrom(admin, group, fromMillis, run);
+                admin.deadLetters().browse(group, fromMillis, letter -> {
+                    send.accept(letter);
+                    return true;
+                });
             }
-            trouble = missing.isEmpty() ? null : "which has no dead letter " + String.join(", ", missing);
         } catch (TriadClientException e) {
             trouble = "then: " + e.getMessage();
         }
@@ -284,6 +296,11 @@ public final class DeadLetterCommand {
         if (run != null && run.late() > 0) {
             output.warn("Warning: " + run.late() + " of the messages " + (run.late() == 1 ? "is " : "are ")
                     + LateResend.RISK + ".");
+        }
+        int leftOut = run == null ? 0 : run.leftOut();
+        if (leftOut > 0) {
+            output.warn(leftOut + " dead letter(s) are already resent or discarded, and are left out. To send such a"
+                    + " dead letter, add --again.");
         }
         String done = dryRun.words("resent " + sent + " message(s) to " + group);
         // After a failure too: a script has to know what it must not send again.
@@ -293,6 +310,7 @@ public final class DeadLetterCommand {
                     new Details()
                             .with("group", group)
                             .with("letters", sent)
+                            .with("leftOut", leftOut)
                             .with("idsLeft", missing)
                             .with("dryRun", dryRun.isGiven()));
         }
@@ -314,22 +332,35 @@ public final class DeadLetterCommand {
         }
     }
 
-    /** Reads to the end, because the later dead letters of a resent message count as resent too. */
-    private static void resendById(Admin admin, String group, Set<String> missing, ResendRun run) {
+    /**
+     * Reads to the end, because the later dead letters of a resent message count as resent too. A message that was resent earlier
+     * is no failure, so that a script can retry the command.
+     *
+     * @param left the wanted ids; keeps those whose messages are not resent
+     * @return why those are not resent; null if none is left
+     */
+    private static @Nullable String resendById(
+            Admin admin, String group, Set<String> left, ResendRun run, Consumer<ReceivedMessage> send) {
+        Set<String> wanted = Set.copyOf(left);
+        Set<String> found = new HashSet<>();
         admin.deadLetters().browse(group, letter -> {
-            if (missing.contains(letter.msgId()) || run.hasSent(letter)) {
-                run.resend(letter);
-                missing.remove(letter.msgId());
+            String id = letter.msgId();
+            if (wanted.contains(id) || run.hasSent(letter)) {
+                found.add(id);
+                send.accept(letter);
+                if (run.hasSent(letter) || run.stateOf(letter) != DeadLetterState.DISCARDED) {
+                    left.remove(id);
+                } else if (wanted.contains(id)) {
+                    left.add(id); // an earlier dead letter of the message may be resent
+                }
             }
             return true;
         });
-    }
-
-    private static void resendFrom(Admin admin, String group, long fromMillis, ResendRun run) {
-        admin.deadLetters().browse(group, fromMillis, letter -> {
-            run.resend(letter);
-            return true;
-        });
+        List<String> unknown = left.stream().filter(id -> !found.contains(id)).toList();
+        if (!unknown.isEmpty()) {
+            return "which has no dead letter " + String.join(", ", unknown);
+        }
+        return left.isEmpty() ? null : "but not the discarded " + String.join(", ", left);
     }
 
     /**

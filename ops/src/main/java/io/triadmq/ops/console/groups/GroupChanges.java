@@ -4,6 +4,7 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.DeletedItem;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.QueueProgress;
+import io.triadmq.ops.cluster.OpenLetters;
 import io.triadmq.ops.console.forms.Form;
 import io.triadmq.ops.console.forms.Inputs;
 import io.triadmq.ops.console.history.InternalNames;
@@ -17,6 +18,7 @@ import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.message.NameRules;
+import io.triadmq.protocol.message.SystemTopic;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,13 +160,17 @@ public final class GroupChanges {
         Admin admin = request.admin();
         String name = editable(request).groupName();
         int members = admin.consumerGroups().members(name).size();
+        long letters = OpenLetters.count(admin, name);
         return new Change.Builder(request, "deleteGroup", name, Links.to("groups", name))
                 .fact("members", members)
                 .fact(
                         "left",
                         admin.progress(name, null).stream()
+                                .filter(queue -> !queue.queue().topic().equals(SystemTopic.retryTopic(name)))
                                 .mapToLong(QueueProgress::lag)
                                 .sum())
+                .fact("retriesDropped", admin.consumerGroups().waitingRetries(name, null))
+                .warnIf(letters > 0, "openLettersStay", letters)
                 .warnIf(true, "deletesOffsets")
                 .warnIf(members > 0, "groupComesBack")
                 .dependsOn(members > 0, "hasMembers")

@@ -2,6 +2,7 @@ package io.triadmq.ops.console.groups;
 
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.ResetPlan;
 import io.triadmq.ops.console.forms.Form;
 import io.triadmq.ops.console.forms.Inputs;
 import io.triadmq.ops.console.history.InternalNames;
@@ -13,8 +14,6 @@ import io.triadmq.protocol.message.SystemTopic;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +21,7 @@ import java.util.TreeSet;
 
 /** The console's action that resets a consumer group's offsets on one topic, after a preview of every queue. */
 public final class OffsetReset {
-    private static final String[] TARGETS = {"time", "back", "first", "end"};
+    private static final String[] TARGETS = {"time", "skip", "first", "end"};
 
     private OffsetReset() {}
 
@@ -64,51 +63,41 @@ public final class OffsetReset {
                     // A broker reads a negative time as the end of the queue.
                     default -> Math.max(0, Formats.millis(request.field("resetTime")));
                 };
-        Map<MessageQueue, Long> targets = admin.consumerGroups().offsetsAt(topic, millis);
-        Map<MessageQueue, Long> ends = admin.consumerGroups().offsetsAt(topic, Long.MAX_VALUE);
-        Map<MessageQueue, Long> saved = new HashMap<>();
-        admin.progress(group, topic).forEach(queue -> saved.put(queue.queue(), queue.savedOffset()));
-
-        // A plain reset to a time skips messages in a queue that lags.
-        boolean backOnly = target.equals("back");
-        if (backOnly) {
-            targets.replaceAll((queue, offset) -> Math.min(offset, saved.getOrDefault(queue, offset)));
-        }
-        long again = 0;
-        long skipped = 0;
-        List<Change.Row> rows = new ArrayList<>();
-        for (Map.Entry<MessageQueue, Long> each : targets.entrySet()) {
-            MessageQueue queue = each.getKey();
-            long next = each.getValue();
-            Long now = saved.get(queue);
-            long moved = now == null ? 0 : next - now;
-            again += Math.max(0, -moved);
-            skipped += Math.max(0, moved);
-            rows.add(new Change.Row(List.of(
-                    queue.brokerName() + ":" + queue.queueId(),
-                    now == null ? "–" : now,
-                    next,
-                    (moved > 0 ? "+" : "") + Formats.text(moved),
-                    Math.max(0, ends.getOrDefault(queue, next) - next))));
-        }
+        boolean skips = target.equals("skip");
+        ResetPlan plan = skips
+                ? admin.consumerGroups().planSkipTo(group, topic, millis, null)
+                : admin.consumerGroups().planReset(group, topic, millis);
+        List<Change.Row> rows = plan.queues().stream().map(OffsetReset::rowOf).toList();
         return new Change.Builder(request, "resetOffsets", group, Links.to("groups", group))
                 .fact("topic", topic)
                 .fact(
                         "target",
-                        backOnly || target.equals("time")
-                                ? Instant.ofEpochMilli(millis)
-                                : request.say("target." + target))
-                .fact("consumedAgain", again)
-                .fact("skipped", skipped)
+                        skips || target.equals("time") ? Instant.ofEpochMilli(millis) : request.say("target." + target))
+                .fact("consumedAgain", plan.again())
+                .fact("skipped", plan.skipped())
+                .fact("retriesDropped", plan.retriesDropped())
+                .fact("retriesKept", plan.retriesKept())
+                .fact("toDeliver", plan.toDeliver())
                 .preview(List.of("queue", "saved", "newOffset", "moved", "lagAfter"), rows)
-                .warnIf(skipped > 0, "skipsMessages", skipped)
-                .warnIf(!backOnly && millis > System.currentTimeMillis(), "skipsLaterMessages")
+                .warnIf(plan.skipped() > 0, "skipsMessages", plan.skipped())
+                .warnIf((skips || target.equals("end")) && millis > System.currentTimeMillis(), "skipsLaterMessages")
+                .warnIf(!plan.uncounted().isEmpty(), "retriesUncounted", String.join(", ", plan.uncounted()))
                 .warnIf(!admin.consumerGroups().members(group).isEmpty(), "membersRun")
                 .doing(() -> {
-                    Map<MessageQueue, Long> offsets = backOnly
-                            ? admin.consumerGroups().rewind(group, topic, millis)
+                    Map<MessageQueue, Long> offsets = skips
+                            ? admin.consumerGroups().skipTo(group, topic, millis, null)
                             : admin.consumerGroups().reset(group, topic, millis);
                     return new Change.Done(request.say("resetDone", offsets.size(), topic), Links.to("groups", group));
                 });
+    }
+
+    private static Change.Row rowOf(ResetPlan.Queue queue) {
+        long moved = queue.before() < 0 ? 0 : queue.after() - queue.before();
+        return new Change.Row(List.of(
+                queue.queue().brokerName() + ":" + queue.queue().queueId(),
+                queue.before() < 0 ? "–" : queue.before(),
+                queue.after(),
+                (moved > 0 ? "+" : "") + Formats.text(moved),
+                Math.max(0, queue.end() - queue.after())));
     }
 }

@@ -93,7 +93,8 @@ public final class DeadLetterPages implements Page {
                 && request.session() == null
                 && !request.cluster().signsRequests()) {
             return Reply.redirect(Links.to("dead-letters", group) + "?resent="
-                    + resend(request.admin(), group, request.all("letter")));
+                    + resend(request.admin(), group, unreviewed(request), request.has("again"))
+                            .sent());
         }
         return changes.propose(request, request.requireCsrfToken(), plan(group, request));
     }
@@ -178,8 +179,31 @@ public final class DeadLetterPages implements Page {
         return found;
     }
 
-    private static List<String> chosen(ConsoleRequest request) {
-        List<String> places = request.all("letter");
+    /**
+     * A selected dead letter.
+     *
+     * @param position in the log, because offsets restart after a purge; {@link #ANY} if the user has seen no review
+     */
+    private record Chosen(String place, long position) {
+        static final long ANY = -1;
+
+        ReceivedMessage read(Admin admin, String group) {
+            ReceivedMessage letter = letter(admin, group, place);
+            if (position != ANY && position != letter.commitLogOffset()) {
+                throw new RequestFailedException(ResponseCode.ILLEGAL_OPERATION, place + " has been purged");
+            }
+            return letter;
+        }
+    }
+
+    private static List<Chosen> unreviewed(ConsoleRequest request) {
+        return request.all("letter").stream()
+                .map(place -> new Chosen(place, Chosen.ANY))
+                .toList();
+    }
+
+    private static List<String> places(ConsoleRequest request) {
+        List<String> places = request.all("letter").stream().distinct().toList();
         if (places.isEmpty()) {
             throw Problem.badInput("noLettersChosen");
         }
@@ -187,14 +211,24 @@ public final class DeadLetterPages implements Page {
     }
 
     private static Change planDiscard(String group, ConsoleRequest request) {
-        List<String> places = chosen(request);
+        Admin admin = request.admin();
+        List<String> places = places(request);
+        ResendRun states = admin.deadLetters().startResend(group, /* dryRun= */ true);
+        List<Chosen> open = new ArrayList<>();
+        for (String place : places) {
+            ReceivedMessage letter = letter(admin, group, place);
+            if (states.stateOf(letter) == DeadLetterState.OPEN) {
+                open.add(new Chosen(place, letter.commitLogOffset()));
+            }
+        }
         String link = Links.to("dead-letters", group);
         return new Change.Builder(request, "discardLetters", group, link)
-                .fact("messages", places.size())
+                .fact("messages", open.size())
+                .warnIf(open.size() < places.size(), "lettersLeftOut", places.size() - open.size())
                 .warnIf(true, "discardDeletesNothing")
                 .doing(() -> {
-                    for (String place : places) {
-                        ReceivedMessage letter = letter(request.admin(), group, place);
+                    for (Chosen chosen : open) {
+                        ReceivedMessage letter = chosen.read(request.admin(), group);
                         request.admin()
                                 .deadLetters()
                                 .discard(letter.queue(), letter.queueOffset(), letter.queueOffset() + 1);
@@ -204,9 +238,8 @@ public final class DeadLetterPages implements Page {
     }
 
     private static Change plan(String group, ConsoleRequest request) {
-        List<String> places = chosen(request);
         Change.Builder change = new Change.Builder(request, "resendLetters", group, Links.to("dead-letters", group));
-        return planResend(change.fact("messages", places.size()), group, places, request);
+        return planResend(change, group, places(request), request);
     }
 
     /** Plans the resend of one message's newest dead letter, for the button on its timeline. */
@@ -220,56 +253,59 @@ public final class DeadLetterPages implements Page {
                 .filter(copy -> copy.queue().topic().equals(topic))
                 .or(() -> admin.deadLetters().find(group, id))
                 .orElseThrow(() -> Problem.notFound("noSuchMessage", id));
-        boolean resentBefore = admin.deadLetters().queues(group).stream()
-                .anyMatch(queue -> queue.queue().equals(letter.queue())
-                        && queue.stateAt(letter.queueOffset()) == DeadLetterState.RESENT);
         MessageRow row = MessageRow.of(letter.queue(), letter);
         Change.Builder change = new Change.Builder(request, "resendLetter", group, row.explainLink())
                 .fact("id", id)
                 .fact("key", Objects.requireNonNullElse(row.keys(), ""))
-                .fact("body", row.body())
-                .warnIf(resentBefore, "resentBefore");
+                .fact("body", row.body());
         return planResend(change, group, List.of(row.place()), request);
     }
 
     private static Change planResend(Change.Builder change, String group, List<String> places, ConsoleRequest request) {
-        List<String> readers = DeadLetterReaders.of(request.admin(), group);
-        return change.warnIf(true, "lettersStay")
-                .warnIf(
-                        anyIsLate(request.admin(), group, places),
-                        "lettersAreLate",
-                        String.valueOf(LateResend.AGE.toDays()))
-                .warnIf(!readers.isEmpty(), "lettersHaveReaders", String.join(", ", readers))
-                .doing(() -> new Change.Done(
-                        request.say("resent") + " " + resend(request.admin(), group, places), change.back()));
-    }
-
-    private static boolean anyIsLate(Admin admin, String group, List<String> places) {
-        long now = Environment.current().currentTimeMillis();
+        Admin admin = request.admin();
+        boolean again = request.has("again");
+        ResendRun states = admin.deadLetters().startResend(group, /* dryRun= */ true);
+        List<Chosen> chosen = new ArrayList<>();
+        int closed = 0;
+        boolean late = false;
         for (String place : places) {
-            try {
-                if (LateResend.isLate(letter(admin, group, place).bornTimestamp(), now)) {
-                    return true;
-                }
-            } catch (TriadClientException | IllegalArgumentException e) {
-                return false; // the resend stops at this letter, and reports the reason
+            ReceivedMessage letter = letter(admin, group, place);
+            boolean open = states.stateOf(letter) == DeadLetterState.OPEN;
+            closed += open ? 0 : 1;
+            if (open || again) {
+                chosen.add(new Chosen(place, letter.commitLogOffset()));
+                late |= LateResend.isLate(
+                        letter.bornTimestamp(), Environment.current().currentTimeMillis());
             }
         }
-        return false;
+        List<String> readers = DeadLetterReaders.of(admin, group);
+        return change.fact("messages", chosen.size())
+                .warnIf(closed > 0, again ? "lettersSentAgain" : "lettersLeftOut", closed)
+                .warnIf(true, "lettersStay")
+                .warnIf(late, "lettersAreLate", String.valueOf(LateResend.AGE.toDays()))
+                .warnIf(!readers.isEmpty(), "lettersHaveReaders", String.join(", ", readers))
+                .doing(() -> {
+                    ResendRun run = resend(request.admin(), group, chosen, again);
+                    String leftOut = run.leftOut() == 0 ? "" : ". " + request.say("lettersLeftOut", run.leftOut());
+                    return new Change.Done(request.say("resent") + " " + run.sent() + leftOut, change.back());
+                });
     }
 
-    /**
-     * Resends the dead letters. A failure reports how many were already sent, so that the user does not resend those.
-     */
-    private static int resend(Admin admin, String group, List<String> places) {
-        ResendRun run = admin.deadLetters().startResend(group, false);
-        for (String place : places) {
+    /** A failure reports how many dead letters were already sent. */
+    private static ResendRun resend(Admin admin, String group, List<Chosen> letters, boolean again) {
+        ResendRun run = admin.deadLetters().startResend(group, /* dryRun= */ false);
+        for (Chosen chosen : letters) {
             try {
-                run.resend(letter(admin, group, place));
+                if (again) {
+                    run.resendAgain(chosen.read(admin, group));
+                } else {
+                    run.resend(chosen.read(admin, group));
+                }
             } catch (TriadClientException e) {
-                boolean forbidden =
-                        e instanceof RequestFailedException request && request.code() == ResponseCode.NO_PERMISSION;
-                if (forbidden && run.sent() == 0) {
+                boolean refused = e instanceof RequestFailedException request
+                        && (request.code() == ResponseCode.NO_PERMISSION
+                                || request.code() == ResponseCode.ILLEGAL_OPERATION);
+                if (refused && run.sent() == 0) {
                     throw e;
                 }
                 throw new TriadClientException(
@@ -277,7 +313,7 @@ public final class DeadLetterPages implements Page {
                         e);
             }
         }
-        return run.sent();
+        return run;
     }
 
     private static ReceivedMessage letter(Admin admin, String group, String place) {

@@ -242,7 +242,7 @@ public final class StoryLines {
                 button(
                         "rewind",
                         Links.change("reset-offsets", "group", group) + "&topic=" + Links.encoded(topic)
-                                + "&target=back&resetTime="
+                                + "&target=time&resetTime="
                                 + Links.encoded(Formats.inputTime(Instant.ofEpochMilli(story.queuedMillis()))));
         };
     }

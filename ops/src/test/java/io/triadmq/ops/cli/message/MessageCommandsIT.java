@@ -218,10 +218,10 @@ final class MessageCommandsIT extends OneBrokerFixture {
         done("group", "show", "shipping");
         assertLine("%RETRY%shipping broker-a 0 2 0 2 .*");
 
-        assertEquals(ExitCode.FAILED, cluster.run("dlq", "resend", "shipping", first, "nobody"));
+        assertEquals(ExitCode.FAILED, cluster.run("dlq", "resend", "shipping", first, "nobody", "--again"));
         assertTrue(cluster.err().contains("resent 1 message(s) to shipping, which has no dead letter nobody"));
         done("topic", "create", "%RETRY%shipping", "--permission", "4");
-        assertEquals(ExitCode.FAILED, cluster.run("dlq", "resend", "shipping", "--all"));
+        assertEquals(ExitCode.FAILED, cluster.run("dlq", "resend", "shipping", "--all", "--again"));
         assertTrue(cluster.err().contains("resent 0 message(s) to shipping, then: "), cluster.err());
     }
 

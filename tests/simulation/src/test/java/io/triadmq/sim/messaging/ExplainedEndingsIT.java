@@ -776,7 +776,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
             try (var repaired = consume(style, message -> true)) {
                 explains("now done");
             }
-            succeed("triad dlq resend billing --all");
+            succeed("triad dlq resend billing --all --again");
             giveUp(style);
             explains(DOUBT);
         });

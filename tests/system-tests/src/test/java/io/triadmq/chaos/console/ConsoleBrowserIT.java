@@ -421,6 +421,71 @@ final class ConsoleBrowserIT {
         assertEquals("Created Clicked.", browser.text("[role=status]").strip(), browser.text("main"));
     }
 
+    @Test
+    @Order(20)
+    void selectAll_resendsOnlyOpenDeadLetters_unlessTheUserAsksAgain() {
+        failAll("returns", 3, ConcurrentListener.Result.DEAD_LETTER);
+        browser.await("the dead letters", () -> admin.deadLetters().counts().getOrDefault("returns", 0L) == 3);
+        changeLetters("#resend", "input[name=letter][value$=':0']");
+        changeLetters("#discard", "input[name=letter][value$=':1']");
+
+        changeLetters("#resend", "#all");
+        assertEquals("Messages resent to the consumer group: 1", browser.text("[role=status]"));
+        assertEquals(2, admin.content("%RETRY%returns").getFirst().endOffset());
+
+        changeLetters("#resend", "#all", "#again");
+        assertEquals(5, admin.content("%RETRY%returns").getFirst().endOffset());
+    }
+
+    private static void changeLetters(String button, String... boxes) {
+        browser.open("/dead-letters/returns?lang=en");
+        List.of(boxes).forEach(browser::click);
+        browser.follow(button);
+        browser.follow("#confirm");
+    }
+
+    @Test
+    @Order(21)
+    void reset_countsWaitingRetries_andSkipsOnlyWhenAsked() {
+        failAll("claims", 5, ConcurrentListener.Result.retryLater(Duration.ofHours(1)));
+        browser.await("the retries", () -> admin.consumerGroups().waitingRetries("claims", null) == 5);
+        producer.send(new Message("claims", new byte[1]));
+
+        String facts = reviewReset("time&resetTime=2999-01-01T00:00");
+        assertTrue(facts.contains("Messages skipped 0") && facts.contains("with retries 6"), facts);
+        browser.follow("#confirm");
+        assertEquals(1, admin.progress("claims", "claims").getFirst().lag());
+
+        facts = reviewReset("end");
+        assertTrue(facts.contains("Messages skipped 6") && facts.contains("retries dropped 5"), facts);
+        browser.follow("#confirm");
+        assertEquals(0, admin.consumerGroups().waitingRetries("claims", null));
+    }
+
+    private static String reviewReset(String target) {
+        browser.open("/change/reset-offsets?lang=en&group=claims&topic=claims&target=" + target);
+        browser.follow("#review");
+        return (String) browser.script("return document.querySelector('.facts').innerText.replace(/\\s+/g, ' ')");
+    }
+
+    /** Lets a new consumer group fail once on each message of a new topic with the same name. */
+    private static void failAll(String name, int messages, ConcurrentListener.Result failure) {
+        admin.putTopic(TopicSpec.of(name, 1));
+        admin.awaitRoute(name, List.of(BROKERS));
+        for (int i = 0; i < messages; i++) {
+            producer.send(new Message(name, new byte[1]));
+        }
+        try (PushConsumer _ = PushConsumer.builder(name)
+                .nameServers(cluster.nameServerAddresses())
+                .startPosition(StartPosition.first())
+                .saveInterval(Duration.ofMillis(100))
+                .subscribe(name, "*")
+                .startConcurrent(all -> failure)) {
+            browser.await("the commit of " + name, () -> admin.progress(name, name).stream()
+                    .anyMatch(queue -> queue.savedOffset() == messages));
+        }
+    }
+
     private static void awaitText(String link, String text) {
         browser.await(text, () -> {
             browser.open(link);

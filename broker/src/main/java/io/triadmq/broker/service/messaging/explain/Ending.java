@@ -47,6 +47,7 @@ record Ending(GroupState state, long position) {
                 case DROP -> endings.add(new Ending(GroupState.DROPPED, note.position()));
                 case UNCONFIRMED_ACK -> endings.add(new Ending(GroupState.ACKNOWLEDGED, note.position()));
                 case UNWANTED -> endings.add(new Ending(GroupState.PASSED, note.position()));
+                case RESET -> endings.add(new Ending(GroupState.RESET_PAST, note.position()));
                 case ERROR, SKIP, COUNT, OVERDUE -> {}
             }
         }

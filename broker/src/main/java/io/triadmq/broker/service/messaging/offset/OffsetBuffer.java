@@ -203,7 +203,7 @@ public final class OffsetBuffer {
     }
 
     /** Marks the offset so that apply gives the reset a number. */
-    private static SaveOffsets.Offset numbered(SaveOffsets.Offset offset) {
+    static SaveOffsets.Offset numbered(SaveOffsets.Offset offset) {
         return new SaveOffsets.Offset(
                 offset.group(), offset.queue(), offset.offset(), offset.savedBy(), offset.lockEpoch(), 0);
     }

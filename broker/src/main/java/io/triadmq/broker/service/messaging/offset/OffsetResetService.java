@@ -16,6 +16,7 @@ import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.broker.store.state.SharedQueues;
 import io.triadmq.broker.store.state.TopicTable;
+import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resets and clones the offsets of a consumer group. Each operation is one log entry, so it changes all queues or none.
- * Runs on the leader. Thread-safe.
+ * {@link WorkResets} adds the waiting retries. Runs on the leader. Thread-safe.
  *
  * <p>A Raft read confirms that this node still leads and has applied every committed log entry.
  */
@@ -117,7 +118,7 @@ public final class OffsetResetService {
                 done);
     }
 
-    private void move(
+    void move(
             String group,
             String topicName,
             Function<TopicSettings, Map<Integer, Long>> findTargets,
@@ -145,7 +146,7 @@ public final class OffsetResetService {
         });
     }
 
-    private Map<Integer, Long> targets(Reset reset, TopicSettings topic) {
+    Map<Integer, Long> targets(Reset reset, TopicSettings topic) {
         // A reset can skip the backlog in an unreadable queue. It never adds to it, since no consumer could drain it.
         IntStream skipped = new UnreadableQueues(index, offsets, sharedQueues)
                 .withBacklog(reset.group(), topic)
@@ -181,12 +182,11 @@ public final class OffsetResetService {
     }
 
     /**
-     * Copies the saved offsets and the recorded starts of one consumer group to another. Refused while the target has members, because they would
-     * overwrite the copy.
+     * Saves the result of {@link #offsetsToCopy}. Refused while the target has members, because they would overwrite the copy.
      *
      * @param topicName null for all topics
      */
-    public void copy(String from, String to, @Nullable String topicName, Consumer<Outcome<?>> done) {
+    void copy(List<SaveOffsets.Offset> wanted, String to, @Nullable String topicName, Consumer<Outcome<?>> done) {
         TopicSettings topic = topicName == null ? null : topics.get(topicName);
         if (topicName != null && topic == null) {
             done.accept(noSuchTopic(topicName));
@@ -198,14 +198,22 @@ public final class OffsetResetService {
                     "group " + to + " has members that would overwrite its offsets; stop them first"));
             return;
         }
+        var unused = buffer.reset(wanted).thenAccept(outcome -> done.accept(outcomes.of(outcome)));
+    }
+
+    /** The saved offsets and the recorded starts of one consumer group, for another one. That one never reads the source's retry topic. */
+    List<SaveOffsets.Offset> offsetsToCopy(String from, String to, @Nullable String topicName) {
+        String retryTopic = SystemTopic.retryTopic(from);
         List<SaveOffsets.Offset> wanted = new ArrayList<>();
         offsets.ofGroup(from).forEach((queue, offset) -> {
-            if (topic == null || queue.topicId() == topic.id()) {
+            TopicSettings topic = topics.get(queue.topicId());
+            String name = topic == null ? "" : topic.name();
+            if (topicName == null ? !name.equals(retryTopic) : name.equals(topicName)) {
                 wanted.add(new SaveOffsets.Offset(to, queue, offset));
             }
         });
         for (String name : topicName == null ? recorded.topicsOf(from) : Set.of(topicName)) {
-            TopicSettings started = topics.get(name);
+            TopicSettings started = topicName == null && name.equals(retryTopic) ? null : topics.get(name);
             for (int number = 0; started != null && number < started.readQueues(); number++) {
                 QueueId queue = new QueueId(started.id(), number);
                 if (offsets.get(from, queue).isEmpty()) {
@@ -214,10 +222,10 @@ public final class OffsetResetService {
                 }
             }
         }
-        var unused = buffer.reset(wanted).thenAccept(outcome -> done.accept(outcomes.of(outcome)));
+        return wanted;
     }
 
-    private static <T> Outcome<T> noSuchTopic(String name) {
+    static <T> Outcome<T> noSuchTopic(String name) {
         return Outcome.refused(Cause.NO_SUCH_TOPIC, "topic[" + name + "] not exist");
     }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param session the producer's session; null if another node forwarded the send
  * @param oneWay whether the producer waits for no response
  * @param user whose quota the send counts against; null for an unsigned send
+ * @param letter the dead letter that the send resends if it is open; else null
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record ProduceRequest(
@@ -20,10 +21,11 @@ public record ProduceRequest(
         HostAddress bornHost,
         @Nullable ClientSession session,
         boolean oneWay,
-        @Nullable String user) {
+        @Nullable String user,
+        ResentLetters.@Nullable Place letter) {
     /** An unsigned send. */
     public ProduceRequest(
             SendHeader header, byte[] body, HostAddress bornHost, @Nullable ClientSession session, boolean oneWay) {
-        this(header, body, bornHost, session, oneWay, null);
+        this(header, body, bornHost, session, oneWay, null, null);
     }
 }

@@ -44,6 +44,7 @@ public final class ProduceService {
     private final QuotaLimiter quotas;
     private final SendFence fence;
     private final TimerDeletions deletions;
+    private final ResentLetters letters;
 
     /** @param clients learns which sessions wait for replies, and which can answer transaction checks */
     public ProduceService(
@@ -55,7 +56,8 @@ public final class ProduceService {
             CommandProposer commands,
             QuotaLimiter quotas,
             SendFence fence,
-            TimerDeletions deletions) {
+            TimerDeletions deletions,
+            ResentLetters letters) {
         this.topics = topics;
         this.clients = clients;
         this.retries = retries;
@@ -65,6 +67,7 @@ public final class ProduceService {
         this.quotas = quotas;
         this.fence = fence;
         this.deletions = deletions;
+        this.letters = letters;
     }
 
     /** @param done called exactly once; for a one-way send only if validation fails or the send times out */
@@ -151,6 +154,9 @@ public final class ProduceService {
         }
         SendRecords.Envelope envelope = new SendRecords.Envelope(header, topic, queueId, request.bornHost());
         SendRequest built = records.build(envelope, request.body(), properties);
+        if (request.letter() != null) {
+            built = letters.attach(built, topic.name(), request.letter());
+        }
         fence.requireKeyHere(topic, header.choice(), built);
         allowance.charge(
                 built.messages().size(),

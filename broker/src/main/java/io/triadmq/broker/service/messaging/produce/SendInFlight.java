@@ -106,6 +106,13 @@ final class SendInFlight extends AtomicBoolean implements Consumer<AppendOutcome
                         done);
             case SEQUENCE_GAP -> done.accept(Outcome.done(new ProduceResult.SequenceGap(result.detail())));
             case FENCED -> done.accept(Outcome.done(new ProduceResult.Fenced(result.detail())));
+            case LETTER_CLOSED ->
+                done.accept(Outcome.refused(Cause.ILLEGAL_OPERATION, "the dead letter is already resent or discarded"));
+            case LETTER_NOT_MARKED ->
+                done.accept(Outcome.refused(
+                        Cause.INVALID_REQUEST,
+                        "the dead letters have just been purged, or their states alternate too often; resend or discard"
+                                + " them in order"));
             default ->
                 done.accept(Outcome.refused(
                         Cause.NO_SUCH_TOPIC, "topic[" + topic + "] has no queue " + queueId + " any more"));

@@ -4,6 +4,7 @@ import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.offset.OffsetBuffer;
+import io.triadmq.broker.service.messaging.offset.RetryChanges;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -21,6 +22,7 @@ public final class SubscriptionRemoval {
     private final GroupDirectory directory;
     private final GroupMembership membership;
     private final OffsetBuffer buffer;
+    private final RetryChanges retries;
     private final RolloutTracker tracker;
     private final CommandProposer proposer;
 
@@ -29,12 +31,14 @@ public final class SubscriptionRemoval {
             GroupDirectory directory,
             GroupMembership membership,
             OffsetBuffer buffer,
+            RetryChanges retries,
             RolloutTracker tracker,
             CommandProposer proposer) {
         this.topics = topics;
         this.directory = directory;
         this.membership = membership;
         this.buffer = buffer;
+        this.retries = retries;
         this.tracker = tracker;
         this.proposer = proposer;
     }
@@ -47,11 +51,22 @@ public final class SubscriptionRemoval {
             done.accept(refusal != null ? refusal : Outcome.done(group));
             return;
         }
+        // The retries go first. The offsets then still show a failed removal, and the operator can repeat it.
+        retries.dropTopic(group, topicName, dropped -> {
+            if (dropped instanceof Outcome.Done) {
+                removeOffsets(group, topic, done);
+            } else {
+                done.accept(dropped);
+            }
+        });
+    }
+
+    private void removeOffsets(String group, TopicSettings topic, Consumer<Outcome<?>> done) {
         // Saved after the removal, a buffered offset would bring the lag back.
         var unused = buffer.settle()
                 .thenRun(() -> proposer.propose(new ConsumerCommand.DropSubscription(group, topic.id()), outcome -> {
                     if (outcome instanceof Outcome.Done) {
-                        tracker.change(group, topicName, known -> TopicRollout.none(topic.id()), done);
+                        tracker.change(group, topic.name(), known -> TopicRollout.none(topic.id()), done);
                     } else {
                         done.accept(outcome);
                     }

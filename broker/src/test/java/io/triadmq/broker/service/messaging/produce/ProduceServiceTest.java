@@ -141,7 +141,8 @@ final class ProduceServiceTest {
                         node.lookup(),
                         new LeaderCheck(new CoalescedCall(() -> raftRead), pool, outcomes),
                         proposer,
-                        new MessageIds(HOST, node.lookup(), pool)));
+                        new MessageIds(HOST, node.lookup(), pool)),
+                new ResentLetters(state.topics(), state.index(), state.featureLevel()));
         retries = new RetryService(
                 node.lookup(),
                 new RetryPolicy(

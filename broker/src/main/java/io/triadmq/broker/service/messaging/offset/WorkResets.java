@@ -1,0 +1,250 @@
+package io.triadmq.broker.service.messaging.offset;
+
+import io.triadmq.broker.service.messaging.offset.OffsetResetService.Reset;
+import io.triadmq.broker.service.messaging.start.RecordedStarts;
+import io.triadmq.broker.service.outcome.Outcome;
+import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
+import io.triadmq.broker.store.model.QueueId;
+import io.triadmq.broker.store.model.QueueRange;
+import io.triadmq.broker.store.model.TopicSettings;
+import io.triadmq.broker.store.state.ConsumeQueueIndex;
+import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.broker.store.state.MessageLookup;
+import io.triadmq.broker.store.state.SharedQueues;
+import io.triadmq.broker.store.state.TopicTable;
+import io.triadmq.protocol.body.FinishedOffsets;
+import io.triadmq.protocol.internal.ResetEffect;
+import io.triadmq.protocol.message.SystemTopic;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans, resets and clones all of a consumer group's work in a topic: its offsets, and its {@linkplain WaitingRetries waiting retries}.
+ *
+ * <p>A reset that skips messages also drops their retries. Any other retry stays, even if the reset delivers its message again, because
+ * a running member of RocketMQ's can miss a reset. The offsets change first, in one log entry.
+ *
+ * <p>Runs on the leader, after a Raft read. Thread-safe; reads from disk.
+ */
+public final class WorkResets {
+    private final TopicTable topics;
+    private final ConsumeQueueIndex index;
+    private final ConsumerOffsets offsets;
+    private final RecordedStarts recorded;
+    private final SharedQueues shared;
+    private final OffsetResetService resets;
+    private final WaitingRetries retries;
+    private final RetryChanges changes;
+
+    public WorkResets(
+            TopicTable topics,
+            ConsumeQueueIndex index,
+            ConsumerOffsets offsets,
+            RecordedStarts recorded,
+            SharedQueues shared,
+            OffsetResetService resets,
+            WaitingRetries retries,
+            RetryChanges changes) {
+        this.topics = topics;
+        this.index = index;
+        this.offsets = offsets;
+        this.recorded = recorded;
+        this.shared = shared;
+        this.resets = resets;
+        this.retries = retries;
+        this.changes = changes;
+    }
+
+    /**
+     * A reset, as decided from one reading of the state.
+     *
+     * @param moves the new offsets by queue number
+     * @param skipsBefore by queue number, the offset before which the reset drops retries
+     * @param skipsBornBefore the same as a time, for a retry whose message is in no queue
+     */
+    private record Decision(
+            TopicSettings topic, Map<Integer, Long> moves, Map<Integer, Long> skipsBefore, long skipsBornBefore) {
+        boolean drops(WaitingRetries.Original original) {
+            MessageLookup.Located row = original.row();
+            if (!original.topic().equals(topic.name())) {
+                return false;
+            }
+            return row == null || skipsBornBefore == Long.MAX_VALUE
+                    ? original.bornMillis() < skipsBornBefore
+                    : row.row().queueOffset()
+                            < skipsBefore.getOrDefault(row.queue().number(), 0L);
+        }
+
+        boolean skipsAll() {
+            return skipsBornBefore == Long.MAX_VALUE;
+        }
+    }
+
+    private Decision decide(Reset reset, boolean forwardOnly, TopicSettings topic) {
+        boolean byTime = reset.offset() < 0 && reset.force() && reset.queueId() < 0;
+        boolean toEnd = byTime && reset.timeMillis() < 0;
+        Map<Integer, Long> moves = new LinkedHashMap<>();
+        Map<Integer, Long> skipsBefore = new HashMap<>();
+        resets.targets(reset, topic).forEach((number, target) -> {
+            QueueId queue = new QueueId(topic.id(), number);
+            OptionalLong saved = offsets.get(reset.group(), queue);
+            long position = saved.orElseGet(
+                    () -> recorded.get(reset.group(), queue).orElse(-1));
+            if (!forwardOnly || target > position) {
+                moves.put(number, target);
+            }
+            if (forwardOnly || (saved.isPresent() && target > position)) {
+                skipsBefore.put(number, target);
+            }
+        });
+        long skipsBornBefore = forwardOnly ? reset.timeMillis() : Long.MIN_VALUE;
+        return new Decision(topic, moves, skipsBefore, toEnd ? Long.MAX_VALUE : skipsBornBefore);
+    }
+
+    /**
+     * @param forwardOnly whether a queue that has passed the target keeps its offset; its older retries are still dropped
+     * @param done gets the new offsets by queue number
+     */
+    public void reset(Reset reset, boolean forwardOnly, Consumer<Outcome<Map<Integer, Long>>> done) {
+        TopicSettings topic = topics.get(reset.topic());
+        if (topic == null) {
+            done.accept(OffsetResetService.noSuchTopic(reset.topic()));
+            return;
+        }
+        String group = reset.group();
+        Decision decision = decide(reset, forwardOnly, topic);
+        resets.move(group, topic.name(), same -> decision.moves(), moved -> {
+            Consumer<Outcome<?>> dropped = outcome -> done.accept(outcome.then(result -> moved));
+            if (!(moved instanceof Outcome.Done<?>) || (decision.skipsBefore().isEmpty() && !decision.skipsAll())) {
+                done.accept(moved);
+            } else if (isOwnRetryTopic(reset)) {
+                changes.dropScheduled(group, original -> decision.skipsAll(), dropped);
+            } else {
+                changes.drop(group, decision::drops, dropped);
+            }
+        });
+    }
+
+    /** The offsets in that topic cover its rows, so only its timers count as retries. */
+    private static boolean isOwnRetryTopic(Reset reset) {
+        return reset.topic().equals(SystemTopic.retryTopic(reset.group()));
+    }
+
+    /** What {@link #reset} would do now. */
+    public Outcome<ResetEffect> plan(Reset reset, boolean forwardOnly) {
+        TopicSettings topic = topics.get(reset.topic());
+        if (topic == null) {
+            return OffsetResetService.noSuchTopic(reset.topic());
+        }
+        String group = reset.group();
+        Decision decision = decide(reset, forwardOnly, topic);
+        List<ResetEffect.Queue> queues = new ArrayList<>();
+        decision.moves().forEach((number, target) -> queues.add(effect(group, new QueueId(topic.id(), number), target)));
+        try {
+            if (isOwnRetryTopic(reset)) {
+                long scheduled = retries.scheduled(group).size();
+                long dropped = decision.skipsAll() ? scheduled : 0;
+                return Outcome.done(new ResetEffect(queues, dropped, scheduled - dropped));
+            }
+            List<WaitingRetries.Waiting> waiting = retriesOf(group, topic.name());
+            long dropped = waiting.stream()
+                    .filter(retry -> decision.drops(retry.original()))
+                    .count();
+            return Outcome.done(new ResetEffect(queues, dropped, waiting.size() - dropped));
+        } catch (IOException e) {
+            return RetryChanges.unreadable(e);
+        }
+    }
+
+    /**
+     * Counts the waiting retries, as those that are kept.
+     *
+     * @param topic null for all topics
+     */
+    public Outcome<ResetEffect> countRetries(String group, @Nullable String topic) {
+        try {
+            return Outcome.done(new ResetEffect(List.of(), 0, retriesOf(group, topic).size()));
+        } catch (IOException e) {
+            return RetryChanges.unreadable(e);
+        }
+    }
+
+    private List<WaitingRetries.Waiting> retriesOf(String group, @Nullable String topic) throws IOException {
+        return retries.all(group).stream()
+                .filter(retry -> topic == null || retry.original().topic().equals(topic))
+                .toList();
+    }
+
+    private ResetEffect.Queue effect(String group, QueueId queue, long target) {
+        QueueRange range = index.range(queue);
+        OptionalLong known = recorded.knownPosition(group, queue);
+        if (known.isEmpty()) {
+            return new ResetEffect.Queue(queue.number(), -1, target, range.next(), 0, 0);
+        }
+        long position = known.getAsLong();
+        long finishedAtTarget = finishedBefore(group, queue, position, target);
+        long again = finishedBefore(group, queue, position, range.next()) - finishedAtTarget;
+        long first = Math.max(position, range.min());
+        long skipped =
+                target <= first ? 0 : target - first - (finishedAtTarget - finishedBefore(group, queue, position, first));
+        return new ResetEffect.Queue(queue.number(), position, target, range.next(), again, skipped);
+    }
+
+    /** Counts the finished offsets before {@code end}. The consumer offset waits at the first unfinished message, and later ones may be finished. */
+    private long finishedBefore(String group, QueueId queue, long position, long end) {
+        if (end <= position) {
+            return end;
+        }
+        OptionalLong popped = shared.next(group, queue);
+        if (popped.isPresent()) {
+            long until = Math.clamp(popped.getAsLong(), position, end);
+            return until
+                    - shared.byOffset(group, queue).subMap(position, until).values().stream()
+                            .filter(lease -> !lease.acknowledged())
+                            .count();
+        }
+        FinishedOffsets finished = new FinishedOffsets(position, offsets.finished(group, queue, position));
+        long until = Math.min(finished.end(), end);
+        LongStream.Builder unfinished = LongStream.builder();
+        finished.forEachUnfinished(unfinished);
+        return until - unfinished.build().filter(offset -> offset < until).count();
+    }
+
+    /**
+     * Copies the saved offsets and the recorded starts of one consumer group to another. The source's waiting retries replace the
+     * target's, because the copied offsets have passed their messages.
+     *
+     * @param topic null for all topics
+     */
+    public void copy(String from, String to, @Nullable String topic, Consumer<Outcome<?>> done) {
+        // A consumer sends a message back before it commits. So the retries that are read after the offsets cover all passed messages.
+        List<SaveOffsets.Offset> wanted = resets.offsetsToCopy(from, to, topic);
+        Set<String> copiedTopics = new HashSet<>();
+        List<WaitingRetries.Waiting> copied;
+        try {
+            copied = retriesOf(from, topic);
+        } catch (IOException e) {
+            done.accept(RetryChanges.unreadable(e));
+            return;
+        }
+        copied.forEach(retry -> copiedTopics.add(retry.original().topic()));
+        wanted.stream()
+                .flatMap(offset -> Stream.ofNullable(topics.get(offset.queue().topicId())))
+                .forEach(each -> copiedTopics.add(each.name()));
+        Runnable addCopies = () -> changes.add(to, copied, done);
+        Runnable replaceRetries = () ->
+                changes.drop(to, original -> copiedTopics.contains(original.topic()), RetryChanges.then(addCopies, done));
+        resets.copy(wanted, to, topic, from.equals(to) ? done : RetryChanges.then(replaceRetries, done));
+    }
+}
