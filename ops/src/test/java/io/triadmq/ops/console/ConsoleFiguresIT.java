@@ -86,7 +86,7 @@ final class ConsoleFiguresIT {
                     return works ? ConcurrentListener.Result.SUCCESS : ConcurrentListener.Result.RETRY_LATER;
                 })) {
             guest.openUntil("/dead-letters", "shipping\t1");
-            guest.openUntil("/messages/" + ids.get(2), "shipping\tconsumed");
+            guest.openUntil("/messages/" + ids.get(2), "shipping\tcommitted, no failure");
             guest.open("/messages/" + ids.get(0)).shows("shipping\tdead letter");
             guest.openUntil("/messages/" + ids.get(1), "shipping\tretried");
         }
@@ -129,7 +129,7 @@ final class ConsoleFiguresIT {
                 PushConsumer unusedBySql = reading("bySql", Filter.sql("TAGS = 'Express'"));
                 PushConsumer unusedOfAll = reading("all", Filter.tags("*"));
                 RpcClient rpc = RpcClients.create()) {
-            guest.openUntil("/messages/" + ids.get(1), "all\tconsumed");
+            guest.openUntil("/messages/" + ids.get(1), "all\tcommitted, no failure");
             Command sendBack = Command.request(RequestCode.CONSUMER_SEND_MSG_BACK)
                     .with("group", "all")
                     .with(

@@ -141,7 +141,7 @@ final class ConsoleTimelineIT {
                     .hides("already resent")
                     .press("confirm")
                     .shows("resent to the consumer group: 1");
-            operator.openUntil("/explain?q=" + id, "billing has consumed the message.");
+            operator.openUntil("/explain?q=" + id, "billing has committed the message,");
             operator.open("/change/resend-letter?group=billing&id=" + id).shows("Left out, because already resent");
         }
     }
@@ -230,7 +230,7 @@ final class ConsoleTimelineIT {
                 .startPosition(StartPosition.first())
                 .subscribe("Notices", "shipped || delivered")
                 .startConcurrent(messages -> ConcurrentListener.Result.SUCCESS)) {
-            operator.openUntil("/explain?q=notice-1", "sms\tconsumed");
+            operator.openUntil("/explain?q=notice-1", "sms\tcommitted, no failure");
             operator.openUntil("/explain?q=notice-1", "The filter of sms excludes the message.")
                     .hides("nothing stuck");
         }

@@ -2,7 +2,7 @@ package io.triadmq.protocol.explain;
 
 /** What one consumer group has done with one message. */
 public enum GroupState {
-    /** A listener has finished the message, or a consumer has acknowledged it, perhaps after failures. */
+    /** A listener's consumer has committed or acknowledged the message, and has reported no failure of its last delivery. */
     DONE,
     /** The consumer group's filter excludes the message. */
     FILTERED,

@@ -119,7 +119,9 @@ public final class StoryText {
         String at = story.timeMillis() == 0 ? "" : " at " + Moments.text(story.timeMillis());
         String filter = story.filter() == null ? "the members' filter" : "the filter \"" + story.filter() + "\"";
         return switch (story.state()) {
-            case DONE -> "done" + failures;
+            case DONE ->
+                "committed; no failure reported"
+                        + (attempts.failures() == 0 ? "" : " since its " + attempts.failures() + " failure(s)");
             case FILTERED ->
                 "filtered out by " + filter
                         + (story.nonNumber() == null ? "" : ", because " + story.nonNumber() + " is no number");

@@ -132,14 +132,14 @@ final class ExplainIT {
                 "behind-1",
                 "strict: blocked behind offset 0 (key bad-1)",
                 ERROR,
-                "keyed: done",
+                "keyed: committed;",
                 "triad group skip strict");
         prints(List.of("status"), "no VAT rate");
         assertTrue(json("message", "show", id).path("failedToConsume").asInt() > 1, cluster.out());
 
         cluster.runUntilDone("group", "skip", "strict", "--topic", topic, "--queue", "0", "--offset", "0");
         explains("bad-1", "strict: skipped by an operator");
-        explains("behind-1", "strict: done");
+        explains("behind-1", "strict: committed;");
         prints(List.of("dlq", "show", "strict", id), "skipped by an operator", "no VAT rate");
 
         stopConsumers();
@@ -168,7 +168,7 @@ final class ExplainIT {
         cluster.runUntilDone("dlq", "resend", "thrice", id);
         explains("bad-2", "thrice: resent from the dead letters, and now waiting");
         consumers.add(member("thrice").startOrderly(all -> OrderlyListener.Result.SUCCESS));
-        explains("bad-2", "thrice: resent from the dead letters, and now done");
+        explains("bad-2", "thrice: resent from the dead letters, and now committed;");
         assertEquals(1, json("explain", "bad-2").path("messages").size());
     }
 
@@ -258,7 +258,7 @@ final class ExplainIT {
         }));
 
         explains("hung-4", "slow: in progress", "has not returned", "--stacks");
-        explains("fine-4", "slow: done");
+        explains("fine-4", "slow: committed;");
     }
 
     @Test
@@ -272,7 +272,7 @@ final class ExplainIT {
         consumers.add(
                 builder("sql").subscribe(topic, Filter.sql("TAGS = 'refunded'")).start(accept));
         producer.send(message("refund-5").withTag("refunded"));
-        explains("refund-5", "all: done", "late: done", "tags: done", "sql: done");
+        explains("refund-5", "all: committed;", "late: committed;", "tags: committed;", "sql: committed;");
         stopConsumers();
 
         send("next-5");
@@ -284,11 +284,11 @@ final class ExplainIT {
                 "next-5",
                 "all: left out: an offset reset",
                 "late: waiting: no connected member",
-                "tags: done",
+                "tags: committed;",
                 "sql: waiting: the consumer group is paused");
         explains(
                 "early-5",
-                "all: done",
+                "all: committed;",
                 "late: left out: the consumer group started after",
                 "tags: filtered out by the filter \"refunded\"",
                 "sql: filtered out");
@@ -302,7 +302,7 @@ final class ExplainIT {
         ConcurrentListener accept = _ -> ConcurrentListener.Result.SUCCESS;
         consumers.add(builder("dear").subscribe(topic, Filter.sql("price > 3")).start(accept));
 
-        explains("dear-13", "dear: done");
+        explains("dear-13", "dear: committed;");
         explains("free-13", "dear: filtered out", "because price=free is no number");
     }
 
@@ -384,7 +384,7 @@ final class ExplainIT {
                 "conflicting filters",
                 "the filter \"placed || refunded\" excludes it",
                 "triad group members trade");
-        explains("placed-13", "trade: done");
+        explains("placed-13", "trade: committed;");
         explains("packed-13", "trade: filtered out");
     }
 

@@ -82,7 +82,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
 
             succeed("triad group reset billing --topic Orders --to begin");
             try (var repaired = consume(style, message -> true)) {
-                explains("billing: done", "went back to it");
+                explains("billing: committed;", "went back to it");
             }
         });
     }
@@ -101,10 +101,10 @@ final class ExplainedEndingsIT extends MessagingFixture {
 
             succeed("triad group reset billing --topic Orders --to begin");
             try (var repaired = consume(style, message -> true)) {
-                explains("now done", "went back to it", "dlq discard billing");
+                explains("now committed;", "went back to it", "dlq discard billing");
             }
             crashLeader();
-            explains("now done", "dlq discard billing");
+            explains("now committed;", "dlq discard billing");
             assertFalse(output().contains("dlq resend"), output());
         });
     }
@@ -125,7 +125,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
     void messageThatWasDoneBeforeTwoResets_isNotCalledUnprocessed() {
         withOrder(1, () -> {
             try (var consumer = consume(Style.ORDERLY, message -> true)) {
-                explains("billing: done\n");
+                explains("billing: committed; no failure reported\n");
             }
 
             succeed("triad group reset billing --topic Orders --to begin");
@@ -144,7 +144,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
             succeed("triad dlq resend billing --open");
 
             try (var repaired = consume(Style.ORDERLY, message -> true)) {
-                explains("resent from the dead letters, and now done");
+                explains("resent from the dead letters, and now committed;");
                 assertFalse(output().contains("another delivery"), output());
             }
         });
@@ -179,7 +179,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
                     producer.send(
                             new Message("Orders", new byte[1]).withTag("paid").withKeys(List.of("order-2")));
                 }
-                awaitOutput("triad explain order-2", 0, "billing: done");
+                awaitOutput("triad explain order-2", 0, "billing: committed;");
             }
             try (var wider = push().start(accept)) {
                 explains("now takes it", "filtered out", "triad group reset");
@@ -204,7 +204,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
                             leader(),
                             aboutOrders(RequestCode.UPDATE_CONSUMER_OFFSET).with("commitOffset", 1)));
                 }
-                explains("billing: done");
+                explains("billing: committed;");
                 awaitOutput("triad group delete billing", 0, "deleted");
             }
         });
@@ -271,7 +271,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
 
             explains(
                     deliveries == 1
-                            ? "billing: done"
+                            ? "billing: committed;"
                             : "billing: acknowledged by a RocketMQ POP consumer after 1 failure(s)");
         });
     }
@@ -280,7 +280,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
     void sharedConsumersSuccessAfterAFailure_isDone() {
         withOrder(1, () -> {
             try (var consumer = consume(Style.SHARED, message -> message.reconsumeTimes() > 0)) {
-                explains("billing: done after 1 failure(s)");
+                explains("billing: committed; no failure reported since its 1 failure(s)");
             }
         });
     }
@@ -292,7 +292,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
             try (var consumer = consume(style, this::drop)) {
                 until("the drop", () -> {
                     exitCode("triad explain order-1");
-                    assertFalse(output().contains("billing: done"), output());
+                    assertFalse(output().contains("billing: committed;"), output());
                     return output().contains("billing: dropped by the application after 1 failure(s)");
                 });
                 assertContains(output(), "duplicate key");
@@ -300,7 +300,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
 
             succeed("triad group reset billing --topic Orders --to begin");
             try (var repaired = consume(style, message -> true)) {
-                explains("billing: done");
+                explains("billing: committed;");
             }
         });
     }
@@ -334,7 +334,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
 
                 succeed("triad group reset billing --topic Orders --to begin");
 
-                assertFalse(succeed("triad explain order-1").contains("now done"), output());
+                assertFalse(succeed("triad explain order-1").contains("now committed;"), output());
             }
         });
     }
@@ -442,7 +442,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
             giveUp(Style.ORDERLY);
             succeed("triad group reset billing --topic Orders --to begin");
             try (var repaired = consume(Style.ORDERLY, message -> true)) {
-                explains("now done");
+                explains("now committed;");
             }
 
             succeed("triad group delete billing");
@@ -543,7 +543,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
     void pushConsumerThatPullsBeforeItsHeartbeat_isNotCalledAPullConsumer() {
         withOrder(1, () -> {
             try (var consumer = consume(Style.ORDERLY, message -> true)) {
-                explains("billing: done");
+                explains("billing: committed;");
             }
             try (Producer producer = producer();
                     RawClient client = new RawClient()) {
@@ -664,7 +664,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
                 until("both chains", () -> calls == 4);
                 sim.sleep(Duration.ofSeconds(6));
 
-                assertFalse(succeed("triad explain order-1").contains("done"), output());
+                assertFalse(succeed("triad explain order-1").contains("committed;"), output());
             }
         });
     }
@@ -681,7 +681,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
                 succeed("triad group reset billing --topic Orders --to begin");
                 producer.send(new Message("Orders", new byte[1]).withTag("paid"));
                 sim.sleep(Duration.ofSeconds(30));
-                explains(tags.equals("*") ? "billing: done" : "billing: filtered out");
+                explains(tags.equals("*") ? "billing: committed;" : "billing: filtered out");
             }
         });
     }
@@ -774,7 +774,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
 
             succeed("triad dlq resend billing --open");
             try (var repaired = consume(style, message -> true)) {
-                explains("now done");
+                explains("now committed;");
             }
             succeed("triad dlq resend billing --all --again");
             giveUp(style);
@@ -804,7 +804,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
     void messageBeforeTheStartOfARecreatedConsumerGroup_isUnknown(String options) {
         withOrder(1, () -> {
             try (var former = consume(Style.ORDERLY, message -> true)) {
-                explains("billing: done");
+                explains("billing: committed;");
             }
             succeed("triad group delete billing" + options);
             try (var late = push().startPosition(StartPosition.last())
@@ -820,7 +820,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
     void consumerGroupThatContinuesAtItsOffsetAfterADeletion_hasNotStartedAfterItsMessages() {
         withOrder(1, () -> {
             try (var former = consume(Style.ORDERLY, message -> true)) {
-                explains("billing: done");
+                explains("billing: committed;");
             }
             succeed("triad group delete billing");
             try (RawClient client = new RawClient()) {
@@ -843,7 +843,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
             giveUp(Style.ORDERLY);
             succeed("triad group delete billing");
             try (var repaired = consume(Style.ORDERLY, message -> true)) {
-                explains("now done", "dlq discard");
+                explains("now committed;", "dlq discard");
                 assertFalse(output().contains("reset"), output());
             }
         });
@@ -861,7 +861,7 @@ final class ExplainedEndingsIT extends MessagingFixture {
 
             succeed("triad topic create Orders --queues 1");
             try (var repaired = consume(Style.AFTER_RETRY, message -> true)) {
-                explains("billing: done after 1 failure(s)");
+                explains("billing: committed; no failure reported since its 1 failure(s)");
                 assertFalse(output().contains("went back"), output());
             }
         });

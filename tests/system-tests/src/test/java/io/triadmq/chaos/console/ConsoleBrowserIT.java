@@ -362,7 +362,7 @@ final class ConsoleBrowserIT {
         browser.follow("#confirm");
         awaitText("/dead-letters/invoicing", "skipped");
         check("en", 93);
-        awaitText("/explain?q=order-18", "invoicing has consumed the message.");
+        awaitText("/explain?q=order-18", "invoicing has committed the message,");
         check("en", 94);
         awaitText("/explain?q=order-17", "An operator has skipped the message");
         check("en", 95);

@@ -43,9 +43,9 @@ final class OldHistoryIT {
 
     @Test
     void successOfAListener_isDone_onceTheListenerHasReadAfterTheUpgrade() {
-        sendAndConsume("mail-2", "reader", ConcurrentListener.Result.SUCCESS, "reader: done");
+        sendAndConsume("mail-2", "reader", ConcurrentListener.Result.SUCCESS, "reader: committed;");
 
-        awaitExplanation("mail-1", "reader: done");
+        awaitExplanation("mail-1", "reader: committed;");
     }
 
     @Test
@@ -53,7 +53,7 @@ final class OldHistoryIT {
         awaitExplanation("mail-1", DOUBT);
 
         // A new leader's first read counts as a reread of the backlog.
-        sendAndConsume("mail-2", "quitter", ConcurrentListener.Result.SUCCESS, "quitter: done");
+        sendAndConsume("mail-2", "quitter", ConcurrentListener.Result.SUCCESS, "quitter: committed;");
         sendAndConsume("mail-3", "quitter", ConcurrentListener.Result.DEAD_LETTER, "quitter: given up");
         String explanation = explain("mail-3");
         assertFalse(explanation.contains(DOUBT), explanation);
