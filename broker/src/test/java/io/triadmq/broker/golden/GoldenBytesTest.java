@@ -179,7 +179,8 @@ final class GoldenBytesTest {
                 "start in all queues",
                 new MetadataCommand.PutTopic(Records.topic("Awaited", 1), false, List.of("starter")));
         resends(log);
-        log.commands("note a dropped retry", new ConsumerCommand.NoteFailure("starter", 99, 2, "", FailureKind.RESET, 0));
+        log.commands(
+                "note a dropped retry", new ConsumerCommand.NoteFailure("starter", 99, 2, "", FailureKind.RESET, 0));
     }
 
     private static void resends(Transcript log) {

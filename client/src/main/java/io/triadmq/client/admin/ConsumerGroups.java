@@ -541,15 +541,17 @@ public final class ConsumerGroups {
     private Map<MessageQueue, Long> resetIn(
             String brokerName, String group, String topic, long millis, Direction direction) {
         int code = direction == Direction.FORWARD ? TriadCode.SKIP_TO_TIME : RequestCode.INVOKE_BROKER_TO_RESET_OFFSET;
-        Command answer = calls.ask(brokerName, () -> Command.request(code)
-                .with("group", group)
-                .with("topic", topic)
-                .with("timestamp", ResetPlans.timestampOf(millis))
-                .with("isForce", Boolean.toString(direction != Direction.BACK)));
+        Command answer = calls.ask(
+                brokerName,
+                () -> Command.request(code)
+                        .with("group", group)
+                        .with("topic", topic)
+                        .with("timestamp", ResetPlans.timestampOf(millis))
+                        .with("isForce", Boolean.toString(direction != Direction.BACK)));
         Map<MessageQueue, Long> offsets = new TreeMap<>();
         if (direction == Direction.FORWARD && answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            for (ResetPlan.Queue queue :
-                    new ResetPlans(this, calls).fromOffsets(group, topic, millis, /* forwardOnly= */ true, brokerName)) {
+            for (ResetPlan.Queue queue : new ResetPlans(this, calls)
+                    .fromOffsets(group, topic, millis, /* forwardOnly= */ true, brokerName)) {
                 resetQueue(group, queue.queue(), queue.after());
                 offsets.put(queue.queue(), queue.after());
             }

@@ -34,9 +34,11 @@ final class ResetPlans {
         long dropped = 0;
         long kept = 0;
         for (String brokerName : brokerNames) {
-            Command answer = calls.ask(brokerName, () -> request(group, topic)
-                    .with("timestamp", timestampOf(millis))
-                    .with("forwardOnly", Boolean.toString(forwardOnly)));
+            Command answer = calls.ask(
+                    brokerName,
+                    () -> request(group, topic)
+                            .with("timestamp", timestampOf(millis))
+                            .with("forwardOnly", Boolean.toString(forwardOnly)));
             if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 uncounted.add(brokerName);
                 queues.addAll(fromOffsets(group, topic, millis, forwardOnly, brokerName));
@@ -45,8 +47,8 @@ final class ResetPlans {
             ResetEffect effect = effectIn(answer, group);
             for (ResetEffect.Queue each : effect.queues()) {
                 MessageQueue queue = new MessageQueue(topic, brokerName, each.queueId());
-                queues.add(
-                        new ResetPlan.Queue(queue, each.before(), each.after(), each.end(), each.again(), each.skipped()));
+                queues.add(new ResetPlan.Queue(
+                        queue, each.before(), each.after(), each.end(), each.again(), each.skipped()));
             }
             dropped += effect.retriesDropped();
             kept += effect.retriesKept();
@@ -76,7 +78,11 @@ final class ResetPlans {
     }
 
     long waitingRetries(String group, @Nullable String topic) {
-        return calls.catalog().readEach(brokerName -> calls.ask(brokerName, () -> request(group, topic))).values().stream()
+        return calls
+                .catalog()
+                .readEach(brokerName -> calls.ask(brokerName, () -> request(group, topic)))
+                .values()
+                .stream()
                 .filter(answer -> answer.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
                 .mapToLong(answer -> effectIn(answer, group).retriesKept())
                 .sum();

@@ -137,10 +137,7 @@ final class ConsoleTimelineIT {
                     .hides("<i>");
 
             repaired.set(true);
-            operator.follow("Resend")
-                    .hides("already resent")
-                    .press("confirm")
-                    .shows("resent to the consumer group: 1");
+            operator.follow("Resend").hides("already resent").press("confirm").shows("resent to the consumer group: 1");
             operator.openUntil("/explain?q=" + id, "billing has committed the message,");
             operator.open("/change/resend-letter?group=billing&id=" + id).shows("Left out, because already resent");
         }

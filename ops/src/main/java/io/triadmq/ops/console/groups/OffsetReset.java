@@ -56,13 +56,12 @@ public final class OffsetReset {
         String group = Inputs.line(request, "group");
         String topic = Inputs.line(request, "topic");
         String target = Inputs.oneOf(request, "target", TARGETS);
-        long millis =
-                switch (target) {
-                    case "first" -> 0;
-                    case "end" -> Long.MAX_VALUE;
-                    // A broker reads a negative time as the end of the queue.
-                    default -> Math.max(0, Formats.millis(request.field("resetTime")));
-                };
+        long millis = switch (target) {
+            case "first" -> 0;
+            case "end" -> Long.MAX_VALUE;
+            // A broker reads a negative time as the end of the queue.
+            default -> Math.max(0, Formats.millis(request.field("resetTime")));
+        };
         boolean skips = target.equals("skip");
         ResetPlan plan = skips
                 ? admin.consumerGroups().planSkipTo(group, topic, millis, null)

@@ -83,7 +83,8 @@ final class OperatorWorkIT extends MessagingFixture {
             failAll(waits);
             long expected = waits == Waits.AS_LEASE ? 5 : 10;
 
-            assertPrints("triad group reset billing --topic Orders --to begin", 0, "To be delivered: " + expected + ",");
+            assertPrints(
+                    "triad group reset billing --topic Orders --to begin", 0, "To be delivered: " + expected + ",");
 
             assertEquals(expected + 2, consumeAll("billing", waits).size());
         });

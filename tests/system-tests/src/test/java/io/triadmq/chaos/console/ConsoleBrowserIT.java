@@ -481,8 +481,9 @@ final class ConsoleBrowserIT {
                 .saveInterval(Duration.ofMillis(100))
                 .subscribe(name, "*")
                 .startConcurrent(all -> failure)) {
-            browser.await("the commit of " + name, () -> admin.progress(name, name).stream()
-                    .anyMatch(queue -> queue.savedOffset() == messages));
+            browser.await(
+                    "the commit of " + name,
+                    () -> admin.progress(name, name).stream().anyMatch(queue -> queue.savedOffset() == messages));
         }
     }
 

@@ -89,7 +89,7 @@ final class TeamUserIT {
             dlq export orders-mail DIRECTORY/letters.jsonl
             message import DIRECTORY/letters.jsonl --topic orders-new
             dlq discard orders-mail LETTER
-            dlq resend orders-mail LETTER
+            dlq resend orders-mail LETTER --again
             dlq purge orders-mail --dry-run
             config export -o json --file DIRECTORY/settings.json --partial => lacks Get on the cluster
             config export => orders-billing

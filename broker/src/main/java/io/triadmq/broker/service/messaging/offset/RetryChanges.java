@@ -5,8 +5,8 @@ import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
-import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.entry.ConsumerCommand;
+import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
 import io.triadmq.broker.store.entry.DelayCommand;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.model.FailureKind;
@@ -83,8 +83,8 @@ public final class RetryChanges {
                 Retry attempts = retry.attempts();
                 commands.add(new DelayCommand.RecallTimer(
                         retry.timer().due(), retry.timer().id()));
-                commands.add(
-                        new ConsumerCommand.NoteFailure(group, attempts.origin(), attempts.reconsumeTimes(), "", kind, 0));
+                commands.add(new ConsumerCommand.NoteFailure(
+                        group, attempts.origin(), attempts.reconsumeTimes(), "", kind, 0));
             }
         }
         return commands;
@@ -99,7 +99,8 @@ public final class RetryChanges {
                     .toList();
             if (kept.size() < queued.retries().size()) {
                 kept.forEach(retry -> commands.add(appending(retry, queued.queue())));
-                SaveOffsets.Offset end = OffsetBuffer.numbered(new SaveOffsets.Offset(group, queued.queue(), queued.end()));
+                SaveOffsets.Offset end =
+                        OffsetBuffer.numbered(new SaveOffsets.Offset(group, queued.queue(), queued.end()));
                 boolean whileConsumed = !directory.members(group).isEmpty();
                 commands.add(new SaveOffsets(List.of(end), /* reset= */ true, whileConsumed));
             }

@@ -137,7 +137,8 @@ public final class WaitingRetries {
         long saved = offsets.get(group, queue).orElse(0);
         FinishedOffsets finished = new FinishedOffsets(saved, offsets.finished(group, queue, saved));
         // Read before the leases, so that a message that is popped in between is not missed.
-        long unread = Math.max(range.min(), Math.max(saved, shared.next(group, queue).orElse(0)));
+        long unread =
+                Math.max(range.min(), Math.max(saved, shared.next(group, queue).orElse(0)));
         List<Waiting> found = new ArrayList<>();
         for (Lease lease : shared.byOffset(group, queue).headMap(unread).values()) {
             IndexRow row = lease.kept() != null ? lease.kept() : index.get(queue, lease.offset());

@@ -99,8 +99,8 @@ public final class WorkResets {
         resets.targets(reset, topic).forEach((number, target) -> {
             QueueId queue = new QueueId(topic.id(), number);
             OptionalLong saved = offsets.get(reset.group(), queue);
-            long position = saved.orElseGet(
-                    () -> recorded.get(reset.group(), queue).orElse(-1));
+            long position =
+                    saved.orElseGet(() -> recorded.get(reset.group(), queue).orElse(-1));
             if (!forwardOnly || target > position) {
                 moves.put(number, target);
             }
@@ -150,7 +150,8 @@ public final class WorkResets {
         String group = reset.group();
         Decision decision = decide(reset, forwardOnly, topic);
         List<ResetEffect.Queue> queues = new ArrayList<>();
-        decision.moves().forEach((number, target) -> queues.add(effect(group, new QueueId(topic.id(), number), target)));
+        decision.moves()
+                .forEach((number, target) -> queues.add(effect(group, new QueueId(topic.id(), number), target)));
         try {
             if (isOwnRetryTopic(reset)) {
                 long scheduled = retries.scheduled(group).size();
@@ -174,7 +175,8 @@ public final class WorkResets {
      */
     public Outcome<ResetEffect> countRetries(String group, @Nullable String topic) {
         try {
-            return Outcome.done(new ResetEffect(List.of(), 0, retriesOf(group, topic).size()));
+            return Outcome.done(
+                    new ResetEffect(List.of(), 0, retriesOf(group, topic).size()));
         } catch (IOException e) {
             return RetryChanges.unreadable(e);
         }
@@ -196,8 +198,9 @@ public final class WorkResets {
         long finishedAtTarget = finishedBefore(group, queue, position, target);
         long again = finishedBefore(group, queue, position, range.next()) - finishedAtTarget;
         long first = Math.max(position, range.min());
-        long skipped =
-                target <= first ? 0 : target - first - (finishedAtTarget - finishedBefore(group, queue, position, first));
+        long skipped = target <= first
+                ? 0
+                : target - first - (finishedAtTarget - finishedBefore(group, queue, position, first));
         return new ResetEffect.Queue(queue.number(), position, target, range.next(), again, skipped);
     }
 
@@ -228,7 +231,8 @@ public final class WorkResets {
      * @param topic null for all topics
      */
     public void copy(String from, String to, @Nullable String topic, Consumer<Outcome<?>> done) {
-        // A consumer sends a message back before it commits. So the retries that are read after the offsets cover all passed messages.
+        // A consumer sends a message back before it commits. So the retries that are read after the offsets cover all
+        // passed messages.
         List<SaveOffsets.Offset> wanted = resets.offsetsToCopy(from, to, topic);
         Set<String> copiedTopics = new HashSet<>();
         List<WaitingRetries.Waiting> copied;
@@ -243,8 +247,8 @@ public final class WorkResets {
                 .flatMap(offset -> Stream.ofNullable(topics.get(offset.queue().topicId())))
                 .forEach(each -> copiedTopics.add(each.name()));
         Runnable addCopies = () -> changes.add(to, copied, done);
-        Runnable replaceRetries = () ->
-                changes.drop(to, original -> copiedTopics.contains(original.topic()), RetryChanges.then(addCopies, done));
+        Runnable replaceRetries = () -> changes.drop(
+                to, original -> copiedTopics.contains(original.topic()), RetryChanges.then(addCopies, done));
         resets.copy(wanted, to, topic, from.equals(to) ? done : RetryChanges.then(replaceRetries, done));
     }
 }
