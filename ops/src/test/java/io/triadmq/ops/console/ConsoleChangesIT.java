@@ -350,6 +350,11 @@ final class ConsoleChangesIT {
                 .shows("broker-a:0\t5\t0\t-5\t5");
         operator.press("confirm");
         assertEquals(0, admin.progress("books", "Ledger").get(0).savedOffset());
+
+        operator.follow("Reset offsets").fill("target", "end").press("review");
+        admin.setOffsets("books", Map.of(new MessageQueue("Ledger", "broker-a", 0), 1L));
+        operator.press("confirm").shows("The offset in broker-a:0");
+        assertEquals(1, admin.progress("books", "Ledger").get(0).savedOffset());
     }
 
     @Test

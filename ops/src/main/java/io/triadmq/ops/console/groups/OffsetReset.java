@@ -67,8 +67,13 @@ public final class OffsetReset {
                 ? admin.consumerGroups().planSkipTo(group, topic, millis, null)
                 : admin.consumerGroups().planReset(group, topic, millis);
         List<Change.Row> rows = plan.queues().stream().map(OffsetReset::rowOf).toList();
-        return new Change.Builder(request, "resetOffsets", group, Links.to("groups", group))
-                .fact("topic", topic)
+        boolean membersRun = !admin.consumerGroups().members(group).isEmpty();
+        Change.Builder change = new Change.Builder(request, "resetOffsets", group, Links.to("groups", group));
+        if (!membersRun) {
+            // Without members, only another operator moves the offsets, and the review's counts are then wrong.
+            plan.queues().forEach(queue -> change.dependsOn(queue.before(), "offsetIn", nameOf(queue)));
+        }
+        return change.fact("topic", topic)
                 .fact(
                         "target",
                         skips || target.equals("time") ? Instant.ofEpochMilli(millis) : request.say("target." + target))
@@ -81,7 +86,7 @@ public final class OffsetReset {
                 .warnIf(plan.skipped() > 0, "skipsMessages", plan.skipped())
                 .warnIf((skips || target.equals("end")) && millis > System.currentTimeMillis(), "skipsLaterMessages")
                 .warnIf(!plan.uncounted().isEmpty(), "retriesUncounted", String.join(", ", plan.uncounted()))
-                .warnIf(!admin.consumerGroups().members(group).isEmpty(), "membersRun")
+                .warnIf(membersRun, "membersRun")
                 .doing(() -> {
                     Map<MessageQueue, Long> offsets = skips
                             ? admin.consumerGroups().skipTo(group, topic, millis, null)
@@ -90,10 +95,14 @@ public final class OffsetReset {
                 });
     }
 
+    private static String nameOf(ResetPlan.Queue queue) {
+        return queue.queue().brokerName() + ":" + queue.queue().queueId();
+    }
+
     private static Change.Row rowOf(ResetPlan.Queue queue) {
         long moved = queue.before() < 0 ? 0 : queue.after() - queue.before();
         return new Change.Row(List.of(
-                queue.queue().brokerName() + ":" + queue.queue().queueId(),
+                nameOf(queue),
                 queue.before() < 0 ? "–" : queue.before(),
                 queue.after(),
                 (moved > 0 ? "+" : "") + Formats.text(moved),
