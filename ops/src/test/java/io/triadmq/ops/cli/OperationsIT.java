@@ -249,7 +249,9 @@ final class OperationsIT extends OneBrokerFixture {
                             "the broker does not know both",
                             () -> admin.consumerGroups().members("torn").size() >= 2);
             done("group", "list");
-            assertTrue(cluster.out().matches("(?s).*\ntorn +2 +\\d+ +differ +false +- +\\w+ +[-0] +\\S+\n.*"), cluster.out());
+            assertTrue(
+                    cluster.out().matches("(?s).*\ntorn +2 +\\d+ +differ +false +- +\\w+ +[-0] +\\S+\n.*"),
+                    cluster.out());
             done("group", "show", "torn");
             assertSaid("triad group members torn");
             done("group", "show", "torn", "-o", "json");

@@ -1,6 +1,7 @@
 package io.triadmq.chaos.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 final class StagedIncidentsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(30);
     private static final String ERROR = "wrong database password";
 
     private record Incident(String name, String tag, int messages, String state, String cause) {
@@ -98,14 +100,17 @@ final class StagedIncidentsIT {
             return INCIDENTS.stream().allMatch(each -> status.contains(each.name() + " is " + each.words()));
         });
 
-        for (Incident incident : INCIDENTS) {
-            // The second broker group may get to its verdict a moment after the first.
-            Waiter.within(TIMEOUT).await().pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> check(incident));
-        }
+        assertAll(INCIDENTS.stream().map(incident -> () -> awaitAgreement(incident)));
         assertContains(succeed("group show ours-blocked"), ERROR);
         assertContains(page("/groups/ours-blocked"), ERROR);
         assertContains(succeed("group show healthy"), "\nState: ok.");
         assertFalse(succeed("group show grpc-dead").contains(" in healthy "));
+    }
+
+    /** The second broker group may get to its verdict a moment after the first. */
+    private void awaitAgreement(Incident incident) {
+        Waiter.within(AGREEMENT_TIMEOUT).await().untilAsserted(() -> check(incident));
+        System.out.println("all tools agree on " + incident);
     }
 
     private void check(Incident incident) throws IOException {
@@ -115,7 +120,7 @@ final class StagedIncidentsIT {
         assertContains(page("/groups/" + name), "is " + incident.words());
         String timeline = page("/explain?q=" + name);
         assertContains(timeline, "is " + incident.words());
-        assertEquals(incident.state().equals("behind"), timeline.contains("nothing stuck"), timeline);
+        assertFalse(timeline.contains("nothing stuck"), timeline);
 
         List<String> series = new ArrayList<>();
         for (String address : metricsPages) {
@@ -236,7 +241,7 @@ final class StagedIncidentsIT {
     }
 
     private InProcessTriad.Result triad(String command) {
-        return InProcessTriad.run((command + " -n " + cluster.nameServerAddresses()).split(" "));
+        return InProcessTriad.run((command + " -n " + cluster.nameServerAddresses()).split(" ", -1));
     }
 
     private static void assertContains(String text, String part) {

@@ -60,7 +60,7 @@ final class StateRuleTest {
             int standstill,
             @Nullable WaitCause expected) {
         Observation seen = new Observation(new RetryCount(failedOften, failedOften), deadLetters, recent, Map.of());
-        Set<WaitCause> recorded = Stream.of(words.split(" "))
+        Set<WaitCause> recorded = Stream.of(words.split(" ", -1))
                 .flatMap(word -> WaitCause.find(word).stream())
                 .collect(Collectors.toSet());
         Observation.Topic topic = new Observation.Topic(
