@@ -227,13 +227,17 @@ public final class DeadLetterPages implements Page {
                 .warnIf(open.size() < places.size(), "lettersLeftOut", places.size() - open.size())
                 .warnIf(true, "discardDeletesNothing")
                 .doing(() -> {
+                    ResendRun now = admin.deadLetters().startResend(group, /* dryRun= */ true);
+                    int closed = 0;
                     for (Chosen chosen : open) {
                         ReceivedMessage letter = chosen.read(request.admin(), group);
+                        closed += now.stateOf(letter) == DeadLetterState.OPEN ? 0 : 1;
                         request.admin()
                                 .deadLetters()
                                 .discard(letter.queue(), letter.queueOffset(), letter.queueOffset() + 1);
                     }
-                    return new Change.Done(request.say("discardedLetters"), link);
+                    String leftOut = closed == 0 ? "" : " " + request.say("lettersLeftOut", closed);
+                    return new Change.Done(request.say("discardedLetters") + leftOut, link);
                 });
     }
 

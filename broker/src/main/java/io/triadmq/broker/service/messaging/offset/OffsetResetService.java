@@ -130,7 +130,9 @@ public final class OffsetResetService {
             return;
         }
         if (members.isEmpty()) {
-            done.accept(GroupMembership.membersUnknown(group));
+            // Tools retry this cause, and a new leader knows the members within seconds.
+            done.accept(Outcome.refused(
+                    Cause.OVERLOADED, "the leader does not know all members of consumer group " + group + " yet"));
             return;
         }
         Map<Integer, Long> targets = findTargets.apply(topic);
