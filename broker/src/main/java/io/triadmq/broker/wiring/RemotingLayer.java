@@ -38,6 +38,7 @@ import io.triadmq.broker.remoting.base.Dispatcher;
 import io.triadmq.broker.remoting.base.Placement;
 import io.triadmq.broker.remoting.base.RemotingSession;
 import io.triadmq.broker.remoting.base.SettingWarnings;
+import io.triadmq.broker.remoting.base.Viewers;
 import io.triadmq.broker.remoting.catalog.CatalogHandlers;
 import io.triadmq.broker.remoting.consume.BacklogHandlers;
 import io.triadmq.broker.remoting.consume.OffsetHandlers;
@@ -158,6 +159,7 @@ final class RemotingLayer implements ConnectionListener {
                 pools,
                 services.survivor::isActive,
                 new Auditor(audit.trail(), access.authenticate(), "BrokerGroup:" + group, this::route),
+                new Viewers(services.accounts::rulesOf),
                 groups.catalog.router::around);
         Accounts accounts = services.accounts;
         Logins logins = new Logins(access, accounts);
@@ -458,7 +460,7 @@ final class RemotingLayer implements ConnectionListener {
                         (node.roster().replicated() ? onLeader : alone).handle(connection, request, responder));
     }
 
-    private RequestHandler runtimeInfoHandler() {
+    private RuntimeInfoHandler runtimeInfoHandler() {
         ReplicaState state = node.state();
         WorkerPools pools = node.threads().pools();
         return new RuntimeInfoHandler(

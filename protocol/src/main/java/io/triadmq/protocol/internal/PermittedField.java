@@ -8,7 +8,7 @@ public final class PermittedField {
     /** In the response: {@code true} if the user may not see the whole list, whether or not the broker has left something out. */
     public static final String PARTIAL = "partial";
 
-    /** In a partial page of GET_CATALOG_TOPICS: the name after which the next page begins. Absent after the last page. */
+    /** In a partial page of GET_CATALOG_TOPICS from a 0.8.0 broker, which may be empty: the name after which the next page begins. */
     public static final String NEXT_AFTER = "nextAfter";
 
     /**

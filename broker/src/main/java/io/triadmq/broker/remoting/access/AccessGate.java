@@ -35,6 +35,12 @@ public final class AccessGate implements RequestHandler {
         void refused(Connection connection, Command request, boolean authenticated, String why);
     }
 
+    /**
+     * Header field that the gate sets for a user who gets only its own part of a list. The field travels with a forwarded request. It
+     * only restricts a request, so a client gains nothing by setting it.
+     */
+    public static final String PART_ONLY = "partOnly";
+
     /** The requests that wait for messages. They change nothing that a late refusal would misreport. */
     private static final Set<Integer> LONG_POLLS = Set.of(
             RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE, RequestCode.POP_MESSAGE, RequestCode.NOTIFICATION);
@@ -142,20 +148,22 @@ public final class AccessGate implements RequestHandler {
                 rules.apply(request.code()).rights().of(request, cluster).missing(own, address);
     }
 
-    private void handleOfNormalUser(String name, Connection connection, Command request, Responder whole) {
+    private void handleOfNormalUser(String name, Connection connection, Command request, Responder responder) {
         Caller caller = new Caller(name, hostOf(connection), accounts.rulesOf(name));
         AccessRule rule = rules.apply(request.code());
         if (rule.senders() == Senders.SUPER_USERS) {
-            whole.respond(Command.response(request, ResponseCode.NO_PERMISSION, "only a super user may do that"));
+            responder.respond(Command.response(request, ResponseCode.NO_PERMISSION, "only a super user may do that"));
             return;
         }
         boolean checked = config.authorize() || rule.senders() == Senders.AUTHORIZED_USERS;
         String problem = checked ? caller.problemWith(rule.rights().of(request, cluster)) : null;
-        Responder responder = whole;
-        PermittedPart part = rule.part();
+        Rights part = rule.part();
         if (problem != null && part != null && asksForPart(request)) {
-            problem = caller.problemWith(part.rights().of(request, cluster));
-            responder = problem == null ? part.filtering(caller, request, whole) : whole;
+            problem = caller.problemWith(part.of(request, cluster));
+            if (problem == null) {
+                next.handle(connection, request.copy().with(PART_ONLY, "true"), withholdingWhole(request, responder));
+                return;
+            }
         }
         if (problem != null) {
             responder.respond(Command.response(request, ResponseCode.NO_PERMISSION, problem));
@@ -166,6 +174,22 @@ public final class AccessGate implements RequestHandler {
         } else {
             next.handle(connection, request, responder);
         }
+    }
+
+    /**
+     * A leader of an older release ignores {@link #PART_ONLY}, and returns the whole list to a follower. That leader does filter the list
+     * for its own clients, so the response NOT_LEADER sends the tool there.
+     */
+    static Responder withholdingWhole(Command request, Responder responder) {
+        return answer -> {
+            boolean whole =
+                    answer.code() == ResponseCode.SUCCESS && !answer.fields().booleanOr(PermittedField.PARTIAL, false);
+            responder.respond(
+                    whole
+                            ? Command.response(
+                                    request, TriadCode.NOT_LEADER, "the leader runs an older release; ask it directly")
+                            : answer);
+        };
     }
 
     /** Why the sender is not let in; null when it is. */
@@ -199,7 +223,7 @@ public final class AccessGate implements RequestHandler {
         return answer -> responder.respond(AnonymousStatus.of(answer, caller, onlyOwn));
     }
 
-    private static boolean asksForPart(Command request) {
+    static boolean asksForPart(Command request) {
         return "true".equals(request.fields().get(PermittedField.ONLY_PERMITTED));
     }
 

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * The senders and rights that {@link AccessGate} requires for a request while authentication is on.
  *
  * @param message the second check, for a request that names or finds stored messages; null for other requests
- * @param part what a user without the rights can get instead; null for a request that is refused
+ * @param part the rights that suffice for the user's own part of a list; null for a request that has no part
  */
 public record AccessRule(
         Senders senders,
         Rights rights,
         @Nullable MessageRule message,
-        @Nullable PermittedPart part) {
+        @Nullable Rights part) {
     /** For a code that the broker does not know. */
     public static final AccessRule UNDECLARED = users(Rights.cluster(Need.Action.UPDATE));
 
@@ -67,8 +67,12 @@ public record AccessRule(
         return new AccessRule(senders, rights, new MessageRule(source, onTopic), part);
     }
 
-    /** Lets a user without the rights ask for a part of the response. Only for a request that changes nothing. */
-    public AccessRule orPart(PermittedPart permitted) {
-        return new AccessRule(senders, rights, message, permitted);
+    /**
+     * Lets a user without the rights ask for its own part of a list. The request's handler must build that part.
+     *
+     * @param remaining what the user still needs, such as a right on a topic that the request names
+     */
+    public AccessRule orPart(Rights remaining) {
+        return new AccessRule(senders, rights, message, remaining);
     }
 }

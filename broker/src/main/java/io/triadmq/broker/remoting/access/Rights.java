@@ -39,9 +39,14 @@ public interface Rights {
         return or(cluster(Action.UPDATE));
     }
 
-    /** These rights for the whole response. A user without them can ask for a part. */
-    default AccessRule orPart(PermittedPart part) {
-        return AccessRule.users(this).orPart(part);
+    /** These rights for the whole list. Every other user can ask for its own part. */
+    default AccessRule orPart() {
+        return AccessRule.users(this).orPart(NONE);
+    }
+
+    /** Accepts other rights too, from a tool that asks only for what its user may see. RocketMQ's tools never do. */
+    default Rights orIfOnlyPermitted(Rights other) {
+        return (request, cluster) -> (AccessGate.asksForPart(request) ? other.or(this) : this).of(request, cluster);
     }
 
     static Rights cluster(Action action) {

@@ -11,13 +11,12 @@ import static io.triadmq.broker.service.access.Need.Action.UPDATE;
 
 import io.triadmq.broker.remoting.access.AccessRule;
 import io.triadmq.broker.remoting.access.AccessRule.Senders;
-import io.triadmq.broker.remoting.access.PermittedPart;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
+import io.triadmq.broker.remoting.base.ListHandler;
 import io.triadmq.broker.remoting.base.RequestType;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.upkeep.time.ClockService;
-import io.triadmq.protocol.body.KVTable;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -37,11 +36,10 @@ public final class NodeHandlers {
                     .runs(EVENT_LOOP)
                     .handledBy(it -> it.status),
             read(RequestCode.GET_BROKER_RUNTIME_INFO)
-                    .requires(Rights.cluster(GET)
-                            .orPart(PermittedPart.ofBody(KVTable.class, RuntimeInfoHandler::permitted)))
+                    .requires(Rights.cluster(GET).orPart())
                     .retry(IDEMPOTENT)
                     .runs(QUERY_POOL)
-                    .handledBy(it -> it.runtimeInfo),
+                    .listedBy(it -> it.runtimeInfo),
             read(RequestCode.GET_BROKER_CONFIG)
                     .requires(Rights.cluster(GET).orClusterUpdate())
                     .retry(IDEMPOTENT)
@@ -68,7 +66,7 @@ public final class NodeHandlers {
                     .handledBy(it -> it::confirmClock));
 
     private final RequestHandler status;
-    private final RequestHandler runtimeInfo;
+    private final ListHandler runtimeInfo;
     private final RequestHandler config;
     private final Runnable deleteExpired;
     private final ClockService clocks;
@@ -76,7 +74,7 @@ public final class NodeHandlers {
     /** @param deleteExpired starts to delete expired data, whatever the hour */
     public NodeHandlers(
             RequestHandler status,
-            RequestHandler runtimeInfo,
+            ListHandler runtimeInfo,
             RequestHandler config,
             Runnable deleteExpired,
             ClockService clocks) {
@@ -91,8 +89,9 @@ public final class NodeHandlers {
         clocks.confirm(
                 request.fields().requiredLong("now"),
                 request.fields().booleanOr("force", false),
-                outcome -> responder.respond(
-                        Responses.of(request, outcome, node -> Command.response(request, ResponseCode.SUCCESS)
-                                .with("node", node))));
+                outcome -> responder.respond(Responses.of(
+                        request,
+                        outcome,
+                        node -> Command.response(request, ResponseCode.SUCCESS).with("node", node))));
     }
 }

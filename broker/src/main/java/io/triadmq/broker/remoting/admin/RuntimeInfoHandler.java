@@ -1,10 +1,10 @@
 package io.triadmq.broker.remoting.admin;
 
 import io.triadmq.broker.cluster.messaging.forward.RequestForwarder;
-import io.triadmq.broker.remoting.access.PermittedPart;
+import io.triadmq.broker.remoting.base.ListHandler;
 import io.triadmq.broker.service.access.Need;
-import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.access.Resources;
+import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.messaging.group.SubscriptionWatch;
 import io.triadmq.broker.service.messaging.pull.PullWaiters;
 import io.triadmq.broker.service.messaging.query.OldestMessage;
@@ -18,8 +18,6 @@ import io.triadmq.protocol.body.KVTable;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.env.Environment;
-import io.triadmq.protocol.transport.Connection;
-import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 import io.triadmq.raftlog.CommitLog;
 import io.triadmq.raftlog.LogStatus;
@@ -35,13 +33,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
  * Handles GET_BROKER_RUNTIME_INFO: returns statistics under the keys that mqadmin and the dashboard read, plus
  * TriadMQ's own.
  */
-public final class RuntimeInfoHandler implements RequestHandler {
+public final class RuntimeInfoHandler implements ListHandler {
     private static final String VERSION = "V5_5_0";
     private static final double GIB = 1L << 30;
     private static final int MAX_FILTERED_GROUPS = 100;
@@ -97,15 +94,18 @@ public final class RuntimeInfoHandler implements RequestHandler {
     }
 
     @Override
-    public void handle(Connection connection, Command request, Responder responder) {
+    public void list(Command request, Viewer viewer, Responder responder) {
         Map<String, String> table = new TreeMap<>();
-        addNode(table);
-        addLog(table);
-        addTraffic(table);
-        addFiltered(table);
-        addQueues(table);
-        addTimers(table);
-        ExporterKeys.add(traffic.sendTimes(), log.status(), table);
+        addFilteredByGroup(table, viewer);
+        if (viewer.seesAll()) {
+            addNode(table);
+            addLog(table);
+            addTraffic(table);
+            addFiltered(table);
+            addQueues(table);
+            addTimers(table);
+            ExporterKeys.add(traffic.sendTimes(), log.status(), table);
+        }
         responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(new KVTable(table).toJson()));
     }
 
@@ -184,25 +184,22 @@ public final class RuntimeInfoHandler implements RequestHandler {
         table.put("msg" + what + "TotalTodayMorning", Long.toString(totals.today()));
     }
 
-    /** Adds the number of filtered-out messages, in total and for the consumer groups with the most. */
     private void addFiltered(Map<String, String> table) {
-        Map<String, Long> groups = traffic.filteredByGroup();
-        long sum = groups.values().stream().mapToLong(Long::longValue).sum();
+        long sum = traffic.filteredByGroup().values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
         table.put("messagesFilteredOut", Long.toString(sum));
         table.put("filterCpuSeconds", String.format(Locale.ROOT, "%.3f", traffic.filterSeconds()));
-        groups.entrySet().stream()
+    }
+
+    /** Adds the number of filtered-out messages of the viewer's consumer groups with the most. */
+    private void addFilteredByGroup(Map<String, String> table, Viewer viewer) {
+        traffic.filteredByGroup().entrySet().stream()
+                .filter(group -> viewer.meets(Resources.group(group.getKey(), Need.Action.GET)))
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                 .limit(MAX_FILTERED_GROUPS)
                 .forEach(group -> table.put(
                         FILTERED_OUT + group.getKey(), group.getValue().toString()));
-    }
-
-    /** Keeps only the statistics of the user's own consumer groups. */
-    static KVTable permitted(KVTable all, Predicate<Requirement> has) {
-        return new KVTable(PermittedPart.keep(
-                all.table(),
-                name -> name.startsWith(FILTERED_OUT)
-                        && has.test(Resources.group(name.substring(FILTERED_OUT.length()), Need.Action.GET))));
     }
 
     private void addQueues(Map<String, String> table) {

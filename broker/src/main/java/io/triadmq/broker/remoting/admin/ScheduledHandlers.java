@@ -2,13 +2,12 @@ package io.triadmq.broker.remoting.admin;
 
 import io.triadmq.broker.cluster.messaging.forward.RetrySafety;
 import io.triadmq.broker.remoting.access.AccessRule;
-import io.triadmq.broker.remoting.access.PermittedPart;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Placement;
 import io.triadmq.broker.remoting.base.RequestType;
 import io.triadmq.broker.service.access.Need;
 import io.triadmq.broker.service.access.Requirement;
-import io.triadmq.broker.service.access.Resources;
+import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.messaging.timer.TimerListing;
 import io.triadmq.protocol.command.BadRequestException;
 import io.triadmq.protocol.command.Command;
@@ -20,7 +19,6 @@ import io.triadmq.protocol.internal.timer.TimerPosition;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.Responder;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** Handles the requests with which tools count and list scheduled messages. */
 public final class ScheduledHandlers {
@@ -31,12 +29,10 @@ public final class ScheduledHandlers {
                     .runs(Placement.LEADER_QUERY_POOL)
                     .handledBy(it -> it::list),
             RequestType.query(TriadCode.COUNT_SCHEDULED_MESSAGES)
-                    .requires(AccessRule.users(ScheduledHandlers::countRights)
-                            .orPart(PermittedPart.ofBody(TimerCounts.class, ScheduledHandlers::permitted)
-                                    .requiring(ScheduledHandlers::namedRights)))
+                    .requires(AccessRule.users(ScheduledHandlers::countRights).orPart(ScheduledHandlers::namedRights))
                     .retry(RetrySafety.IDEMPOTENT)
                     .runs(Placement.LEADER_QUERY_POOL)
-                    .handledBy(it -> it::count));
+                    .listedBy(it -> it::count));
 
     private final TimerListing timers;
 
@@ -56,16 +52,6 @@ public final class ScheduledHandlers {
         return (all ? Rights.NONE : Rights.READ_TOPIC).of(request, cluster);
     }
 
-    private static TimerCounts permitted(TimerCounts all, Predicate<Requirement> has) {
-        return new TimerCounts(
-                PermittedPart.keep(
-                        all.topics(),
-                        topic -> has.test(
-                                Resources.topic(topic, Need.Action.SUB).or(Resources.topic(topic, Need.Action.GET)))),
-                all.examined(),
-                all.next());
-    }
-
     private void list(Connection connection, Command request, Responder responder) {
         int max = request.fields().requiredInt("max");
         if (max < 1) {
@@ -75,8 +61,9 @@ public final class ScheduledHandlers {
         responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(page.toJson()));
     }
 
-    private void count(Connection connection, Command request, Responder responder) {
-        TimerCounts counts = timers.count(request.fields().required("topic"), TimerPosition.of(request));
+    private void count(Command request, Viewer viewer, Responder responder) {
+        TimerCounts counts =
+                timers.count(request.fields().required("topic"), TimerPosition.of(request), viewer::mayRead);
         responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(counts.toJson()));
     }
 }

@@ -9,11 +9,10 @@ import static io.triadmq.broker.service.access.Need.Action.GET;
 import static io.triadmq.broker.service.access.Need.Action.LIST;
 
 import io.triadmq.broker.config.BrokerConfig;
-import io.triadmq.broker.remoting.access.PermittedPart;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.RequestType;
-import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.access.Resources;
+import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.messaging.offset.GroupProgress;
 import io.triadmq.broker.service.messaging.stats.NamedTraffic;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
@@ -25,11 +24,9 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.ConsumerLags;
-import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.Responder;
 import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /** The requests of tools for lag, traffic and system topics. */
 public final class StatisticsHandlers {
@@ -45,12 +42,10 @@ public final class StatisticsHandlers {
                     .runs(LEADER_QUERY_POOL)
                     .handledBy(it -> new BrokerConsumeStatsHandler(it.progress, it.address)),
             read(TriadCode.GET_CONSUMER_LAGS)
-                    .requires(Rights.cluster(GET)
-                            .orClusterUpdate()
-                            .orPart(PermittedPart.ofBody(ConsumerLags.class, StatisticsHandlers::permitted)))
+                    .requires(Rights.cluster(GET).orClusterUpdate().orPart())
                     .retry(IDEMPOTENT)
                     .runs(LEADER_QUERY_POOL)
-                    .handledBy(it -> it::reportLags),
+                    .listedBy(it -> it::reportLags),
             read(RequestCode.QUERY_CONSUME_TIME_SPAN)
                     .requires(Rights.groupAndTopic("group", GET).orClusterUpdate())
                     .retry(IDEMPOTENT)
@@ -62,7 +57,7 @@ public final class StatisticsHandlers {
                             it.config.identity().group(),
                             Environment.current().clock())),
             read(RequestCode.VIEW_BROKER_STATS_DATA)
-                    .requires(Rights.cluster(GET).orPart(PermittedPart.whole(StatsHandler::rightsOnKey)))
+                    .requires(Rights.cluster(GET).orIfOnlyPermitted(StatsHandler::rightsOnKey))
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
                     .handledBy(it -> new StatsHandler(it.traffic)),
@@ -104,12 +99,9 @@ public final class StatisticsHandlers {
         this.address = address;
     }
 
-    private static ConsumerLags permitted(ConsumerLags all, Predicate<Requirement> has) {
-        return new ConsumerLags(PermittedPart.keep(all.groups(), group -> has.test(Resources.group(group, GET))));
-    }
-
-    private void reportLags(Connection connection, Command request, Responder responder) {
-        ConsumerLags lags = progress.lagsOfAll(groupMillis.getAsLong());
+    private void reportLags(Command request, Viewer viewer, Responder responder) {
+        ConsumerLags lags =
+                progress.lagsOf(group -> viewer.meets(Resources.group(group, GET)), groupMillis.getAsLong());
         responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(lags.toJson()));
     }
 }

@@ -35,6 +35,7 @@ public final class Dispatcher {
     private final WorkerPools pools;
     private final BooleanSupplier survivorMode;
     private final Auditor auditor;
+    private final Viewers viewers;
 
     /** Wraps the handler of some request codes, on the node and thread where it runs. */
     private final BiFunction<List<Integer>, RequestHandler, RequestHandler> around;
@@ -46,10 +47,12 @@ public final class Dispatcher {
             WorkerPools pools,
             BooleanSupplier survivorMode,
             Auditor auditor,
+            Viewers viewers,
             BiFunction<List<Integer>, RequestHandler, RequestHandler> around) {
         this.around = around;
         this.survivorMode = survivorMode;
         this.auditor = auditor;
+        this.viewers = viewers;
         this.requestForwarder = requestForwarder;
         this.leadership = leadership;
         this.raftRead = raftRead;
@@ -60,7 +63,7 @@ public final class Dispatcher {
     public <F> void register(RequestRouter.Builder router, List<RequestType<F>> types, F family) {
         for (RequestType<F> type : types) {
             RequestHandler placed = place(
-                    type.placement(), around.apply(type.codes(), type.handler().apply(family)));
+                    type.placement(), around.apply(type.codes(), type.handler().apply(family, viewers)));
             RequestHandler handler = type.before().apply(family, audited(type.audits(), placed));
             for (int code : type.codes()) {
                 if (type.answerOnly()) {

@@ -27,7 +27,7 @@ public record RequestType<F>(
         RetrySafety retry,
         Placement placement,
         BiFunction<F, RequestHandler, RequestHandler> before,
-        Function<F, RequestHandler> handler) {
+        BiFunction<F, Viewers, RequestHandler> handler) {
 
     /** The first audit, or null. A refused request to which it does not apply is recorded as a missing right. */
     public @Nullable Audit audit() {
@@ -96,7 +96,21 @@ public record RequestType<F>(
 
         public <F> RequestType<F> handledBy(
                 BiFunction<F, RequestHandler, RequestHandler> before, Function<F, RequestHandler> handler) {
-            return new RequestType<>(codes, audits, answerOnly, access, retry, placement, before, handler);
+            return new RequestType<>(
+                    codes, audits, answerOnly, access, retry, placement, before, (family, _) -> handler.apply(family));
+        }
+
+        /** For a request whose rights have a {@linkplain AccessRule#orPart part}. */
+        public <F> RequestType<F> listedBy(Function<F, ListHandler> handler) {
+            return new RequestType<>(
+                    codes,
+                    audits,
+                    answerOnly,
+                    access,
+                    retry,
+                    placement,
+                    (_, placed) -> placed,
+                    (family, viewers) -> viewers.serving(handler.apply(family)));
         }
     }
 }

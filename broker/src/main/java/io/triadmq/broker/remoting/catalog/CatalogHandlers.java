@@ -23,7 +23,6 @@ import io.triadmq.broker.cluster.catalog.OwnerClient;
 import io.triadmq.broker.cluster.catalog.PeerLink;
 import io.triadmq.broker.cluster.messaging.nameserver.TopicConfigs;
 import io.triadmq.broker.remoting.access.AccessRule;
-import io.triadmq.broker.remoting.access.PermittedPart;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
 import io.triadmq.broker.remoting.base.RequestType;
@@ -33,6 +32,7 @@ import io.triadmq.broker.service.access.Resources;
 import io.triadmq.broker.service.catalog.copy.CatalogFailure;
 import io.triadmq.broker.service.catalog.copy.MembershipState;
 import io.triadmq.broker.service.catalog.copy.Placements;
+import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.catalog.Catalog;
@@ -40,7 +40,6 @@ import io.triadmq.broker.store.catalog.Cluster;
 import io.triadmq.broker.store.catalog.LocalRecord;
 import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.protocol.audit.Audit;
-import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogStatus;
 import io.triadmq.protocol.catalog.CatalogTopics;
@@ -48,7 +47,6 @@ import io.triadmq.protocol.catalog.FieldChange;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
-import io.triadmq.protocol.internal.PermittedField;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.Responder;
 import java.util.List;
@@ -56,7 +54,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -118,18 +115,15 @@ public final class CatalogHandlers {
                     .runs(LEADER)
                     .handledBy(it -> CatalogHandlers::notInCatalog),
             read(ClusterCode.GET_CATALOG_TOPICS)
-                    .requires(AccessRule.users(CatalogHandlers::readRights)
-                            .orPart(new PermittedPart(Rights.NONE, CatalogHandlers::permittedTopics)))
+                    .requires(AccessRule.users(CatalogHandlers::readRights).orPart(Rights.NONE))
                     .retry(IDEMPOTENT)
                     .runs(LEADER_QUERY_POOL)
-                    .handledBy(it -> it::topics),
+                    .listedBy(it -> it::topics),
             read(ClusterCode.CATALOG_STATUS)
-                    .requires(Rights.cluster(GET)
-                            .orClusterUpdate()
-                            .orPart(PermittedPart.ofBody(CatalogStatus.class, (all, has) -> membersAndOwner(all))))
+                    .requires(Rights.cluster(GET).orClusterUpdate().orPart())
                     .retry(IDEMPOTENT)
                     .runs(LEADER_QUERY_POOL)
-                    .handledBy(it -> it::status),
+                    .listedBy(it -> it::status),
             change(Audits.change("catalog.adopt", Audit.named("Entry", "key")), ClusterCode.ADOPT_CATALOG_ENTRY)
                     .requires(AccessRule.of(AccessRule.Senders.SUPER_USERS, Rights.NONE))
                     .retry(UNSAFE_WHEN_LATE)
@@ -184,19 +178,6 @@ public final class CatalogHandlers {
                 ? Rights.cluster(GET).or(Rights.allTopics(GET)).or(Rights.allTopics(LIST))
                 : Rights.READ_TOPIC.or(Rights.topic("topic", PUB));
         return rights.of(request, cluster);
-    }
-
-    /** A page can become empty before the last one, so the response says where the next one begins. Topic names are public. */
-    private static Command permittedTopics(Command response, Predicate<Requirement> has) {
-        if (response.code() != ResponseCode.SUCCESS) {
-            return response;
-        }
-        SortedMap<String, CatalogTopics.Topic> page =
-                BodyCodec.decode(response.body(), CatalogTopics.class).topics();
-        CatalogTopics kept = new CatalogTopics(
-                new TreeMap<>(PermittedPart.keep(page, topic -> has.test(Resources.knowTopic(topic)))));
-        return response.with(PermittedField.NEXT_AFTER, page.isEmpty() ? null : page.lastKey())
-                .withBody(kept.toJson());
     }
 
     /** A change of a topic needs to know these, if a broker group is down or behind. */
@@ -254,9 +235,10 @@ public final class CatalogHandlers {
                         (done, failure) -> responder.respond(Responses.of(request, CatalogFailure.outcomeOf(failure))));
     }
 
-    private void status(Connection connection, Command request, Responder responder) {
+    private void status(Command request, Viewer viewer, Responder responder) {
         CatalogStatus status = catalog.hasOwner() ? statusOf(catalog.cluster()) : importer.status();
-        responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(status.toJson()));
+        CatalogStatus shown = viewer.seesAll() ? status : membersAndOwner(status);
+        responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(shown.toJson()));
     }
 
     private CatalogStatus statusOf(Cluster cluster) {
@@ -271,22 +253,23 @@ public final class CatalogHandlers {
                 cluster.owner().equals(membershipState.group()) && !membershipState.isOwner());
     }
 
-    private void topics(Connection connection, Command request, Responder responder) {
-
+    private void topics(Command request, Viewer viewer, Responder responder) {
         Placements known = placements;
         String only = request.fields().get("topic");
         Stream<String> names = only != null
                 ? Stream.of(only)
                 : known.topicsAfter(Objects.requireNonNullElse(request.fields().get("after"), ""));
         SortedMap<String, CatalogTopics.Topic> page = new TreeMap<>();
-        names.takeWhile(name -> page.size() < TOPICS_PER_PAGE).forEachOrdered(name -> {
-            SortedMap<String, TopicConfig> placement = new TreeMap<>();
-            known.placement(name).forEach((group, topic) -> placement.put(group, TopicConfigs.of(topic)));
-            if (!placement.isEmpty()) {
-                page.put(name, new CatalogTopics.Topic(placement, List.copyOf(known.subscribers(name))));
-            }
-        });
-        Topic single = only == null ? null : catalog.topic(only);
+        names.filter(name -> viewer.meets(Resources.knowTopic(name)))
+                .takeWhile(name -> page.size() < TOPICS_PER_PAGE)
+                .forEachOrdered(name -> {
+                    SortedMap<String, TopicConfig> placement = new TreeMap<>();
+                    known.placement(name).forEach((group, topic) -> placement.put(group, TopicConfigs.of(topic)));
+                    if (!placement.isEmpty()) {
+                        page.put(name, new CatalogTopics.Topic(placement, List.copyOf(known.subscribers(name))));
+                    }
+                });
+        Topic single = only == null || !viewer.meets(Resources.knowTopic(only)) ? null : catalog.topic(only);
         responder.respond(Command.response(request, ResponseCode.SUCCESS)
                 .with(FieldChange.TOPIC_ID, single == null ? null : Long.toString(single.id()))
                 .withBody(new CatalogTopics(page).toJson()));

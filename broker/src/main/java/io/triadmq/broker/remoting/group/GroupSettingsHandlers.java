@@ -10,7 +10,6 @@ import static io.triadmq.broker.service.access.Need.Action.DELETE;
 import static io.triadmq.broker.service.access.Need.Action.GET;
 import static io.triadmq.broker.service.access.Need.Action.LIST;
 
-import io.triadmq.broker.remoting.access.PermittedPart;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
 import io.triadmq.broker.remoting.base.RequestType;
@@ -20,10 +19,8 @@ import io.triadmq.broker.service.catalog.topic.GroupSettingsService;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
-import io.triadmq.protocol.body.SubscriptionGroupTable;
 import io.triadmq.protocol.command.RequestCode;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The requests that create, change, describe and delete consumer groups. */
@@ -52,11 +49,10 @@ public final class GroupSettingsHandlers {
                     .requires(Rights.cluster(GET)
                             .or(Rights.allGroups(GET))
                             .or(Rights.allGroups(LIST))
-                            .orPart(PermittedPart.ofBody(
-                                    SubscriptionGroupTable.class, GroupSettingsHandlers::permitted)))
+                            .orPart())
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
-                    .handledBy(it -> new GroupTableHandler(it.groups)),
+                    .listedBy(it -> new GroupTableHandler(it.groups)),
             read(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG)
                     .requires(Rights.groupAndTopic("group", GET).orClusterUpdate())
                     .retry(IDEMPOTENT)
@@ -69,12 +65,6 @@ public final class GroupSettingsHandlers {
     public GroupSettingsHandlers(GroupSettingsService service, GroupTable groups) {
         this.service = service;
         this.groups = groups;
-    }
-
-    private static SubscriptionGroupTable permitted(SubscriptionGroupTable all, Predicate<Requirement> has) {
-        return new SubscriptionGroupTable(
-                PermittedPart.keep(all.subscriptionGroupTable(), group -> has.test(Resources.group(group, GET))),
-                all.dataVersion());
     }
 
     private static Requirement createRights(SubscriptionGroupConfig config) {

@@ -1,5 +1,9 @@
 package io.triadmq.broker.remoting.group;
 
+import io.triadmq.broker.remoting.base.ListHandler;
+import io.triadmq.broker.service.access.Need;
+import io.triadmq.broker.service.access.Resources;
+import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.protocol.body.DataVersion;
@@ -7,8 +11,6 @@ import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.SubscriptionGroupTable;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
-import io.triadmq.protocol.transport.Connection;
-import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 /** GET_ALL_SUBSCRIPTIONGROUP_CONFIG: all groups, or one page of them for clients that ask with {@code groupSeq}. */
-final class GroupTableHandler implements RequestHandler {
+final class GroupTableHandler implements ListHandler {
     private final GroupTable groups;
 
     GroupTableHandler(GroupTable groups) {
@@ -24,9 +26,10 @@ final class GroupTableHandler implements RequestHandler {
     }
 
     @Override
-    public void handle(Connection connection, Command request, Responder responder) {
+    public void list(Command request, Viewer viewer, Responder responder) {
         DataVersion version = new DataVersion(0, 0, groups.version());
         List<GroupSettings> all = groups.all().stream()
+                .filter(group -> viewer.meets(Resources.group(group.name(), Need.Action.GET)))
                 .sorted(Comparator.comparing(GroupSettings::name))
                 .toList();
         int from = Math.min(all.size(), Math.max(0, request.fields().intOr("groupSeq", 0)));
@@ -35,7 +38,7 @@ final class GroupTableHandler implements RequestHandler {
         all.subList(from, (int) Math.min(all.size(), (long) from + page))
                 .forEach(group -> table.put(group.name(), GroupConfigs.of(group)));
         responder.respond(Command.response(request, ResponseCode.SUCCESS)
-                .with("totalGroupNum", all.size())
+                .with("totalGroupNum", viewer.seesAll() ? Integer.toString(all.size()) : null)
                 .withBody(new SubscriptionGroupTable(table, version).toJson()));
     }
 }

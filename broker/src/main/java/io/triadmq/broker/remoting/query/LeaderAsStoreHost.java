@@ -5,8 +5,6 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.TriadCode.MessageField;
 import io.triadmq.protocol.message.HostAddress;
 import io.triadmq.protocol.message.MessageRecord;
-import io.triadmq.protocol.transport.Connection;
-import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -20,36 +18,28 @@ import org.jspecify.annotations.Nullable;
  * <p>The offset message id that tools derive from the new address is valid, because a message has the same position on
  * all nodes. May block on DNS, so it must not run on an event loop.
  */
-final class LeaderAsStoreHost implements RequestHandler {
+final class LeaderAsStoreHost {
     private final Leadership leadership;
     private final HostAddress here;
-    private final RequestHandler next;
 
-    /**
-     * @param here this node's client address
-     * @param next must respond with its own copy of the records, which this class modifies
-     */
-    LeaderAsStoreHost(Leadership leadership, HostAddress here, RequestHandler next) {
+    /** @param here this node's client address */
+    LeaderAsStoreHost(Leadership leadership, HostAddress here) {
         this.leadership = leadership;
         this.here = here;
-        this.next = next;
     }
 
-    @Override
-    public void handle(Connection connection, Command request, Responder responder) {
-        boolean asStored = request.fields().booleanOr(MessageField.AS_STORED, false);
-        next.handle(
-                connection,
-                request,
-                asStored
-                        ? responder
-                        : answer -> {
-                            byte[] records = answer.body();
-                            if (records != null) {
-                                rewriteStoreHosts(records);
-                            }
-                            responder.respond(answer);
-                        });
+    /** The handler must give the returned responder its own copy of the records, which this class modifies. */
+    Responder rewriting(Command request, Responder responder) {
+        if (request.fields().booleanOr(MessageField.AS_STORED, false)) {
+            return responder;
+        }
+        return answer -> {
+            byte[] records = answer.body();
+            if (records != null) {
+                rewriteStoreHosts(records);
+            }
+            responder.respond(answer);
+        };
     }
 
     private void rewriteStoreHosts(byte[] records) {

@@ -1,18 +1,19 @@
 package io.triadmq.broker.remoting.query;
 
+import io.triadmq.broker.remoting.base.ListHandler;
 import io.triadmq.broker.remoting.base.Responses;
+import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.messaging.query.KeyQuery;
 import io.triadmq.broker.service.messaging.query.QueryService;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.HeaderFields;
 import io.triadmq.protocol.command.ResponseCode;
-import io.triadmq.protocol.transport.Connection;
-import io.triadmq.protocol.transport.RequestHandler;
+import io.triadmq.protocol.internal.KeySearchField;
 import io.triadmq.protocol.transport.Responder;
 
 /** QUERY_MESSAGE, on any node: searches for messages by key. Blocks, so it runs on the search threads. */
-final class QueryMessageHandler implements RequestHandler {
+final class QueryMessageHandler implements ListHandler {
     private final QueryService queries;
 
     QueryMessageHandler(QueryService queries) {
@@ -20,7 +21,7 @@ final class QueryMessageHandler implements RequestHandler {
     }
 
     @Override
-    public void handle(Connection connection, Command request, Responder responder) {
+    public void list(Command request, Viewer viewer, Responder responder) {
         HeaderFields fields = request.fields();
         String indexType = fields.get("indexType");
         if ("T".equals(indexType)) {
@@ -36,17 +37,27 @@ final class QueryMessageHandler implements RequestHandler {
                 fields.booleanOr("_UNIQUE_KEY_QUERY", false) || "U".equals(indexType),
                 fields.longOr("beginTimestamp", 0),
                 fields.longOr("endTimestamp", Long.MAX_VALUE),
-                fields.intOr("maxNum", 32));
+                fields.intOr("maxNum", 32),
+                fields.intOr(KeySearchField.SKIP, 0));
         queries.search(
                 query,
-                outcome -> responder.respond(Responses.of(request, outcome, result -> encode(request, result)
-                        .with("indexLastUpdateTimestamp", result.timeMillis())
-                        .with("indexLastUpdatePhyoffset", result.endPosition()))));
+                viewer::mayRead,
+                outcome -> responder.respond(Responses.of(
+                        request,
+                        outcome,
+                        result -> encode(request, result)
+                                .with("indexLastUpdateTimestamp", result.timeMillis())
+                                .with("indexLastUpdatePhyoffset", result.endPosition()))));
     }
 
     private static Command encode(Command request, QueryService.SearchResult result) {
         if (result.records().length > 0) {
-            return Command.response(request, ResponseCode.SUCCESS).withBody(result.records());
+            // In a search of all topics, the number would also count the messages that the user may not read.
+            boolean continues =
+                    result.nextSkip() > 0 && !request.fields().required("topic").isEmpty();
+            return Command.response(request, ResponseCode.SUCCESS)
+                    .with(KeySearchField.SKIP, continues ? Integer.toString(result.nextSkip()) : null)
+                    .withBody(result.records());
         }
         return result.limitReached() == null
                 ? Command.response(

@@ -9,16 +9,15 @@ import static io.triadmq.broker.service.access.Need.Action.GET;
 
 import io.triadmq.broker.remoting.access.AccessRule;
 import io.triadmq.broker.remoting.access.AccessRule.MessageSource;
-import io.triadmq.broker.remoting.access.PermittedPart;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Dispatcher;
+import io.triadmq.broker.remoting.base.ListHandler;
 import io.triadmq.broker.remoting.base.RequestType;
 import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.messaging.query.QueryService;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
-import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.message.HostAddress;
 import io.triadmq.protocol.transport.RequestHandler;
 import java.util.List;
@@ -35,35 +34,32 @@ public final class SearchHandlers {
             query(RequestCode.QUERY_MESSAGE)
                     .requires(AccessRule.users(SearchHandlers::searchRights)
                             .andOnMessage(MessageSource.RESPONSE, Rights.READ_TOPIC)
-                            .orPart(new PermittedPart(
-                                    SearchHandlers::namedRights, (response, has) -> hideDenied(response))))
+                            .orPart(SearchHandlers::namedRights))
                     .retry(IDEMPOTENT)
                     .runs(SEARCH_POOL)
-                    .handledBy(SearchHandlers::search));
+                    .listedBy(SearchHandlers::search));
 
     private final QueryService queries;
     private final Dispatcher on;
-    private final Leadership leadership;
-    private final HostAddress storeHost;
+    private final LeaderAsStoreHost storeHosts;
 
     /** @param storeHost this node's address for clients */
     public SearchHandlers(QueryService queries, Dispatcher on, Leadership leadership, HostAddress storeHost) {
         this.queries = queries;
         this.on = on;
-        this.leadership = leadership;
-        this.storeHost = storeHost;
-    }
-
-    private RequestHandler asOfLeader(RequestHandler messages) {
-        return new LeaderAsStoreHost(leadership, storeHost, messages);
+        this.storeHosts = new LeaderAsStoreHost(leadership, storeHost);
     }
 
     private RequestHandler view() {
-        return asOfLeader(new ViewMessageHandler(queries, on.place(LEADER_LINEARIZABLE, ViewMessageHandler::absent)));
+        RequestHandler view =
+                new ViewMessageHandler(queries, on.place(LEADER_LINEARIZABLE, ViewMessageHandler::absent));
+        return (connection, request, responder) ->
+                view.handle(connection, request, storeHosts.rewriting(request, responder));
     }
 
-    private RequestHandler search() {
-        return asOfLeader(new QueryMessageHandler(queries));
+    private ListHandler search() {
+        ListHandler search = new QueryMessageHandler(queries);
+        return (request, viewer, responder) -> search.list(request, viewer, storeHosts.rewriting(request, responder));
     }
 
     /** An empty topic name searches all topics. */
@@ -74,13 +70,5 @@ public final class SearchHandlers {
 
     private static Requirement namedRights(Command request, String cluster) {
         return (request.fields().required("topic").isEmpty() ? Rights.NONE : Rights.READ_TOPIC).of(request, cluster);
-    }
-
-    /** The gate has removed the messages of other topics. Its refusal of the last one would tell which topic has the key. */
-    private static Command hideDenied(Command response) {
-        return response.code() == ResponseCode.NO_PERMISSION || response.code() == ResponseCode.QUERY_NOT_FOUND
-                ? Command.response(
-                        response, ResponseCode.QUERY_NOT_FOUND, "no topic that the user may read has such a message")
-                : response;
     }
 }

@@ -7,15 +7,15 @@ import static io.triadmq.broker.remoting.base.Placement.QUERY_POOL;
 import static io.triadmq.broker.remoting.base.RequestType.change;
 import static io.triadmq.broker.remoting.base.RequestType.query;
 
-import io.triadmq.broker.remoting.access.PermittedPart;
+import io.triadmq.broker.remoting.access.AccessRule;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
 import io.triadmq.broker.remoting.base.RemotingSession;
 import io.triadmq.broker.remoting.base.RequestType;
 import io.triadmq.broker.remoting.base.Responses;
 import io.triadmq.broker.service.access.Need;
-import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.access.Resources;
+import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.messaging.transaction.AbandonedHalves;
 import io.triadmq.broker.service.messaging.transaction.TransactionOperations;
 import io.triadmq.broker.service.messaging.transaction.TransactionResult;
@@ -39,7 +39,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,13 +50,11 @@ import org.slf4j.LoggerFactory;
 public final class TransactionHandlers {
     public static final List<RequestType<TransactionHandlers>> TYPES = List.of(
             query(TriadCode.LIST_TRANSACTIONS)
-                    .requires(Rights.cluster(Need.Action.GET)
-                            .orClusterUpdate()
-                            .orPart(PermittedPart.ofBody(TransactionPage.class, TransactionHandlers::permitted)
-                                    .requiring(Rights.topicIfNamed("topic", Need.Action.GET))))
+                    .requires(AccessRule.users(Rights.cluster(Need.Action.GET).orClusterUpdate())
+                            .orPart(Rights.topicIfNamed("topic", Need.Action.GET)))
                     .retry(IDEMPOTENT)
                     .runs(LEADER_LINEARIZABLE)
-                    .handledBy(it -> it::handle),
+                    .listedBy(it -> it::list),
             change(Audits.RESOLVE_TRANSACTION, TriadCode.RESOLVE_TRANSACTION, RequestCode.RESUME_CHECK_HALF_MESSAGE)
                     .requires(Rights.cluster(Need.Action.UPDATE))
                     .retry(IDEMPOTENT)
@@ -84,14 +81,6 @@ public final class TransactionHandlers {
         this.abandoned = abandoned;
     }
 
-    private static TransactionPage permitted(TransactionPage all, Predicate<Requirement> has) {
-        return new TransactionPage(
-                all.messages().stream()
-                        .filter(message -> has.test(Resources.topic(message.topic(), Need.Action.GET)))
-                        .toList(),
-                all.nextPosition());
-    }
-
     private void listAbandoned(Connection connection, Command request, Responder responder) {
         HeaderFields fields = request.fields();
         AbandonedPage page = abandoned.list(
@@ -111,9 +100,6 @@ public final class TransactionHandlers {
         };
         try {
             switch (request.code()) {
-                case TriadCode.LIST_TRANSACTIONS ->
-                    responder.respond(Command.response(request, ResponseCode.SUCCESS)
-                            .withBody(list(fields).toJson()));
                 case TriadCode.RESOLVE_TRANSACTION ->
                     operations.resolve(
                             fields.requiredLong("position"),
@@ -141,11 +127,20 @@ public final class TransactionHandlers {
         responder.respond(Command.response(request, ResponseCode.SUCCESS).with("offsets", OffsetRuns.format(offsets)));
     }
 
-    private TransactionPage list(HeaderFields fields) throws IOException {
-        return operations.list(
-                new TransactionFilter(
-                        fields.get("id"), fields.get("topic"), fields.get("producerGroup"), fields.get("state")),
-                Math.max(0, fields.longOr("fromPosition", 0)));
+    private void list(Command request, Viewer viewer, Responder responder) {
+        HeaderFields fields = request.fields();
+        try {
+            TransactionPage page = operations.list(
+                    new TransactionFilter(
+                            fields.get("id"), fields.get("topic"), fields.get("producerGroup"), fields.get("state")),
+                    Math.max(0, fields.longOr("fromPosition", 0)),
+                    topic -> viewer.meets(Resources.topic(topic, Need.Action.GET)));
+            responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(page.toJson()));
+        } catch (IllegalArgumentException e) {
+            responder.respond(Responses.refusal(request, Cause.INVALID_PARAMETER, String.valueOf(e.getMessage())));
+        } catch (IOException e) {
+            responder.respond(Responses.refusal(request, Cause.READ_FAILED, String.valueOf(e.getMessage())));
+        }
     }
 
     private static TransactionOperations.Action action(String name) {

@@ -14,7 +14,6 @@ import static io.triadmq.broker.service.access.Need.Action.LIST;
 import static io.triadmq.broker.service.access.Need.Action.PUB;
 
 import io.triadmq.broker.cluster.messaging.nameserver.TopicConfigList;
-import io.triadmq.broker.remoting.access.PermittedPart;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
 import io.triadmq.broker.remoting.base.RequestType;
@@ -30,11 +29,9 @@ import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.broker.store.state.Settings;
 import io.triadmq.broker.store.state.TopicTable;
-import io.triadmq.protocol.body.TopicConfigTable;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** The requests that make, change, describe and delete topics. */
 public final class TopicHandlers {
@@ -69,10 +66,10 @@ public final class TopicHandlers {
                     .requires(Rights.cluster(GET)
                             .or(Rights.allTopics(GET))
                             .or(Rights.allTopics(LIST))
-                            .orPart(PermittedPart.ofBody(TopicConfigTable.class, TopicHandlers::permitted)))
+                            .orPart())
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
-                    .handledBy(it -> new TopicTableHandler(it.topicTable)),
+                    .listedBy(it -> new TopicTableHandler(it.topicTable)),
             read(RequestCode.GET_TOPIC_STATS_INFO)
                     .requires(Rights.topic("topic", GET))
                     .retry(IDEMPOTENT)
@@ -121,11 +118,5 @@ public final class TopicHandlers {
 
     private static Requirement createRights(TopicConfigList list) {
         return Rights.each(list.topicConfigList(), config -> Resources.topic(config.topicName(), CREATE));
-    }
-
-    private static TopicConfigTable permitted(TopicConfigTable all, Predicate<Requirement> has) {
-        return new TopicConfigTable(
-                PermittedPart.keep(all.topicConfigTable(), topic -> has.test(Resources.knowTopic(topic))),
-                all.dataVersion());
     }
 }

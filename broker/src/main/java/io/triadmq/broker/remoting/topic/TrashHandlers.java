@@ -8,7 +8,6 @@ import static io.triadmq.broker.remoting.base.RequestType.change;
 import static io.triadmq.broker.remoting.base.RequestType.read;
 
 import io.triadmq.broker.remoting.access.AccessRule;
-import io.triadmq.broker.remoting.access.PermittedPart;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
 import io.triadmq.broker.remoting.base.RequestType;
@@ -17,6 +16,7 @@ import io.triadmq.broker.service.access.Need.Action;
 import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.access.Resources;
 import io.triadmq.broker.service.catalog.trash.TrashService;
+import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.protocol.catalog.TrashParts;
 import io.triadmq.protocol.command.ClusterCode;
@@ -26,7 +26,6 @@ import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.Responder;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * Handles the requests that list and purge the trash, where deleted topics and consumer groups stay for an undelete.
@@ -36,12 +35,10 @@ import java.util.function.Predicate;
 public final class TrashHandlers {
     public static final List<RequestType<TrashHandlers>> TYPES = List.of(
             read(ClusterCode.LIST_TRASH)
-                    .requires(AccessRule.users(TrashHandlers::listRights)
-                            .orPart(PermittedPart.ofBody(TrashParts.class, TrashHandlers::permitted)
-                                    .requiring(TrashHandlers::namedRights)))
+                    .requires(AccessRule.users(TrashHandlers::listRights).orPart(TrashHandlers::namedRights))
                     .retry(IDEMPOTENT)
                     .runs(LEADER_LINEARIZABLE)
-                    .handledBy(it -> it::list),
+                    .listedBy(it -> it::list),
             change(
                             Audits.trash("trash.undelete")
                                     .when(request -> !request.fields().booleanOr("dryRun", false)),
@@ -87,10 +84,10 @@ public final class TrashHandlers {
     }
 
     /** A user sees what it could have deleted. */
-    private static TrashParts permitted(TrashParts all, Predicate<Requirement> has) {
+    private static TrashParts permitted(TrashParts all, Viewer viewer) {
         return new TrashParts(
                 all.parts().stream()
-                        .filter(part -> has.test(
+                        .filter(part -> viewer.meets(
                                 part.kind().equals(TrashParts.GROUP)
                                         ? Resources.group(part.name(), Action.DELETE)
                                         : Resources.topic(part.name(), Action.DELETE)))
@@ -123,10 +120,11 @@ public final class TrashHandlers {
                 request.fields().requiredLong("id"));
     }
 
-    private void list(Connection connection, Command request, Responder responder) {
+    private void list(Command request, Viewer viewer, Responder responder) {
         TrashParts parts = trash.list(
                 kindOf(request), request.fields().get("name"), request.fields().get("as"));
-        responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(parts.toJson()));
+        TrashParts shown = viewer.seesAll() ? parts : permitted(parts, viewer);
+        responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(shown.toJson()));
     }
 
     private void purge(Connection connection, Command request, Responder responder) {

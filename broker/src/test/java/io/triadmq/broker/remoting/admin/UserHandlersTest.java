@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.broker.config.AccessConfig;
+import io.triadmq.broker.remoting.base.Viewers;
 import io.triadmq.broker.service.access.Accounts;
 import io.triadmq.broker.service.access.AclService;
+import io.triadmq.broker.service.access.Rules;
 import io.triadmq.broker.service.access.UserService;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.ProposalOutcomes;
@@ -45,8 +47,9 @@ final class UserHandlersTest {
         RequestRouter.Builder builder = RequestRouter.builder();
         AccountHandlers family = new AccountHandlers(
                 accounts, users, new AclService(replica.state().settings(), proposer));
-        AccountHandlers.TYPES.forEach(
-                type -> builder.on(type.codes().get(0), type.handler().apply(family)));
+        AccountHandlers.TYPES.forEach(type -> builder.on(
+                type.codes().get(0),
+                type.handler().apply(family, new Viewers(_ -> new Rules(new AclInfo(null, List.of()))))));
         router = builder.build();
     }
 

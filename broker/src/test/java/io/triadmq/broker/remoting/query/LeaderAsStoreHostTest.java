@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.testing.Answer;
-import io.triadmq.broker.testing.FakeConnection;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -44,12 +43,9 @@ final class LeaderAsStoreHostTest {
             public void addListener(Listener listener) {}
         };
         Answer answer = new Answer();
-        new LeaderAsStoreHost(
-                        leadership,
-                        HERE,
-                        (connection, request, responder) -> responder.respond(
-                                Command.response(request, ResponseCode.SUCCESS).withBody(twoRecords())))
-                .handle(new FakeConnection(1), question, answer);
+        new LeaderAsStoreHost(leadership, HERE)
+                .rewriting(question, answer)
+                .respond(Command.response(question, ResponseCode.SUCCESS).withBody(twoRecords()));
         return answer.get().body();
     }
 

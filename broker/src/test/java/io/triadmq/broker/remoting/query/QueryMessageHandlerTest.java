@@ -4,23 +4,29 @@ import static io.triadmq.broker.service.messaging.query.QueryService.MAX_READ;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.service.access.Caller;
+import io.triadmq.broker.service.access.Rules;
+import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.messaging.query.QueryService;
 import io.triadmq.broker.service.messaging.query.SearchPace;
 import io.triadmq.broker.service.messaging.query.SearchTurns;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.testing.Answer;
-import io.triadmq.broker.testing.FakeConnection;
 import io.triadmq.broker.testing.MemoryCommitLog;
 import io.triadmq.broker.testing.TestReplica;
+import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.internal.KeySearchField;
 import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.MessageRecordBuilder;
+import io.triadmq.protocol.message.StoredMessage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -78,6 +84,10 @@ final class QueryMessageHandlerTest {
     }
 
     private Command search(String topic, long from) {
+        return search(topic, from, 0, Viewer.UNLIMITED);
+    }
+
+    private Command search(String topic, long from, int skip, Viewer viewer) {
         Answer answer = new Answer();
         new QueryMessageHandler(new QueryService(
                         replica.state().keys(),
@@ -86,15 +96,33 @@ final class QueryMessageHandlerTest {
                         () -> 0,
                         turns,
                         replica.replica().clock()))
-                .handle(
-                        new FakeConnection(1),
+                .list(
                         Command.request(RequestCode.QUERY_MESSAGE)
                                 .with("topic", topic)
                                 .with("key", KEY)
                                 .with("maxNum", 1000)
+                                .with(KeySearchField.SKIP, skip)
                                 .with("beginTimestamp", from),
+                        viewer,
                         answer);
         return answer.get();
+    }
+
+    @Test
+    void searchThatStopsAtALimit_saysWhereItContinues() {
+        Command first = search("clicks", 0);
+        assertEquals(1000, first.fields().requiredInt(KeySearchField.SKIP));
+        Command second = search("clicks", 0, 1000, Viewer.UNLIMITED);
+        assertEquals(2000, second.fields().requiredInt(KeySearchField.SKIP));
+        assertEquals(
+                StoredMessage.decodeAll(first.body()).getLast().queueOffset() - 1,
+                StoredMessage.decodeAll(second.body()).getFirst().queueOffset());
+    }
+
+    @Test
+    void hiddenMessages_doNotShowInTheError() {
+        Viewer stranger = new Viewer(new Caller("ann", "127.0.0.1", new Rules(new AclInfo(null, List.of()))));
+        assertEquals(ResponseCode.QUERY_NOT_FOUND, search("", 0, 0, stranger).code());
     }
 
     @Test

@@ -7,11 +7,19 @@ import io.triadmq.broker.service.access.Resources;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what the user of a request may learn about messages.
+ * Decides what the user of a request may learn about messages, and which rows of a list it gets.
  *
  * @param caller null for a user whom no rule limits
  */
 public record Viewer(@Nullable Caller caller) {
+    /** A user whom no rule limits. */
+    public static final Viewer UNLIMITED = new Viewer(null);
+
+    /** Whether the user gets whole lists, with the figures that count all rows. */
+    public boolean seesAll() {
+        return caller == null;
+    }
+
     public boolean mayRead(String topic) {
         return meets(Resources.topic(topic, Need.Action.SUB).or(Resources.topic(topic, Need.Action.GET)));
     }
@@ -20,7 +28,7 @@ public record Viewer(@Nullable Caller caller) {
         return meets(Resources.group(group, Need.Action.SUB).or(Resources.group(group, Need.Action.GET)));
     }
 
-    private boolean meets(Requirement requirement) {
+    public boolean meets(Requirement requirement) {
         return caller == null || caller.problemWith(requirement) == null;
     }
 }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -166,9 +167,9 @@ public final class GroupProgress {
     }
 
     /** Sums up the backlog of each consumer group. */
-    public ConsumerLags lagsOfAll(long nowMillis) {
+    public ConsumerLags lagsOf(Predicate<String> wanted, long nowMillis) {
         Map<String, ConsumerLags.Lag> byGroup = new TreeMap<>();
-        for (String group : groups()) {
+        for (String group : groups().stream().filter(wanted).toList()) {
             ConsumerLags.Lag lag = sum(lags(group), nowMillis);
             if (lag.messages() > 0) {
                 byGroup.put(group, lag);

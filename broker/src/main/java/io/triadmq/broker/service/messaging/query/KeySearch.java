@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class KeySearch implements MessageKeys.Visitor {
     }
 
     private final KeyQuery query;
+    private final Predicate<String> visible;
     private final MessageLookup lookup;
     private final SearchTurns.Search turn;
     private final TimeSteps steps;
@@ -60,13 +62,19 @@ final class KeySearch implements MessageKeys.Visitor {
     private final Deque<Candidate> pending = new ArrayDeque<>();
 
     private long pendingBytes;
+    private int skipped;
     private int read;
     private boolean full;
     private boolean timedOut;
 
-    KeySearch(KeyQuery query, MessageLookup lookup, SearchTurns.Search turn, TimeSteps steps) {
+    /** Whether a message has matched whose topic is not visible. */
+    private boolean hasHidden;
+
+    KeySearch(
+            KeyQuery query, Predicate<String> visible, MessageLookup lookup, SearchTurns.Search turn, TimeSteps steps) {
         this.steps = steps;
         this.query = query;
+        this.visible = visible;
         this.lookup = lookup;
         this.turn = turn;
         this.maxMessages = Math.max(1, Math.min(MAX_MESSAGES, query.maxMessages()));
@@ -91,10 +99,18 @@ final class KeySearch implements MessageKeys.Visitor {
         return found.toByteArray();
     }
 
-    /** Says which limit stopped the search; null when neither the read limit nor the time limit did. */
+    /** The {@link KeyQuery#skip} that continues this search; 0 if it has read all candidates. */
+    int nextSkip() {
+        return full || timedOut ? skipped + read : 0;
+    }
+
+    /**
+     * Says which limit stopped the search; null when neither the read limit nor the time limit did. Also null if hidden messages have
+     * used up the limit, because the text would reveal them.
+     */
     @Nullable
     String limitReached() {
-        if (read < QueryService.MAX_READ && !timedOut) {
+        if (hasHidden || (read < QueryService.MAX_READ && !timedOut)) {
             return null;
         }
         String after = timedOut ? " after " + SearchTurns.LONGEST.toSeconds() + " s" : "";
@@ -113,6 +129,10 @@ final class KeySearch implements MessageKeys.Visitor {
     public boolean visit(long position) throws IOException {
         if (!lookOn()) {
             return false;
+        }
+        if (skipped < query.skip()) {
+            skipped++;
+            return true;
         }
         Candidate candidate = new Candidate(position);
         pending.add(candidate);
@@ -174,7 +194,10 @@ final class KeySearch implements MessageKeys.Visitor {
     private void take(byte @Nullable [] record) {
         if (record != null) {
             pendingBytes -= record.length;
-            if (matches(record) && foundPositions.add(MessageRecord.physicalOffset(record, 0))) {
+            boolean matches = matches(record);
+            if (matches && !visible.test(MessageRecord.topic(record, 0))) {
+                hasHidden = true;
+            } else if (matches && foundPositions.add(MessageRecord.physicalOffset(record, 0))) {
                 found.writeBytes(record);
             }
         }

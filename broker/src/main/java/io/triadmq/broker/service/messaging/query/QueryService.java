@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +26,13 @@ public final class QueryService {
     /**
      * @param records the matching messages in the stored format; empty when none was found
      * @param limitReached says why the search stopped early; when it is not null, an empty result does not mean "no such message"
+     * @param nextSkip the {@link KeyQuery#skip} that continues the search; 0 if the search is complete
      * @param timeMillis when the search ended
      * @param endPosition the end of the CommitLog at that time
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record SearchResult(byte[] records, @Nullable String limitReached, long timeMillis, long endPosition) {}
+    public record SearchResult(
+            byte[] records, @Nullable String limitReached, int nextSkip, long timeMillis, long endPosition) {}
 
     private final MessageKeys keys;
     private final MessageLookup lookup;
@@ -56,13 +59,15 @@ public final class QueryService {
 
     /**
      * Searches by key on the calling thread. Waits for its turn, and pauses after the callback to limit the rate of searches.
+     *
+     * @param visible whether the result may have the messages of a topic
      */
-    public void search(KeyQuery query, Consumer<Outcome<SearchResult>> done) {
+    public void search(KeyQuery query, Predicate<String> visible, Consumer<Outcome<SearchResult>> done) {
         try (SearchTurns.Search turn = turns.begin()) {
-            KeySearch search = new KeySearch(query, lookup, turn, clock.steps());
+            KeySearch search = new KeySearch(query, visible, lookup, turn, clock.steps());
             byte[] records = search.run(keys);
-            done.accept(Outcome.done(
-                    new SearchResult(records, search.limitReached(), clock.millis(), endPosition.getAsLong())));
+            done.accept(Outcome.done(new SearchResult(
+                    records, search.limitReached(), search.nextSkip(), clock.millis(), endPosition.getAsLong())));
             turn.answered(records.length);
         } catch (IOException e) {
             done.accept(Outcome.refused(Cause.READ_FAILED, "cannot read messages: " + e.getMessage()));

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,8 +49,11 @@ public final class TimerListing {
         this.messages = messages;
     }
 
-    /** @param topicName may be {@link TimerCounts#ALL_TOPICS} */
-    public TimerCounts count(String topicName, TimerPosition from) {
+    /**
+     * @param topicName may be {@link TimerCounts#ALL_TOPICS}
+     * @param visible whether the result may name a topic
+     */
+    public TimerCounts count(String topicName, TimerPosition from, Predicate<String> visible) {
         boolean all = topicName.equals(TimerCounts.ALL_TOPICS);
         if (!all && topics.get(topicName) == null) {
             return new TimerCounts(Map.of(), 0, null);
@@ -60,7 +64,7 @@ public final class TimerListing {
         Map<String, TimerCounts.OfTopic> counts = new TreeMap<>();
         scan.byTopicId.forEach((id, count) -> {
             TopicSettings topic = topics.get(id); // null for a deleted topic
-            if (topic != null && (all || topicName.equals(topic.name()))) {
+            if (topic != null && (all || topicName.equals(topic.name())) && visible.test(topic.name())) {
                 counts.put(topic.name(), count);
             }
         });

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +77,9 @@ public final class TransactionOperations {
         this.brokerGroup = brokerGroup;
     }
 
-    public TransactionPage list(TransactionFilter filter, long fromPosition) throws IOException {
+    /** @param visible whether the page may have the messages of a topic */
+    public TransactionPage list(TransactionFilter filter, long fromPosition, Predicate<String> visible)
+            throws IOException {
         TreeMap<Long, HalfMessage> rows = new TreeMap<>();
         halves.unresolved(fromPosition, PAGE_ROWS + 1).forEach(half -> rows.put(half.position(), half));
         halves.parked(fromPosition, PAGE_ROWS + 1).forEach(half -> rows.put(half.position(), half));
@@ -94,6 +97,7 @@ public final class TransactionOperations {
                 bytes += half.size();
                 Names names = namesOf(half, read);
                 if (matches(filter.topic(), names.topic())
+                        && visible.test(names.topic())
                         && (matches(filter.id(), names.transactionId()) || matches(filter.id(), names.messageId()))) {
                     found.add(describe(half, names, read));
                 }

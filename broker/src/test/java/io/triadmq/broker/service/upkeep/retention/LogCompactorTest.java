@@ -288,7 +288,8 @@ final class LogCompactorTest {
                         new SearchTurns(() -> new SearchPace(() -> false, nanos -> {}), () -> 0),
                         node.clock())
                 .search(
-                        new KeyQuery(topic, key, unique, 0, Long.MAX_VALUE, 10),
+                        new KeyQuery(topic, key, unique, 0, Long.MAX_VALUE, 10, /* skip= */ 0),
+                        _ -> true,
                         outcome -> StoredMessage.decodeAll(((Outcome.Done<QueryService.SearchResult>) outcome)
                                         .value()
                                         .records())
