@@ -12,6 +12,7 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.MessageField;
+import io.triadmq.protocol.internal.KeySearchField;
 import io.triadmq.protocol.internal.ResponseText;
 import io.triadmq.protocol.message.OffsetMessageId;
 import io.triadmq.protocol.message.StoredMessage;
@@ -19,9 +20,12 @@ import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Messages {
     private static final int PER_PULL = 32;
-
-    /** Limits the trace messages of one lookup. Each delivery writes 2 trace records. */
-    private static final int MAX_TRACES = 200;
 
     /** Enough for a few consumer groups that each use all their retries. */
     private static final int MAX_COPIES = 100;
@@ -152,18 +153,23 @@ public final class Messages {
         // group may have a different message at this position. Do not compare positions: a message that became visible
         // later has a new one.
         return firstOf(calls.groups().stream().map(brokers -> () -> {
-            Command answer = calls.ask(
-                    brokers.brokerName(),
-                    () -> Command.request(RequestCode.VIEW_MESSAGE_BY_ID)
-                            .with(MessageField.AS_STORED, "true")
-                            .with("offset", place.position()));
-            for (ReceivedMessage found : found(answer, "message " + id, brokers.brokerName())) {
+            for (ReceivedMessage found : atPosition(brokers.brokerName(), place.position(), "message " + id)) {
                 if (found.storeHost().equals(place.host().toSocketAddress())) {
                     return Optional.of(found);
                 }
             }
             return Optional.empty();
         }));
+    }
+
+    /** The message at a position of a broker group's log; empty if there is none. */
+    List<ReceivedMessage> atPosition(String brokerName, long position, String what) {
+        Command answer = calls.ask(
+                brokerName,
+                () -> Command.request(RequestCode.VIEW_MESSAGE_BY_ID)
+                        .with(MessageField.AS_STORED, "true")
+                        .with("offset", position));
+        return found(answer, what, brokerName);
     }
 
     /**
@@ -173,15 +179,26 @@ public final class Messages {
      * @param toMillis stored at or before
      */
     public List<ReceivedMessage> byKey(String topic, String key, long fromMillis, long toMillis, int max) {
+        String what = "the search for key " + key + " in " + topic;
         List<ReceivedMessage> found = new ArrayList<>();
         for (GroupMembers brokers : calls.groups()) {
-            found.addAll(found(
-                    calls.ask(brokers.brokerName(), () -> query(topic, key, fromMillis, toMillis, max)),
-                    "the search for key " + key + " in " + topic,
-                    brokers.brokerName()));
+            found.addAll(byKeyAt(brokers.brokerName(), () -> query(topic, key, fromMillis, toMillis, max), max, what));
         }
         found.sort(Comparator.comparingLong(ReceivedMessage::storeTimestamp).reversed());
         return found.subList(0, Math.min(max, found.size()));
+    }
+
+    /** A broker limits the messages, bytes and time of one search, so this method continues the search until it has {@code max} messages. */
+    private Collection<ReceivedMessage> byKeyAt(String brokerName, Supplier<Command> query, int max, String what) {
+        Map<String, ReceivedMessage> byPosition = new LinkedHashMap<>();
+        String next = null;
+        do {
+            String skip = next;
+            Command answer = calls.ask(brokerName, () -> query.get().with(KeySearchField.SKIP, skip));
+            found(answer, what, brokerName).forEach(message -> byPosition.putIfAbsent(message.offsetMsgId(), message));
+            next = answer.fields().get(KeySearchField.SKIP);
+        } while (next != null && byPosition.size() < max);
+        return byPosition.values();
     }
 
     /**
@@ -246,7 +263,8 @@ public final class Messages {
 
     private List<TraceStep> traceByClientsId(String messageId) {
         TraceText text = new TraceText(messageId);
-        byKey(SystemTopic.TRACE, messageId, 0, Long.MAX_VALUE, MAX_TRACES).forEach(text::add);
+        byKey(SystemTopic.TRACE, messageId, 0, Long.MAX_VALUE, Integer.MAX_VALUE)
+                .forEach(text::add);
         return text.steps();
     }
 
@@ -349,6 +367,20 @@ public final class Messages {
      */
     public List<QueueSpan> spans(String topic, long fromMillis, long untilMillis) {
         return spans.ofTopic(topic, fromMillis, untilMillis);
+    }
+
+    /**
+     * The broker groups that hold a topic, and that have no node at the NameServers. A search or listing omits them without an error.
+     * Each broker group has its own system, retry and dead-letter topics, so every such broker group counts for those.
+     */
+    public SortedSet<String> unroutedGroups(String topic) {
+        SortedSet<String> gone = calls.catalog().gone(calls.catalog().registered());
+        boolean isInCatalog = !SystemTopic.isSystem(topic)
+                && SystemTopic.consumerGroupOf(topic).isEmpty();
+        if (!gone.isEmpty() && isInCatalog) {
+            gone.retainAll(new ClusterCatalog(calls).offline(topic).keySet());
+        }
+        return gone;
     }
 
     /** As {@link #spans}, for one broker group. It also works without a majority: see {@link QueueSpan#stale}. */

@@ -1,5 +1,6 @@
 package io.triadmq.client.admin;
 
+import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.command.Command;
@@ -9,10 +10,15 @@ import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.transaction.PendingMessage;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import io.triadmq.protocol.transaction.TransactionPage;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -48,6 +54,15 @@ public final class Transactions {
      * @throws IllegalArgumentException if the limit is below 1
      */
     public Page list(TransactionFilter filter, int limit) {
+        return list(filter, Map.of(), limit);
+    }
+
+    /**
+     * As {@link #list(TransactionFilter, int)}, for a later page.
+     *
+     * @param after by broker group, the {@linkplain PendingMessage#position position} of its last message on the earlier pages
+     */
+    public Page list(TransactionFilter filter, Map<String, Long> after, int limit) {
         if (limit < 1) {
             throw new IllegalArgumentException("the limit must be 1 or more, got " + limit);
         }
@@ -56,22 +71,37 @@ public final class Transactions {
         if (groups.isEmpty()) {
             throw new RequestFailedException(RequestFailedException.NO_ANSWER, "the NameServers know no broker group");
         }
-        List<PendingMessage> all = new ArrayList<>();
+        // Merged by their heads, so that a page has no gap in a broker group's positions even after its clock was set
+        // back.
+        PriorityQueue<Deque<PendingMessage>> unlisted = new PriorityQueue<>(
+                Comparator.comparingLong(messages -> messages.getFirst().storeTime()));
         SortedMap<String, RequestFailedException> failures = new TreeMap<>();
         for (String group : groups) {
             try {
-                all.addAll(read(group, filter, limit));
+                List<PendingMessage> found = read(group, filter, after.getOrDefault(group, -1L) + 1, limit);
+                if (!found.isEmpty()) {
+                    unlisted.add(new ArrayDeque<>(found));
+                }
             } catch (RequestFailedException e) {
                 failures.put(group, e);
             }
         }
-        return new Page(
-                all.stream()
-                        .sorted(Comparator.comparingLong(PendingMessage::storeTime))
-                        .limit(limit)
-                        .toList(),
-                all.size() > limit,
-                failures);
+        List<PendingMessage> listed = new ArrayList<>();
+        while (listed.size() < limit && !unlisted.isEmpty()) {
+            Deque<PendingMessage> oldest = unlisted.remove();
+            listed.add(oldest.removeFirst());
+            if (!oldest.isEmpty()) {
+                unlisted.add(oldest);
+            }
+        }
+        return new Page(List.copyOf(listed), !unlisted.isEmpty(), failures);
+    }
+
+    /** Reads a pending message with its keys and body; empty if it is gone. Needs Get on its topic. */
+    public Optional<ReceivedMessage> contentOf(PendingMessage message) {
+        return new Messages(calls)
+                .atPosition(message.brokerGroup(), message.position(), "message " + message.messageId()).stream()
+                        .findFirst();
     }
 
     /** Whether a topic has a pending message in these broker groups. Skips those that cannot list transactions for this user. */
@@ -80,7 +110,7 @@ public final class Transactions {
         for (String group : brokerGroups) {
             try {
                 if (calls.answersUnknownRequests()
-                        && !read(group, new TransactionFilter(null, topic, null, null), 0)
+                        && !read(group, new TransactionFilter(null, topic, null, null), 0, 0)
                                 .isEmpty()) {
                     return true;
                 }
@@ -93,10 +123,10 @@ public final class Transactions {
         return false;
     }
 
-    private List<PendingMessage> read(String group, TransactionFilter filter, int limit) {
+    private List<PendingMessage> read(String group, TransactionFilter filter, long fromPosition, int limit) {
         calls.requireKnown(List.of(group));
         List<PendingMessage> found = new ArrayList<>();
-        for (long next = 0; next >= 0 && found.size() <= limit; ) {
+        for (long next = fromPosition; next >= 0 && found.size() <= limit; ) {
             long from = next;
             Command answer = calls.ask(
                     group,
@@ -151,7 +181,7 @@ public final class Transactions {
 
     private List<PendingMessage> readAll(TransactionFilter filter, @Nullable String brokerGroup) {
         if (brokerGroup != null) {
-            return read(brokerGroup, filter, Integer.MAX_VALUE);
+            return read(brokerGroup, filter, 0, Integer.MAX_VALUE);
         }
         Page page = list(filter, Integer.MAX_VALUE);
         if (!page.failures().isEmpty()) {

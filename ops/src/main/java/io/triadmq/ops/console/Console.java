@@ -35,6 +35,7 @@ import io.triadmq.ops.console.topics.TopicEditor;
 import io.triadmq.ops.console.topics.TopicPages;
 import io.triadmq.ops.console.topics.TrashPages;
 import io.triadmq.ops.console.users.AuditPage;
+import io.triadmq.ops.console.users.QuotaPage;
 import io.triadmq.ops.console.users.RuleChanges;
 import io.triadmq.ops.console.users.UserChanges;
 import io.triadmq.ops.console.users.UserPages;
@@ -144,6 +145,7 @@ public final class Console implements AutoCloseable {
                 Map.entry("trash", new TrashPages(templates)),
                 Map.entry("brokers", new BrokerPages(templates)),
                 Map.entry("users", new UserPages(templates)),
+                Map.entry("quotas", new QuotaPage(templates)),
                 Map.entry("audit", new AuditPage(templates)),
                 Map.entry("charts", new ChartData()),
                 Map.entry("change", changes),

@@ -34,8 +34,11 @@ final class Reception implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Reception.class);
     private static final Set<String> OPEN_TO_ALL = Set.of("sign-in", "sign-out", "assets");
 
-    /** @param hint what the visitor can do; may be empty */
-    record Failure(String said, String hint) {}
+    /**
+     * @param hint what the visitor can do; may be empty
+     * @param retries whether the page asks again by itself, and reloads when the cluster is back
+     */
+    record Failure(String said, String hint, boolean retries) {}
 
     private final Map<String, Page> pages;
     private final Templates templates;
@@ -148,7 +151,8 @@ final class Reception implements HttpHandler {
     }
 
     private Reply failure(int status, ConsoleRequest request, @Nullable String said, String hint) {
-        return templates.page(status, request, "problem", new Failure(String.valueOf(said), hint));
+        boolean retries = status == Reply.BROKERS_FAILED && !request.isPost();
+        return templates.page(status, request, "problem", new Failure(String.valueOf(said), hint, retries));
     }
 
     private static void send(HttpExchange exchange, Reply reply) throws IOException {

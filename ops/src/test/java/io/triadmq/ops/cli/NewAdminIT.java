@@ -26,6 +26,7 @@ import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.Quota;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.transaction.PendingMessage;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -312,6 +313,7 @@ final class NewAdminIT {
                 "Messages.byId",
                 admin ->
                         assertTrue(admin.messages().byId(message.msgId(), TOPIC).isPresent()));
+        call("Messages.unroutedGroups", admin -> admin.messages().unroutedGroups(TOPIC));
         call("Messages.copies", admin -> admin.messages().copies(message));
         call("Messages.byKey", admin -> admin.messages().byKey(TOPIC, "key", 0, Long.MAX_VALUE, 1));
         call("ScheduledMessages.count", admin -> admin.scheduled().count(TOPIC));
@@ -486,6 +488,12 @@ final class NewAdminIT {
 
     private void listTransactionCalls() {
         call("Transactions.list", admin -> admin.transactions().list(TransactionFilter.ALL, 1));
+        call("Transactions.list", admin -> admin.transactions().list(TransactionFilter.ALL, Map.of(BROKER, 0L), 1));
+        call(
+                "Transactions.contentOf",
+                admin -> admin.transactions()
+                        .contentOf(new PendingMessage(
+                                "t", "m", BROKER, 1, TOPIC, 0, "shop", PendingMessage.OPEN, 0, 0, false, null)));
         call("Transactions.find", admin -> admin.transactions().find("absent"));
         call("Transactions.find", admin -> admin.transactions().find("absent", null, BROKER));
         call("Transactions.commit", admin -> admin.transactions().commit(List.of()));

@@ -82,6 +82,7 @@ final class ConsoleSearchGapsIT {
             WAIT.until(() -> admin.brokerGroups().expected().containsKey("broker-a"));
         }
         cluster.runUntilDone("topic", "create", "Reminders", "-g", "broker-b");
+        cluster.runUntilDone("topic", "create", "Both", "--queues", "2");
         try (Producer producer = Producer.builder("shop")
                 .nameServers(cluster.nameServers())
                 .sendTimeout(WAIT.timeout())
@@ -93,6 +94,8 @@ final class ConsoleSearchGapsIT {
             }
         }
         operator.openUntil("/explain?q=order-4", "nothing stuck");
+        operator.open("/topics").hides("do not answer");
+        operator.open("/messages?topic=Both").hides("cannot be read");
         cluster.stopFirst();
 
         operator.openUntil("/explain?q=order-3", "could not be searched").hides("No message was found");
@@ -103,6 +106,18 @@ final class ConsoleSearchGapsIT {
         operator.open("/explain?q=order-4")
                 .shows("broker-a could not be searched", "Reminders")
                 .hides("nothing stuck");
+
+        for (String list : List.of("/topics", "/groups", "/producers", "/dead-letters", "/users", "/quotas")) {
+            operator.open(list).shows("broker groups that do not answer: broker-a");
+        }
+        operator.open("/messages?topic=Both").shows("Broker group broker-a cannot be read");
+        operator.open("/messages?topic=Both&key=order-4").shows("Broker group broker-a cannot be read");
+        operator.open("/messages?topic=Later&key=order-4").hides("cannot be read");
+        for (String list :
+                List.of("message list Both", "message find Both order-4", "user list", "acl list", "quota list")) {
+            assertEquals(0, cluster.run(list.split(" ", -1)), cluster.err());
+            assertTrue(cluster.err().contains("broker group broker-a"), list + ": " + cluster.err());
+        }
     }
 
     private void send(String key, boolean outbox) throws Exception {

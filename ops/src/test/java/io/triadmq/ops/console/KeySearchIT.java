@@ -8,11 +8,20 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.KeyStory;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.client.produce.Resolution;
+import io.triadmq.client.produce.TransactionProducer;
+import io.triadmq.protocol.body.UserInfo;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +58,67 @@ final class KeySearchIT {
 
     private static Message order(String keys) {
         return new Message("Orders", "", keys, new byte[1]);
+    }
+
+    @Test
+    void messagesOfOneKey_areAllFound_beyondTheLimitOfOneResponse_andOnTheConsolesNextPages() throws Exception {
+        // One batch has one store time, so a page ends within a millisecond.
+        for (int batch = 0; batch < 5; batch++) {
+            producer.send(Stream.generate(() -> order("crowded")).limit(210).toList());
+        }
+        assertEquals(
+                1_050,
+                admin.messages()
+                        .byKey("Orders", "crowded", 0, Long.MAX_VALUE, 2_000)
+                        .size());
+        try (Console console = Console.start(new ConsoleConfig("127.0.0.1", 0, null, cluster.nameServers()));
+                Operator operator = new Operator(console.address())) {
+            List<String> links = matchesOnAllPages(operator, "/messages?topic=Orders&key=crowded", "/messages/\\w+");
+            assertEquals(1_050, links.size());
+            assertEquals(1_050, Set.copyOf(links).size());
+            for (String search : List.of("/messages?key=crowded&", "/messages?id=AB12&", "/explain?q=crowded&")) {
+                operator.open(search + "topic=Ordres").shows("there is no topic Ordres");
+            }
+            operator.open("/scheduled/Ordres").shows("there is no topic Ordres");
+            assertEquals(400, operator.open("/messages?topic=Orders&cursor=x").status());
+        }
+    }
+
+    @Test
+    void transactionsAndUsers_beyondOnePage_areOnTheNextPage() throws Exception {
+        try (TransactionProducer checkout = TransactionProducer.builder("checkout")
+                        .nameServers(cluster.nameServers())
+                        .sendTimeout(RestartableBroker.TIMEOUT)
+                        .check((message, id) -> Resolution.UNKNOWN)
+                        .build();
+                Console console = Console.start(new ConsoleConfig("127.0.0.1", 0, null, cluster.nameServers()));
+                Operator operator = new Operator(console.address())) {
+            for (int i = 0; i < 101; i++) {
+                checkout.send(order("open-" + i), (message, id) -> Resolution.UNKNOWN);
+                admin.users().create(new UserInfo("user" + i, "secret", UserInfo.NORMAL, UserInfo.ENABLE));
+            }
+            assertEquals(
+                    IntStream.range(0, 101).mapToObj(i -> "open-" + i).toList(),
+                    matchesOnAllPages(operator, "/transactions", "open-\\d+"));
+            operator.open(console.signInLink().orElseThrow().toString());
+            assertEquals(
+                    101,
+                    Set.copyOf(matchesOnAllPages(operator, "/users", "<h2>user\\d+"))
+                            .size());
+            operator.shows("Rows 101 to 101 of 101.");
+        }
+    }
+
+    private static List<String> matchesOnAllPages(Operator operator, String first, String wanted) throws IOException {
+        List<String> found = new ArrayList<>();
+        operator.open(first);
+        while (true) {
+            Pattern.compile(wanted).matcher(operator.html()).results().forEach(match -> found.add(match.group()));
+            if (!operator.text().contains("Next page")) {
+                return found;
+            }
+            operator.follow("Next page");
+        }
     }
 
     @Test

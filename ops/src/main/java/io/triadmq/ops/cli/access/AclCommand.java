@@ -73,6 +73,7 @@ public final class AclCommand {
                             rule.entry.decision(),
                             rule.policy.policyType()));
             output.show(listing);
+            nameServers.warnOfMissingRows(admin.catalog().offlineGroups());
         }
         return ExitCode.OK;
     }

@@ -185,6 +185,7 @@ public final class QuotaCommand {
                             shown(quota.sendBytes(), forPeople),
                             shown(quota.consumeMessages(), forPeople),
                             shown(quota.consumeBytes(), forPeople))));
+            nameServers.warnOfMissingRows(admin.catalog().offlineGroups());
         }
         output.show(listing);
         return ExitCode.OK;
@@ -214,8 +215,9 @@ public final class QuotaCommand {
             if (!known) {
                 throw new CommandFailure(kind.text + " " + name + " has no quota");
             }
-            dryRun.run("deleted the quota of " + kind.text + " " + name, () -> admin.quotas()
-                    .delete(kind.text, name));
+            dryRun.run(
+                    "deleted the quota of " + kind.text + " " + name,
+                    () -> admin.quotas().delete(kind.text, name));
         }
         return ExitCode.OK;
     }

@@ -83,6 +83,7 @@ public final class UserCommand {
                                     || String.valueOf(user.username()).contains(part))
                             .forEach(user -> listing.row(broker, user.username(), user.userType(), user.userStatus())));
             output.show(listing);
+            nameServers.warnOfMissingRows(admin.catalog().offlineGroups());
         }
         return ExitCode.OK;
     }

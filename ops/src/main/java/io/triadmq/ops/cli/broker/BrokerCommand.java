@@ -170,10 +170,16 @@ public final class BrokerCommand {
             Listing listing = new Listing("broker", "node", "term", "begin", "end");
             for (GroupMembers group : admin.groups()) {
                 if (only == null || only.equals(group.brokerName())) {
-                    group.addresses().values().forEach(address -> admin.nodes()
-                            .terms(address)
-                            .forEach(term -> listing.row(
-                                    group.brokerName(), address, term.epoch(), term.startOffset(), term.endOffset())));
+                    group.addresses()
+                            .values()
+                            .forEach(address -> admin.nodes()
+                                    .terms(address)
+                                    .forEach(term -> listing.row(
+                                            group.brokerName(),
+                                            address,
+                                            term.epoch(),
+                                            term.startOffset(),
+                                            term.endOffset())));
                 }
             }
             output.show(listing);
@@ -270,6 +276,7 @@ public final class BrokerCommand {
                 }
             }
             output.show(listing);
+            nameServers.warnOfMissingRows(admin.catalog().offlineGroups());
         }
         return ExitCode.OK;
     }

@@ -199,6 +199,11 @@ public final class NameServerOption {
         groups.forEach(group -> warn("broker group " + group + " is down, so its messages are not counted."));
     }
 
+    /** Call it after a list that has no rows of these broker groups. */
+    public void warnOfMissingRows(Set<String> groups) {
+        groups.forEach(group -> warn("broker group " + group + " is down, so the list lacks its rows."));
+    }
+
     public void warn(String text) {
         Terminal.inform(command, "Warning: " + text);
     }

@@ -142,14 +142,22 @@ public final class MessageCommand {
                     String key) {
         try (Admin admin = nameServers.admin()) {
             Listing listing = messages(output);
-            admin.messages()
-                    .byKey(topic, key, window.from(), window.to(), window.max)
-                    .forEach(message -> add(message, listing, output));
+            // One more than the limit shows whether the limit has cut the list.
+            int max = Math.max(0, Math.min(window.max, Integer.MAX_VALUE - 1));
+            List<ReceivedMessage> found = admin.messages().byKey(topic, key, window.from(), window.to(), max + 1);
+            found.stream().limit(max).forEach(message -> add(message, listing, output));
             if (listing.isEmpty() && admin.topic(topic).isEmpty()) {
                 throw new CommandFailure(admin.catalog().whyNoRoute(topic));
             }
             output.show(listing);
-            if (listing.isEmpty() && output.isTable()) {
+            nameServers.warnOfMissingRows(admin.messages().unroutedGroups(topic));
+            if (found.size() > max) {
+                Terminal.inform(
+                        command,
+                        "Older messages have this key too. Raise --max, or add --to "
+                                + found.get(max).storeTimestamp());
+            }
+            if (found.isEmpty() && output.isTable()) {
                 Terminal.inform(
                         command,
                         "No message with key " + key
@@ -369,6 +377,7 @@ public final class MessageCommand {
                         step.success());
             }
             output.show(listing);
+            nameServers.warnOfMissingRows(admin.catalog().offlineGroups());
             if (listing.rows().isEmpty()) {
                 output.warn("Warning: message " + id
                         + " has no trace: check the id, and that its clients have tracing enabled");

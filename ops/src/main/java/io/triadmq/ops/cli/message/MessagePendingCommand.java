@@ -43,6 +43,7 @@ final class MessagePendingCommand implements Callable<Integer> {
     public Integer call() {
         try (Admin admin = nameServers.admin()) {
             List<Messages.Named> found = admin.messages().byName(topic, name);
+            nameServers.warnOfMissingRows(admin.messages().unroutedGroups(topic));
             if (found.isEmpty()) {
                 throw new CommandFailure(
                         admin.topic(topic).isEmpty()

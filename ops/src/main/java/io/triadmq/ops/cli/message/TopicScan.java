@@ -54,6 +54,13 @@ final class TopicScan {
                 failed("broker group " + group, e);
             }
         }
+        for (String group : admin.messages().unroutedGroups(topic)) {
+            if (only == null) {
+                unread.add("broker group " + group);
+            } else if (only.startsWith(group + ":")) {
+                throw new CommandFailure("broker group " + group + " is down");
+            }
+        }
         if (!foundQueue && failure != null) {
             throw failure;
         }

@@ -158,6 +158,9 @@ public final class Sampler implements AutoCloseable {
 
     private void readConsumerGroup(String group, Map<Samples.Key, Double> values) {
         List<QueueProgress> queues = admin.progress(group, null);
+        if (queues.isEmpty() && !admin.catalog().offlineGroups().isEmpty()) {
+            return; // The lag is unknown, and not 0.
+        }
         long saved = queues.stream()
                 .mapToLong(queue -> queue.savedOffset() + queue.acknowledgedAhead())
                 .sum();

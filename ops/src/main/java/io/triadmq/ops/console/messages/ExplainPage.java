@@ -110,6 +110,9 @@ public final class ExplainPage implements Page {
                 story = exact;
             }
         }
+        if (story.messages().isEmpty() && story.unavailable().isEmpty() && request.has("topic")) {
+            MessageSearch.requireTopic(request.admin(), request.field("topic"));
+        }
         return page(key, story, request);
     }
 

@@ -18,11 +18,11 @@ import io.triadmq.ops.console.web.Reply;
 import io.triadmq.ops.console.web.Templates;
 import io.triadmq.protocol.message.SystemTopic;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -34,18 +34,16 @@ import org.slf4j.LoggerFactory;
 public final class MessagePages implements Page {
     private static final Logger LOG = LoggerFactory.getLogger(MessagePages.class);
 
-    private static final Duration SEARCH_TIME = Duration.ofSeconds(5);
-
-    /** A live page searches again every 2 s. */
-    private static final Duration LIVE_SEARCH_TIME = Duration.ofMillis(500);
-
     private final Templates templates;
 
     public MessagePages(Templates templates) {
         this.templates = templates;
     }
 
-    /** @param searched how much of the topic was read; empty for a search by key */
+    /**
+     * @param first the link to the first page; empty on that page
+     * @param next the link to the next page; empty on the last page
+     */
     record Search(
             List<String> topics,
             String topic,
@@ -54,8 +52,9 @@ public final class MessagePages implements Page {
             String wantedTag,
             String wantedBody,
             boolean live,
-            String searched,
-            List<MessageRow> messages) {
+            MessageSearch found,
+            String first,
+            String next) {
         boolean asked() {
             return !topic.isEmpty();
         }
@@ -110,9 +109,11 @@ public final class MessagePages implements Page {
             request.cluster().requireSearch(topic);
         }
         if (!id.isEmpty()) {
-            ReceivedMessage message = admin.messages()
-                    .byId(id, topic.isEmpty() ? null : topic)
-                    .orElseThrow(() -> Problem.notFound("noSuchMessage", id));
+            Optional<ReceivedMessage> found = admin.messages().byId(id, topic.isEmpty() ? null : topic);
+            if (found.isEmpty() && !topic.isEmpty()) {
+                MessageSearch.requireTopic(admin, topic);
+            }
+            ReceivedMessage message = found.orElseThrow(() -> Problem.notFound("noSuchMessage", id));
             return request.has("download")
                     ? new Reply(
                             Reply.OK,
@@ -132,27 +133,19 @@ public final class MessagePages implements Page {
                                 .toLowerCase(Locale.ROOT)
                                 .contains(text));
         boolean live = request.has("live");
-        List<MessageRow> rows = List.of();
-        String searched = "";
-        if (!topic.isEmpty() && key.isEmpty()) {
-            MessageScan scan = MessageScan.of(admin, topic, millis, filter, live ? LIVE_SEARCH_TIME : SEARCH_TIME);
-            rows = scan.rows();
-            searched = request.say("searchedMessages", Formats.text(scan.read()), Formats.text(scan.total()));
-        } else if (!topic.isEmpty()) {
-            rows =
-                    admin
-                            .messages()
-                            .byKey(topic, key, millis == null ? 0 : millis, Long.MAX_VALUE, MessageScan.MAX_ROWS)
-                            .stream()
-                            .filter(filter)
-                            .map(message -> MessageRow.of(message.queue(), message))
-                            .toList();
+        MessageSearch found = MessageSearch.NONE;
+        if (!topic.isEmpty()) {
+            found = key.isEmpty()
+                    ? MessageSearch.byTime(request, topic, millis, filter)
+                    : MessageSearch.byKey(request, topic, key, millis == null ? 0 : millis, filter);
         }
+        String first = request.has("cursor") ? request.with("cursor", "") : "";
+        String next = found.next().isEmpty() ? "" : request.with("cursor", found.next());
         List<String> topics = request.visitor().polls() ? List.of() : List.copyOf(InternalNames.userTopics(admin));
         return templates.page(
                 request,
                 "messages",
-                new Search(topics, topic, key, from, tag, request.field("body"), live, searched, rows));
+                new Search(topics, topic, key, from, tag, request.field("body"), live, found, first, next));
     }
 
     private static One one(ReceivedMessage message, ConsoleRequest request) {

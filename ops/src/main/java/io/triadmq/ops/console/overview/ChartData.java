@@ -20,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The series of a chart as JSON, for {@code charts.js}. */
 public final class ChartData implements Page {
     /** More lines than this cannot be told apart. A chart keeps those with the highest peaks. */
+    /** The text {@code highestSeries} names this number. */
     private static final int MAX_SERIES = 6;
 
     private static final JsonMapper JSON = JsonMappers.plain();

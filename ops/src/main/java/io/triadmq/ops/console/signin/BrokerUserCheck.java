@@ -1,6 +1,7 @@
 package io.triadmq.ops.console.signin;
 
 import io.triadmq.client.Credentials;
+import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.GroupMembers;
 import io.triadmq.ops.cluster.RemoteCluster;
 import io.triadmq.ops.cluster.RpcClients;
@@ -38,10 +39,15 @@ final class BrokerUserCheck {
     /**
      * Every broker group must accept the user's signature and refuse a request without one. A broker group without
      * authentication accepts any signature, which proves nothing.
+     *
+     * @throws Problem if the brokers cannot check the password
      */
     boolean accepts(Credentials user) throws InterruptedException {
         List<GroupMembers> groups = console.admin().groups();
-        return !groups.isEmpty() && check(groups, user, /* needsRules= */ false) == Outcome.ACCEPTED;
+        if (groups.isEmpty()) {
+            throw new Problem(Reply.BROKERS_FAILED, "noBrokersForSignIn");
+        }
+        return check(groups, user, /* needsRules= */ false) == Outcome.ACCEPTED;
     }
 
     /**
@@ -97,7 +103,11 @@ final class BrokerUserCheck {
     private static int code(RpcClient rpc, String node) throws InterruptedException, ExecutionException {
         Command check =
                 Command.request(RequestCode.CHECK_CLIENT_CONFIG).withBody("{}".getBytes(StandardCharsets.UTF_8));
-        return rpc.invoke(node, check, RemoteCluster.PATIENCE).get().code();
+        Command answer = rpc.invoke(node, check, RemoteCluster.PATIENCE).get();
+        if (answer.code() == ResponseCode.SYSTEM_BUSY || answer.code() == ResponseCode.SERVICE_NOT_AVAILABLE) {
+            throw new ExecutionException(new RequestFailedException(answer.code(), String.valueOf(answer.remark())));
+        }
+        return answer.code();
     }
 
     /**

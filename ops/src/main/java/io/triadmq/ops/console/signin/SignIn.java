@@ -1,6 +1,7 @@
 package io.triadmq.ops.console.signin;
 
 import io.triadmq.client.Credentials;
+import io.triadmq.client.RequestFailedException;
 import io.triadmq.ops.console.history.Sampler;
 import io.triadmq.ops.console.web.ClusterClient;
 import io.triadmq.ops.console.web.Problem;
@@ -39,7 +40,7 @@ public final class SignIn {
         this.throttle = throttle;
     }
 
-    /** @throws Problem if the password is wrong, or if this address has failed too often */
+    /** @throws Problem if the password is wrong or cannot be checked, or if this address has failed too often */
     Session open(String user, String password, String address) throws InterruptedException {
         if (!throttle.allows(address)) {
             throw new Problem(Reply.TOO_MANY_REQUESTS, "tooManyAttempts");
@@ -47,7 +48,7 @@ public final class SignIn {
         Session session;
         if (user.equals(ADMIN) && Secrets.match(password, adminPassword)) {
             session = sessions.open(ADMIN, null);
-        } else if (!user.isEmpty() && !password.isEmpty() && brokers.accepts(new Credentials(user, password))) {
+        } else if (!user.isEmpty() && !password.isEmpty() && brokersAccept(user, password, address)) {
             // If visitors need no sign-in, the console's sampled metrics are public anyway, so share them with a
             // user who sees the whole cluster. Other users see only what their own rights can read.
             Sampler shared = allowsGuests && console.signsRequests() ? console.sampler() : null;
@@ -56,11 +57,23 @@ public final class SignIn {
             reportRefusal(user, address);
             throw new Problem(Reply.FORBIDDEN, "wrongPassword");
         }
-        throttle.succeeded(address);
+        throttle.forgive(address);
         ClusterClient client = Objects.requireNonNullElse(session.ownClient(), console);
         client.actFor(user, address);
         client.report("sign-in", "Console", AuditRecord.DONE, "");
         return session;
+    }
+
+    /** An outage must not lock users out. An attempt for {@code admin} always counts, because it has tested the console's own password. */
+    private boolean brokersAccept(String user, String password, String address) throws InterruptedException {
+        try {
+            return brokers.accepts(new Credentials(user, password));
+        } catch (Problem | RequestFailedException outage) {
+            if (!user.equals(ADMIN)) {
+                throttle.forgive(address);
+            }
+            throw outage;
+        }
     }
 
     void reportRefusal(String user, String address) {

@@ -37,10 +37,10 @@ public final class SignInThrottle {
     }
 
     /**
-     * Does not count a successful attempt. Earlier failures still count, or a user with one valid account could reset
+     * Does not count an attempt that has succeeded, or that no broker could check. Earlier failures still count, or a user with one valid account could reset
      * the limit and guess other passwords.
      */
-    synchronized void succeeded(String address) {
+    synchronized void forgive(String address) {
         attempts.computeIfPresent(address, (key, made) -> made - 1);
     }
 }

@@ -26,7 +26,15 @@ public record AuditPage(Templates templates) implements Page {
             return Stream.of("user", "object", "action", "from", "to")
                     .collect(Collectors.toMap(name -> name, request::field));
         }
+
+        List<Kind> kinds() {
+            return AuditRecord.KINDS.stream()
+                    .map(kind -> new Kind(kind, request.say("auditKind." + kind), kind.equals(request.field("kind"))))
+                    .toList();
+        }
     }
+
+    record Kind(String value, String label, boolean selected) {}
 
     record Line(AuditRecord record, Instant time, String user, String objects, String tone, List<String> details) {}
 
@@ -45,16 +53,15 @@ public record AuditPage(Templates templates) implements Page {
                         request.field("user"),
                         request.field("object"),
                         request.field("action"),
-                        "",
+                        request.field("kind"),
                         PER_PAGE));
         List<Line> lines = new ArrayList<>();
         for (AuditRecord record : page.records()) {
-            String tone =
-                    switch (record.result()) {
-                        case AuditRecord.DONE -> "good";
-                        case AuditRecord.STARTED, AuditRecord.UNKNOWN -> "warn";
-                        default -> "bad";
-                    };
+            String tone = switch (record.result()) {
+                case AuditRecord.DONE -> "good";
+                case AuditRecord.STARTED, AuditRecord.UNKNOWN -> "warn";
+                default -> "bad";
+            };
             Instant time = Instant.ofEpochMilli(record.timeMillis());
             lines.add(
                     0,

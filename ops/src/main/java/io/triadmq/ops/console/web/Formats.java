@@ -35,6 +35,11 @@ public final class Formats {
         return text(time).substring(0, "yyyy-MM-dd HH:mm".length());
     }
 
+    /** A time without its milliseconds. */
+    public static String second(Instant time) {
+        return text(time).substring(0, "yyyy-MM-dd HH:mm:ss".length());
+    }
+
     /** A duration in its two largest units, such as {@code 3 min 20 s}. */
     public static String duration(long millis) {
         Duration time = Duration.ofMillis(millis);

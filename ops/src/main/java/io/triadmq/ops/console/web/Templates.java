@@ -7,6 +7,7 @@ import java.io.InputStreamReader;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +33,16 @@ public final class Templates {
             "transactions",
             "brokers",
             "users",
+            "quotas",
             "audit");
 
     /** The pages that need Get on the cluster. */
-    private static final Set<String> CLUSTER_PLACES = Set.of("failovers", "producers", "brokers", "users", "audit");
+    private static final Set<String> CLUSTER_PLACES =
+            Set.of("failovers", "producers", "brokers", "users", "quotas", "audit");
+
+    /** The pages whose lists and sums come from all broker groups that answer. The other lists name their gaps themselves. */
+    private static final Set<String> MERGING_PLACES =
+            Set.of("topics", "groups", "producers", "dead-letters", "trash", "brokers", "users", "quotas");
 
     private final Mustache.Compiler compiler = Mustache.compiler()
             .withFormatter(Formats::text)
@@ -67,6 +74,8 @@ public final class Templates {
      * @param lookup the text in the search box
      * @param clusterName empty until it is known
      * @param clusterAddresses the NameServers, which tell clusters of one name apart; empty for a visitor who must sign in first
+     * @param offline says which broker groups the page lacks; empty if it lacks none
+     * @param staleSince the text that a live page shows once this content is out of date
      */
     record Frame(
             String language,
@@ -81,6 +90,8 @@ public final class Templates {
             String signInLink,
             String csrf,
             Change.@Nullable Done notice,
+            String offline,
+            String staleSince,
             String zone,
             Map<String, String> w) {}
 
@@ -97,7 +108,7 @@ public final class Templates {
      * @param view the view model, whose methods supply the template's variables
      */
     public Reply page(int status, ConsoleRequest request, String template, Object view) {
-        Frame frame = frame(request);
+        Frame frame = frame(request, status == Reply.OK ? offline(request) : "");
         StringWriter content = new StringWriter();
         template(template).execute(view, frame, content);
         StringWriter page = new StringWriter();
@@ -114,7 +125,17 @@ public final class Templates {
         return CLUSTER_PLACES.contains(place);
     }
 
-    private Frame frame(ConsoleRequest request) {
+    private static String offline(ConsoleRequest request) {
+        if (!MERGING_PLACES.contains(request.pathSegment(0))) {
+            return "";
+        }
+        return ClusterClient.ifAvailable(() -> request.admin().catalog().offlineGroups())
+                .filter(groups -> !groups.isEmpty())
+                .map(groups -> request.say("offlineGroups", String.join(", ", groups)))
+                .orElse("");
+    }
+
+    private Frame frame(ConsoleRequest request, String offline) {
         UiTexts words = request.words();
         boolean seesWholeCluster = request.cluster().seesWholeCluster();
         List<Place> places = PLACES.stream()
@@ -136,6 +157,8 @@ public final class Templates {
                 canReturn ? "/sign-in?next=" + Links.encoded(request.link()) : "/sign-in",
                 session == null ? "" : session.csrfToken(),
                 session == null || request.visitor().polls() ? null : session.takeNotice(),
+                offline,
+                words.say("stale", Formats.second(Instant.now())),
                 ZoneId.systemDefault().getId(),
                 words.texts());
     }

@@ -86,7 +86,7 @@ final class SessionsTest {
         SignInThrottle throttle = new SignInThrottle(() -> now);
         for (int i = 0; i < SignInThrottle.ATTEMPTS; i++) {
             assertTrue(throttle.allows("a"));
-            throttle.succeeded("a");
+            throttle.forgive("a");
             assertTrue(throttle.allows("a"));
         }
         assertFalse(throttle.allows("a"));

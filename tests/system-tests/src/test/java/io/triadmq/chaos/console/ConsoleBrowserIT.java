@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.OrderlyListener;
+import io.triadmq.client.SendResult;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupSpec;
@@ -18,9 +20,11 @@ import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.ops.cluster.ClusterSpec;
 import io.triadmq.ops.cluster.LocalCluster;
+import io.triadmq.ops.cluster.NodePlan;
 import io.triadmq.ops.console.Console;
 import io.triadmq.ops.console.ConsoleConfig;
 import io.triadmq.protocol.body.AclInfo;
+import io.triadmq.protocol.body.Quota;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.body.UserInfo;
 import java.io.IOException;
@@ -29,8 +33,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -261,6 +269,7 @@ final class ConsoleBrowserIT {
                 "/brokers",
                 "/brokers?runtime=on",
                 "/users",
+                "/quotas",
                 "/audit",
                 "/audit?object=" + markup + "&user=" + markup,
                 "/messages?topic=Orders&live=on&tag=" + markup + "&body="
@@ -484,6 +493,142 @@ final class ConsoleBrowserIT {
             browser.await(
                     "the commit of " + name,
                     () -> admin.progress(name, name).stream().anyMatch(queue -> queue.savedOffset() == messages));
+        }
+    }
+
+    @Test
+    @Order(40)
+    void newestMessages_haveNoGap_andTheOthersAreOnTheNextPages() throws IOException {
+        admin.putTopic(TopicSpec.of("Skewed", 8));
+        admin.awaitRoute("Skewed", List.of(BROKERS));
+        List<MessageQueue> queues = producer.queues("Skewed");
+        List<String> early = sendToSkewed(200, "early", number -> queues.get(number % 8));
+        long lastEarly = System.currentTimeMillis();
+        browser.await("a later millisecond", () -> System.currentTimeMillis() > lastEarly + 1);
+        List<String> late = sendToSkewed(100, "late", _ -> queues.get(3));
+
+        browser.viewport(DESKTOP, 800);
+        browser.open("/messages?lang=en&topic=Skewed");
+        assertEquals(late.reversed(), bodies());
+        sendToSkewed(1, "meanwhile", _ -> queues.get(0));
+        browser.follow("#next-page");
+        check("en", 120);
+        assertEquals(
+                early.stream().sorted().toList(),
+                bodiesOfAllPages().stream().sorted().toList());
+
+        browser.open("/messages?topic=Skewed&from=2026-01-01T00:00");
+        List<String> since = bodiesOfAllPages();
+        assertEquals(Set.copyOf(early), Set.copyOf(since.subList(0, 200)));
+        assertEquals(late, since.subList(200, 300));
+        assertEquals(List.of("meanwhile-0"), since.subList(300, since.size()));
+
+        browser.open("/messages?topic=Skewde&key=order-7");
+        assertEquals("there is no topic Skewde", browser.text(".dialog [role=alert]"));
+        browser.errors();
+    }
+
+    /** Returns the bodies. */
+    private static List<String> sendToSkewed(int count, String prefix, IntFunction<MessageQueue> queueOf) {
+        List<String> bodies = new ArrayList<>();
+        List<CompletableFuture<SendResult>> sends = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            bodies.add(prefix + "-" + i);
+            sends.add(producer.sendAsync(
+                    new Message("Skewed", bodies.getLast().getBytes(StandardCharsets.UTF_8)), queueOf.apply(i)));
+        }
+        sends.forEach(CompletableFuture::join);
+        return bodies;
+    }
+
+    private static List<String> bodies() {
+        return List.of(((String) browser.script(
+                        "return [...document.querySelectorAll('#found .long')].map(cell => cell.textContent).join()"))
+                .split(",", -1));
+    }
+
+    private static List<String> bodiesOfAllPages() {
+        List<String> all = new ArrayList<>(bodies());
+        while (browser.count("#next-page") > 0) {
+            browser.follow("#next-page");
+            all.addAll(bodies());
+        }
+        return all;
+    }
+
+    @Test
+    @Order(41)
+    void transactionsQuotasAuditAndBodies_showWhatTheyHold() throws IOException {
+        browser.viewport(DESKTOP, 800);
+        browser.open("/transactions?lang=en");
+        assertEquals("order-19", browser.text(".content b"));
+        assertTrue(browser.text(".content").contains("\"status\":\"placed\""), browser.text("main"));
+        check("en", 121);
+
+        admin.quotas().put(Quota.ofUser(MARKUP).withConsumeMessages(Quota.UNLIMITED));
+        admin.quotas().put(Quota.ofTopic("Reminders").withSendMessages(5_000).withSendBytes(10 << 20));
+        browser.follow("nav a[href='/quotas']");
+        assertEquals(
+                "triad quota set topic Reminders --send-messages 5000 --send-bytes 10485760", browser.text(".command"));
+        assertTrue(browser.text("tbody").contains("10.0 MiB"), browser.text("tbody"));
+        check("en", 122);
+
+        browser.open("/audit?object=Reminders");
+        assertTrue(browser.text("tbody").contains("topic.put"), browser.text("tbody"));
+        browser.click("option[value=refusal]");
+        browser.follow(".query button");
+        assertEquals("Nothing was found.", browser.text("tbody").strip());
+        assertEquals("Refusals", browser.text("option:checked"));
+        check("en", 123);
+
+        String id = producer.send(new Message("Orders", "\n\nthird line".getBytes(StandardCharsets.UTF_8)))
+                .msgId();
+        browser.open("/messages/" + id + "?topic=Orders");
+        assertEquals("\n\nthird line", browser.text("#body"));
+        check("en", 124);
+    }
+
+    /** Ends the cluster, so it runs last. */
+    @Test
+    @Order(100)
+    void duringAnOutage_thePageIsCurrentOrSaysSinceWhen_andSignInNamesTheCause() throws Exception {
+        browser.viewport(DESKTOP, 800);
+        browser.open("/?lang=en");
+        browser.script("getSelection().selectAllChildren(document.querySelector('main'))");
+        for (NodePlan broker : cluster.brokersOf(BROKERS)) {
+            cluster.kill(broker.name());
+        }
+        browser.await(
+                "no running node", () -> browser.text("#nodes h2 .problem").equals("0 / 0"));
+        browser.find("#verdict-cluster.bad");
+
+        browser.open("/sign-in");
+        browser.find("[name=user]").sendKeys("ann");
+        browser.find("[name=password]").sendKeys("secret");
+        browser.follow("form[action='/sign-in'] button");
+        assertTrue(browser.text("main").contains("The password cannot be checked"), browser.text("main"));
+        screenshot("sign-in");
+
+        browser.open("/");
+        List<NodePlan> nameServers =
+                cluster.nodes().stream().filter(node -> !node.isBroker()).toList();
+        for (NodePlan nameServer : nameServers) {
+            cluster.kill(nameServer.name());
+        }
+        browser.find("#stale:not([hidden])");
+        assertTrue(browser.text("#stale").matches(".*the state of [\\d-]+ [\\d:]+,.*"), browser.text("#stale"));
+        screenshot("stale");
+        browser.open("/");
+        browser.find("#retrying");
+        screenshot("retrying");
+        cluster.startNode(nameServers.getFirst().name());
+        browser.find("#verdict-cluster");
+    }
+
+    private static void screenshot(String name) throws IOException {
+        String directory = System.getProperty("console.screenshots");
+        if (directory != null) {
+            browser.screenshot(Path.of(directory, name + ".png"));
         }
     }
 

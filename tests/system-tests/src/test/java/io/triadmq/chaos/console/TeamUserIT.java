@@ -218,7 +218,7 @@ final class TeamUserIT {
 
     /** The console turns these away without asking the brokers. */
     private static final String CLOSED_PAGES = """
-            /failovers /producers /brokers /users /audit /topics/payroll-events /topics/prices /groups/payroll-billing /groups/bonuses
+            /failovers /producers /brokers /users /quotas /audit /topics/payroll-events /topics/prices /groups/payroll-billing /groups/bonuses
             /messages?topic=payroll-events /explain?q=key-1&topic=payroll-events /scheduled/payroll-events /dead-letters/payroll-mail
             /change/commit-transaction /change/rollback-transaction /change/recheck-transaction /change/create-user /change/edit-user
             /change/delete-user /change/add-rule /change/delete-rule /change/edit-setting /change/move-leader
