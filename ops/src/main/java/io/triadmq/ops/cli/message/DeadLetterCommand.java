@@ -88,6 +88,7 @@ public final class DeadLetterCommand {
         try (Admin admin = nameServers.admin()) {
             if (group == null) {
                 showCounts(admin, output);
+                nameServers.warnOfMissingRows(admin.catalog().offlineGroups());
                 return ExitCode.OK;
             }
             KnownGroup.require(admin, group);

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -161,7 +162,7 @@ public final class RetryChanges {
             } catch (IOException e) {
                 done.accept(unreadable(e));
             } catch (UncheckedIOException e) {
-                done.accept(unreadable(e.getCause()));
+                done.accept(unreadable(Objects.requireNonNull(e.getCause())));
             }
         });
         if (!accepted) {

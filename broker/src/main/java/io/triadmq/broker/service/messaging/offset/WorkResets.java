@@ -80,7 +80,7 @@ public final class WorkResets {
             if (!original.topic().equals(topic.name())) {
                 return false;
             }
-            return row == null || skipsBornBefore == Long.MAX_VALUE
+            return (row == null || skipsBornBefore == Long.MAX_VALUE)
                     ? original.bornMillis() < skipsBornBefore
                     : row.row().queueOffset()
                             < skipsBefore.getOrDefault(row.queue().number(), 0L);
