@@ -479,8 +479,13 @@ public final class ConsumerGroups {
         return new ResetPlans(this, calls).waitingRetries(group, topic);
     }
 
+    /** The broker groups that can neither count, drop nor copy waiting retries, because their leaders run an older release. */
+    public List<String> brokerGroupsWithoutRetryCounts(String group) {
+        return new ResetPlans(this, calls).uncounted(group);
+    }
+
     /**
-     * As {@link #reset}, for one queue and to an offset. If the queue moves forward, the retries before that offset are dropped.
+     * As {@link #reset}, for one queue and to an offset. It keeps all waiting retries.
      *
      * @throws IllegalArgumentException if the offset is negative
      */
@@ -557,7 +562,7 @@ public final class ConsumerGroups {
             }
             return offsets;
         }
-        AdminCalls.require(answer, "resetting " + group);
+        AdminCalls.require(answer, "resetting " + group + " in " + brokerName);
         BodyCodec.decode(answer.body(), ResetOffsetTable.class)
                 .offsetTable()
                 .forEach((queue, offset) ->

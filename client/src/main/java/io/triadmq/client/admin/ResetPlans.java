@@ -88,6 +88,17 @@ final class ResetPlans {
                 .sum();
     }
 
+    List<String> uncounted(String group) {
+        return calls
+                .catalog()
+                .readEach(brokerName -> calls.ask(brokerName, () -> request(group, null)))
+                .entrySet()
+                .stream()
+                .filter(answer -> answer.getValue().code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     private static Command request(String group, @Nullable String topic) {
         return Command.request(TriadCode.PLAN_RESET).with("group", group).with("topic", topic);
     }

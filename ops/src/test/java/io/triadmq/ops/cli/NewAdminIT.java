@@ -381,6 +381,9 @@ final class NewAdminIT {
         call("ConsumerGroups.skipTo", admin -> admin.consumerGroups().skipTo("idle", TOPIC, 0, null));
         call("ConsumerGroups.planReset", admin -> admin.consumerGroups().planReset("idle", TOPIC, 0));
         call("ConsumerGroups.planSkipTo", admin -> admin.consumerGroups().planSkipTo("idle", TOPIC, 0, null));
+        call(
+                "ConsumerGroups.brokerGroupsWithoutRetryCounts",
+                admin -> admin.consumerGroups().brokerGroupsWithoutRetryCounts("idle"));
         call("ConsumerGroups.waitingRetries", admin -> admin.consumerGroups().waitingRetries("idle", null));
         call("ConsumerGroups.resetQueue", admin -> admin.consumerGroups().resetQueue("idle", QUEUE, 0));
         call("ConsumerGroups.replayPassedOver", admin -> admin.consumerGroups().replayPassedOver(GROUP, TOPIC));

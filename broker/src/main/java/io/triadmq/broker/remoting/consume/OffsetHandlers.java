@@ -80,7 +80,9 @@ public final class OffsetHandlers {
                     .runs(LEADER_LINEARIZABLE)
                     .handledBy(it -> it.resets::handlePlan),
             change(Audits.offsets("offset.clone", "destGroup"), RequestCode.CLONE_GROUP_OFFSET)
-                    .requires(Rights.groupAndTopic("destGroup", UPDATE).orClusterUpdate())
+                    .requires(Rights.groupAndTopic("destGroup", UPDATE)
+                            .and(Rights.group("srcGroup", GET))
+                            .orClusterUpdate())
                     .retry(IDEMPOTENT)
                     .runs(LEADER_LINEARIZABLE)
                     .handledBy(it -> it.resets::handleClone),

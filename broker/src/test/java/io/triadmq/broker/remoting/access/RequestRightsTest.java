@@ -74,7 +74,7 @@ final class RequestRightsTest {
             LIST_BLOCKING_MESSAGES = G.Get
             GET_DEAD_LETTER_STATES = T.Sub | T.Get
             MARK_DEAD_LETTERS = T.Update
-            CLONE_GROUP_OFFSET = G.Update+T.Update | C.Update
+            CLONE_GROUP_OFFSET = G.Update+T.Update+G.Get | C.Update
             UPDATE_AND_CREATE_TOPIC_LIST = T.Create | C.Update
             UPDATE_AND_CREATE_SUBSCRIPTIONGROUP UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST = G.Create | C.Update
             SET_MESSAGE_REQUEST_MODE = G.Update+T.Sub | C.Update
@@ -241,7 +241,8 @@ final class RequestRightsTest {
                 .with("b", topic)
                 .with("name", topic)
                 .with("as", topic);
-        List.of("consumerGroup", "group", "groupName", "destGroup").forEach(field -> request.with(field, "G"));
+        List.of("consumerGroup", "group", "groupName", "destGroup", "srcGroup")
+                .forEach(field -> request.with(field, "G"));
         return request.withBody(BODY.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -292,18 +293,22 @@ public final class GroupCommand {
         try (Admin admin = nameServers.admin()) {
             Map<MessageQueue, Long> before = new HashMap<>();
             admin.progress(group, topic).forEach(queue -> before.put(queue.queue(), queue.savedOffset()));
-            ResetPlan plan = options.plan(admin, group, topic, millis);
+            Optional<ResetPlan> plan;
             Map<MessageQueue, Long> after = new TreeMap<>();
             if (dryRun) {
-                plan.queues().forEach(queue -> after.put(queue.queue(), queue.after()));
+                plan = Optional.of(options.plan(admin, group, topic, millis));
+                plan.get().queues().forEach(queue -> after.put(queue.queue(), queue.after()));
             } else {
+                plan = options.planIfPossible(admin, group, topic, millis);
                 after.putAll(options.reset(admin, group, topic, millis));
             }
             Listing listing = new Listing("broker", "queue", "before", dryRun ? "would be" : "now");
             after.forEach(
                     (queue, offset) -> listing.row(queue.brokerName(), queue.queueId(), before.get(queue), offset));
             output.show(listing);
-            options.describe(plan, millis, output);
+            plan.ifPresentOrElse(
+                    counted -> options.describe(counted, millis, output),
+                    () -> output.warn("Warning: the brokers could not count the messages that this reset affects."));
             admin.catalog()
                     .offline(topic)
                     .keySet()
@@ -357,10 +362,7 @@ public final class GroupCommand {
                                 + ", so nothing is changed; see triad group list");
             }
             long retries = admin.consumerGroups().waitingRetries(from, topic);
-            long letters = OpenLetters.count(admin, from);
-            if (letters > 0) {
-                output.warn("Warning: " + letters + " open dead letter(s) stay with " + from + ", and are not copied.");
-            }
+            warnOfWorkThatACloneLoses(admin, from, to, topic, output);
             if (!dryRun) {
                 admin.consumerGroups().cloneOffsets(from, to, topic);
                 output.note("copied the offsets of " + source.size() + " queue(s) from " + from + " to " + to
@@ -380,9 +382,27 @@ public final class GroupCommand {
                         queue.savedOffset());
             }
             output.show(listing);
-            output.note("would have copied " + retries + " waiting retries too");
+            if (retries > 0) {
+                output.note("would have copied " + retries + " waiting retries too");
+            }
         }
         return ExitCode.OK;
+    }
+
+    private static void warnOfWorkThatACloneLoses(
+            Admin admin, String from, String to, @Nullable String topic, OutputOption output) {
+        long letters = OpenLetters.count(admin, from);
+        if (letters > 0) {
+            output.warn("Warning: " + letters + " open dead letter(s) stay with " + from + ", and are not copied.");
+        }
+        for (String name : admin.consumerGroups().brokerGroupsWithoutRetryCounts(from)) {
+            output.warn("Warning: broker group " + name + " cannot count or copy waiting retries, so " + to
+                    + " does not get them.");
+        }
+        long replaced = admin.consumerGroups().waitingRetries(to, topic);
+        if (replaced > 0) {
+            output.warn("Warning: the clone drops up to " + replaced + " waiting retries of " + to + ".");
+        }
     }
 
     public static void requireNoMembers(Admin admin, String group) {

@@ -1,12 +1,14 @@
 package io.triadmq.ops.cli.group;
 
 import io.triadmq.client.MessageQueue;
+import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.ResetPlan;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.OutputOption;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -42,6 +44,15 @@ final class ResetOptions {
         return forwardOnly
                 ? admin.consumerGroups().planSkipTo(group, topic, millis, broker)
                 : admin.consumerGroups().planReset(group, topic, target(millis));
+    }
+
+    /** The brokers read each waiting retry for a plan. That can fail in the very incident that needs the reset. */
+    Optional<ResetPlan> planIfPossible(Admin admin, String group, String topic, long millis) {
+        try {
+            return Optional.of(plan(admin, group, topic, millis));
+        } catch (RequestFailedException _) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the new offsets. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.SharedListener;
@@ -146,6 +147,33 @@ final class OperatorWorkIT extends MessagingFixture {
 
             assertEquals(7, consumeAll("successor", waits).size());
             assertEquals(7, consumeAll("billing", waits).size());
+        });
+    }
+
+    @Test
+    void repeatedClone_copiesAResentLetterOnce_andNamesTheRetriesThatItReplaces() {
+        run(1, () -> {
+            giveUp(2, 2);
+            succeed("triad dlq resend billing --open");
+
+            succeed("triad group clone billing successor");
+            assertPrints("triad group clone billing successor", 0, "drops up to 2 waiting retries of successor");
+
+            assertEquals(List.of("Orders-0", "Orders-1"), consumeAll("successor", Waits.AS_TIMER));
+        });
+    }
+
+    @Test
+    void queueThatMovesPastOneMessage_keepsTheRetriesOfEarlierOnes() {
+        run(1, () -> {
+            failAll(Waits.AS_TIMER);
+            send("Orders", 1);
+
+            try (Admin admin = admin()) {
+                admin.consumerGroups().resetQueue("billing", new MessageQueue("Orders", BROKER_GROUP, 0), 6);
+            }
+
+            assertEquals(7, consumeAll("billing", Waits.AS_TIMER).size());
         });
     }
 

@@ -167,7 +167,7 @@ public final class WaitingRetries {
         Retry retry = timer.retry();
         MessageLookup.Located row = retry == null ? null : messages.locate(retry.origin());
         TopicSettings topic = row == null ? null : topics.get(row.queue().topicId());
-        if (retry != null && topic != null && topic.id() != retryTopic.id()) {
+        if (retry != null && topic != null && !SystemTopic.isRetry(topic.name())) {
             Retry attempts = new Retry(retry.reconsumeTimes() + deliveries, retry.origin());
             return new Waiting(timer, attempts, new Original(topic.name(), row, 0));
         }

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans, resets and clones all of a consumer group's work in a topic: its offsets, and its {@linkplain WaitingRetries waiting retries}.
  *
- * <p>A reset that skips messages also drops their retries. Any other retry stays, even if the reset delivers its message again, because
- * a running member of RocketMQ's can miss a reset. The offsets change first, in one log entry.
+ * <p>A reset to the end and a skip to a time also drop the retries of the earlier messages. Any other reset keeps all retries, even if it
+ * delivers their messages again, because a running member of RocketMQ's can miss a reset. The offsets change first, in one log entry.
  *
  * <p>Runs on the leader, after a Raft read. Thread-safe; reads from disk.
  */
@@ -80,10 +80,12 @@ public final class WorkResets {
             if (!original.topic().equals(topic.name())) {
                 return false;
             }
-            return (row == null || skipsBornBefore == Long.MAX_VALUE)
-                    ? original.bornMillis() < skipsBornBefore
-                    : row.row().queueOffset()
-                            < skipsBefore.getOrDefault(row.queue().number(), 0L);
+            if (row == null) {
+                return original.bornMillis() < skipsBornBefore;
+            }
+            // A running member may already have failed a message that came after the reset.
+            return row.row().queueOffset()
+                    < skipsBefore.getOrDefault(row.queue().number(), skipsAll() ? Long.MAX_VALUE : 0);
         }
 
         boolean skipsAll() {
@@ -98,13 +100,12 @@ public final class WorkResets {
         Map<Integer, Long> skipsBefore = new HashMap<>();
         resets.targets(reset, topic).forEach((number, target) -> {
             QueueId queue = new QueueId(topic.id(), number);
-            OptionalLong saved = offsets.get(reset.group(), queue);
-            long position =
-                    saved.orElseGet(() -> recorded.get(reset.group(), queue).orElse(-1));
+            long position = offsets.get(reset.group(), queue)
+                    .orElseGet(() -> recorded.get(reset.group(), queue).orElse(-1));
             if (!forwardOnly || target > position) {
                 moves.put(number, target);
             }
-            if (forwardOnly || (saved.isPresent() && target > position)) {
+            if (forwardOnly || toEnd) {
                 skipsBefore.put(number, target);
             }
         });
