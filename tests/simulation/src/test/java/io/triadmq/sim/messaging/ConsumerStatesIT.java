@@ -12,6 +12,7 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.SharedListener;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.consume.PullConsumerBuilder;
@@ -333,6 +334,25 @@ final class ConsumerStatesIT extends MessagingFixture {
 
             assertContains(succeed("triad status"), "billing is stopped in Refunds (no-member)");
             assertFalse(output().contains(" in Orders "), output());
+        });
+    }
+
+    @Test
+    void refusedConsumer_makesItsConsumerGroupStuck_onlyIfNoOtherOneReads() {
+        simulate(1, () -> {
+            startWith(1, "Orders");
+            for (String group : List.of("billing", "alone")) {
+                admin.consumerGroups().put(new GroupSpec(group, /* consumes= */ true, /* broadcasts= */ false, 16));
+                push(group, "Orders", "*")
+                        .broadcasting(sim.directory().resolve(group))
+                        .startConcurrent(this::listen);
+            }
+            push("billing", "Orders", "*").startConcurrent(this::listen);
+            send("Orders", "good", 3);
+
+            sleep(120);
+
+            assertEquals(Map.of("billing", "ok", "alone", "stuck"), states());
         });
     }
 

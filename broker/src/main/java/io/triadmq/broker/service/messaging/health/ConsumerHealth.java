@@ -130,6 +130,7 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
                     .filter(reason -> reason.topic().equals(topic))
                     .forEach(reason -> recorded.putIfAbsent(reason.cause(), reason));
             boolean attended = isAttended(group, topic);
+            dropRefusalsOfStrangers(group, topic, backlogs.get(topic), recorded.keySet());
             // A consumer group that has stopped with a backlog fails no more.
             boolean fails = failing.contains(topic) && (attended || !hasBacklog);
             StateRule.Facts facts = new StateRule.Facts(
@@ -141,6 +142,24 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
             StateRule.decide(facts).ifPresent(cause -> waits.add(describe(topic, cause, recorded.get(cause), result)));
         }
         return waits;
+    }
+
+    /**
+     * Anybody can start a consumer under a consumer group's name. Its refusal says nothing about members that work.
+     *
+     * @param backlog null if the consumer group has never read the topic
+     */
+    private void dropRefusalsOfStrangers(String group, String topic, @Nullable Long backlog, Set<WaitCause> recorded) {
+        if (recorded.contains(WaitCause.DENIED)
+                && backlog == null
+                && !directory.members(group).isEmpty()) {
+            recorded.remove(WaitCause.DENIED);
+        }
+        if (recorded.contains(WaitCause.REFUSED)
+                && ((backlog != null && backlog == 0)
+                        || reader.lastMinute(group, topic).delivered() > 0)) {
+            recorded.remove(WaitCause.REFUSED);
+        }
     }
 
     private Wait describe(

@@ -40,10 +40,11 @@ final class GroupWatch {
     void look(Duration elapsed, Reading now, MemberPoll answers) {
         age = age.plus(elapsed);
         topics.keySet().retainAll(now.topics().keySet());
+        boolean finished = now.totals().finished() != last.totals().finished();
         now.topics().forEach((name, topic) -> {
             TopicWatch known = topics.putIfAbsent(name, new TopicWatch(topic, Flow.NONE));
             if (known != null) {
-                known.look(elapsed, topic, answers.of(name));
+                known.look(elapsed, topic, answers.of(name), finished);
             }
         });
         Flow flow = now.totals().since(last.totals());

@@ -39,8 +39,11 @@ final class TopicWatch {
         return sinceCommit.compareTo(ASK_AFTER) >= 0;
     }
 
-    /** @param work the members' latest answer; null if they were not asked, or if one does not tell */
-    void look(Duration elapsed, Reading.Topic now, @Nullable Work work) {
+    /**
+     * @param work the members' latest answer; null if they were not asked, or if one does not tell
+     * @param groupFinished whether the consumer group has finished a message of any topic since the last look
+     */
+    void look(Duration elapsed, Reading.Topic now, @Nullable Work work, boolean groupFinished) {
         Flow flow = now.totals().since(last.totals());
         boolean committed = now.totals().finished() != last.totals().finished() || flow.cameBack() > 0;
         sinceCommit = committed || now.backlog() == 0 ? Duration.ZERO : sinceCommit.plus(elapsed);
@@ -51,7 +54,9 @@ final class TopicWatch {
                 && now.unfinished().hasWaiting(work);
         boolean saidFinished =
                 work != null && (work.finishing() || (lastWork != null && lastWork.finishMark() != work.finishMark()));
-        boolean progressed = !keptWaiting || committed || saidFinished;
+        // A member's topics share its threads, so leased messages may wait behind those of another topic.
+        boolean busyElsewhere = work == null && now.unfinished().leased() > 0 && groupFinished;
+        boolean progressed = !keptWaiting || committed || saidFinished || busyElsewhere;
         sinceFinish = progressed ? Duration.ZERO : sinceFinish.plus(elapsed);
         sinceDelivery =
                 progressed || flow.delivered() + flow.filtered() > 0 ? Duration.ZERO : sinceDelivery.plus(elapsed);
