@@ -29,8 +29,10 @@ public final class TopicRules {
      * @param sources all queues of the source, sorted
      * @param targets the write queues of the target, sorted; not empty
      * @param spreads whether messages without a key may lose their order, to fill all queues of a target with another shape
+     * @param keysHaveMoved whether the source's keys have changed their queues, even if none has a message in its new queue yet
      */
-    public TopicRules(List<MessageQueue> sources, List<MessageQueue> targets, boolean spreads) {
+    public TopicRules(List<MessageQueue> sources, List<MessageQueue> targets, boolean spreads, boolean keysHaveMoved) {
+        this.keyHasMoved = keysHaveMoved;
         this.target = targets.getFirst().topic();
         this.spreads = spreads;
         if (numbers(sources).equals(numbers(targets))) {
@@ -46,7 +48,7 @@ public final class TopicRules {
 
     /** Whether the caller must pass all messages to {@link #inspect} before the first {@link #ruleFor}. */
     public boolean needsInspection() {
-        return counterparts.size() > 1;
+        return counterparts.size() > 1 && !keyHasMoved;
     }
 
     /** Returns false once further messages can change nothing. */

@@ -1,6 +1,7 @@
 package io.triadmq.ops.cli.topic;
 
 import io.triadmq.client.MessageQueue;
+import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.QueueProgress;
@@ -19,6 +20,7 @@ import io.triadmq.ops.copy.CopySender;
 import io.triadmq.ops.copy.TopicReader;
 import io.triadmq.ops.copy.TopicReader.Range;
 import io.triadmq.ops.copy.TopicRules;
+import io.triadmq.protocol.command.ResponseCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +112,10 @@ final class TopicCopyCommand implements Callable<Integer> {
                         + " create " + to);
             }
             TopicRules rules = new TopicRules(
-                    spans.stream().map(QueueSpan::queue).toList(), targets, /* spreads= */ reader != null);
+                    spans.stream().map(QueueSpan::queue).toList(),
+                    targets,
+                    /* spreads= */ reader != null,
+                    keysHaveMoved(admin));
             long all =
                     parts.stream().mapToLong(part -> part.end() - part.begin()).sum();
             String what = "copied " + all + " message(s) from " + from + " to " + to;
@@ -131,6 +136,18 @@ final class TopicCopyCommand implements Callable<Integer> {
             });
         }
         return ExitCode.OK;
+    }
+
+    /** Without the right to ask, only the copied messages can show it. */
+    private boolean keysHaveMoved(Admin admin) {
+        try {
+            return admin.layouts().status(from).values().stream().anyMatch(layout -> layout.epoch() > 0);
+        } catch (RequestFailedException e) {
+            if (e.code() != ResponseCode.NO_PERMISSION) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** The route omits a broker group that is down, so the copy would lack its messages without a sign. */

@@ -163,6 +163,25 @@ final class TopicCommandsIT extends OneBrokerFixture {
     }
 
     @Test
+    void copyOfAnExpandedTopic_putsEachKeyWhereItsNextMessageWillGo() {
+        done("topic", "create", "Grown", "--queues", "2");
+        done("topic", "create", "Successor", "--queues", "4");
+        List<String> keys = IntStream.range(0, 8).mapToObj(i -> "key-" + i).toList();
+        keys.forEach(key -> producer.send(message("Grown", key).withShardingKey(key)));
+        done("topic", "expand", "Grown", "--queues", "4");
+
+        done("topic", "copy", "Grown", "Successor");
+
+        keys.forEach(key -> producer.send(message("Successor", key).withShardingKey(key)));
+        assertEquals(
+                keys.size(),
+                browse("Successor").stream()
+                        .map(copy -> List.of(copy.shardingKey(), copy.queue()))
+                        .distinct()
+                        .count());
+    }
+
+    @Test
     void copyOfWhatAGroupHasNotConsumed_letsItGoOnBehind() throws Exception {
         done("topic", "create", "Backlog", "--queues", "2");
         done("topic", "create", "Relief", "--queues", "5");
