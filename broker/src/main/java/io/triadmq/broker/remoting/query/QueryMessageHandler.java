@@ -38,7 +38,7 @@ final class QueryMessageHandler implements ListHandler {
                 fields.longOr("beginTimestamp", 0),
                 fields.longOr("endTimestamp", Long.MAX_VALUE),
                 fields.intOr("maxNum", 32),
-                fields.intOr(KeySearchField.SKIP, 0));
+                maySkip(request) ? fields.intOr(KeySearchField.SKIP, 0) : 0);
         queries.search(
                 query,
                 viewer::mayRead,
@@ -50,11 +50,14 @@ final class QueryMessageHandler implements ListHandler {
                                 .with("indexLastUpdatePhyoffset", result.endPosition()))));
     }
 
+    /** In a search of all topics, the number of skipped candidates would also count the messages that the user may not read. */
+    private static boolean maySkip(Command request) {
+        return !request.fields().required("topic").isEmpty();
+    }
+
     private static Command encode(Command request, QueryService.SearchResult result) {
         if (result.records().length > 0) {
-            // In a search of all topics, the number would also count the messages that the user may not read.
-            boolean continues =
-                    result.nextSkip() > 0 && !request.fields().required("topic").isEmpty();
+            boolean continues = result.nextSkip() > 0 && maySkip(request);
             return Command.response(request, ResponseCode.SUCCESS)
                     .with(KeySearchField.SKIP, continues ? Integer.toString(result.nextSkip()) : null)
                     .withBody(result.records());
