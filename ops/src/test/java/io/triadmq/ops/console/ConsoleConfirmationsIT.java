@@ -509,6 +509,13 @@ final class ConsoleConfirmationsIT {
         operator.press("confirm").shows("Team payments");
         assertEquals(List.of(10, 12), queues(name));
 
+        form("edit-topic?topic=" + name).fill("attributes", "message.type=NORMAL");
+        admin.putTopic(new TopicSpec(name, null, null, null, null, Map.of("reserve.time", "48")));
+        operator.press("review").press("confirm");
+        assertEquals(
+                Map.of("team", "payments", "message.type", "NORMAL", "reserve.time", "48"),
+                admin.catalog().placement(name).get("b").attributes());
+
         admin.consumerGroups().put(GroupSpec.of(name));
         form("edit-group?group=" + name).fill("team", "payments").press("review");
         admin.consumerGroups().put(new GroupSpec(name, false, true, 5));

@@ -54,7 +54,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
                                     ? ""
                                     : ", the uncounted ones in " + String.join(", ", plan.offline()))
                             + ", and " + delayedMessages(admin, plan),
-                    () -> admin.deleteTopic(topic));
+                    () -> admin.deleteTopic(topic, plan));
         }
         return ExitCode.OK;
     }

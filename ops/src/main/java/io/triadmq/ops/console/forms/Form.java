@@ -98,10 +98,25 @@ public final class Form {
         initials.forEach((name, now) -> {
             if (!isEdited(request, name)) {
                 posted.put(name, now);
+            } else if (fields.stream().anyMatch(field -> field.name().equals(name) && field.isTextarea())) {
+                posted.put(name, List.of(withEditedLines(name, text(now))));
             }
             posted.put(SEEN + name, List.of(text(now)));
         });
         return request.withForm(posted);
+    }
+
+    /** Applies the lines that the user has removed and added to a text that may have changed since. */
+    private String withEditedLines(String name, String now) {
+        String seen = text(request.all(SEEN + name));
+        if (request.all(SEEN + name).isEmpty() || seen.equals(now)) {
+            return request.raw(name);
+        }
+        List<String> before = seen.lines().toList();
+        List<String> typed = request.raw(name).lines().toList();
+        Stream<String> kept = now.lines().filter(line -> typed.contains(line) || !before.contains(line));
+        Stream<String> added = typed.stream().filter(line -> !before.contains(line));
+        return String.join("\n", Stream.concat(kept, added).distinct().toList());
     }
 
     /** Whether a posted field differs from the value that its form began with. */
