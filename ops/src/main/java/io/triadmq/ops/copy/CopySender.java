@@ -6,6 +6,7 @@ import io.triadmq.client.TriadClientException;
 import io.triadmq.client.copy.MessageContent;
 import io.triadmq.client.produce.CopyProducer;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.protocol.env.Environment;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -94,7 +95,7 @@ public final class CopySender implements AutoCloseable {
         }));
         try {
             while (failure == null && !inFlight.isEmpty() && (inFlight.size() >= MAX_IN_FLIGHT || isOldestDone())) {
-                settleOldest(Long.MAX_VALUE);
+                settleOldest(SEND_TIMEOUT.toNanos());
             }
         } catch (InterruptedException _) {
             interrupted = true;
@@ -124,7 +125,7 @@ public final class CopySender implements AutoCloseable {
     private boolean settleOldest(long timeoutNanos) throws InterruptedException {
         Throwable problem;
         try {
-            problem = inFlight.getFirst().get(timeoutNanos, TimeUnit.NANOSECONDS);
+            problem = Environment.current().get(inFlight.getFirst(), timeoutNanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             problem = e.getCause();
         } catch (TimeoutException _) {
@@ -150,7 +151,7 @@ public final class CopySender implements AutoCloseable {
         interrupted |= Thread.interrupted();
         try {
             while (!interrupted && failure == null && !inFlight.isEmpty()) {
-                settleOldest(Long.MAX_VALUE);
+                settleOldest(SEND_TIMEOUT.toNanos());
             }
         } catch (InterruptedException _) {
             interrupted = true;
@@ -162,11 +163,11 @@ public final class CopySender implements AutoCloseable {
     }
 
     private void settleBriefly() {
-        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        long deadline = Environment.current().nanoTime() + STOP_TIMEOUT.toNanos();
         try {
             boolean inTime = true;
             while (inTime && failure == null && !inFlight.isEmpty()) {
-                inTime = settleOldest(deadline - System.nanoTime());
+                inTime = settleOldest(deadline - Environment.current().nanoTime());
             }
         } catch (InterruptedException _) {
             // A second interrupt ends the wait. The outcome counts the remaining sends as unknown.

@@ -175,6 +175,12 @@ final class NewAdminIT {
         call(
                 "Permissions.lacksGetOnGroup",
                 admin -> assertFalse(admin.permissions().lacksGetOnGroup(GROUP)));
+        call(
+                "Permissions.listsAllTopics",
+                admin -> assertTrue(admin.permissions().listsAllTopics()));
+        call(
+                "Permissions.listsAllGroups",
+                admin -> assertTrue(admin.permissions().listsAllGroups()));
         call("Permissions.hidesTopic", admin -> assertFalse(admin.permissions().hidesTopic(TOPIC)));
         call("Permissions.hidesGroup", admin -> assertFalse(admin.permissions().hidesGroup(GROUP)));
         call(
@@ -263,7 +269,12 @@ final class NewAdminIT {
         call("TopicPlan.check", admin -> plan.apply(admin).check(Set.of()));
         call("TopicPlan.apply", admin -> plan.apply(admin).apply(Set.of()));
         call("TopicPlan.awaitRoute", admin -> plan.apply(admin).awaitRoute());
+        call("TopicPlan.applyIfUnchanged", admin -> plan.apply(admin).applyIfUnchanged(Set.of()));
         call("Admin.deleteTopic", admin -> admin.deleteTopic("Spare"));
+        call("Admin.deleteTopic", admin -> {
+            admin.putTopic(TopicSpec.of("Planned", 1));
+            admin.deleteTopic("Planned", admin.planTopicDeletion("Planned").orElseThrow());
+        });
         call("Admin.topics", Admin::topics);
         call("Admin.topic", admin -> assertTrue(admin.topic(TOPIC).isPresent()));
         call("Admin.content", admin -> admin.content(TOPIC));
@@ -371,6 +382,12 @@ final class NewAdminIT {
                 "ConsumerGroups.put",
                 admin -> admin.consumerGroups().put(SubscriptionGroupConfig.defaults("idle"), BROKERS));
         call("ConsumerGroups.put", admin -> admin.consumerGroups().put(GroupSpec.of("idle")));
+        call(
+                "ConsumerGroups.putIfUnchanged",
+                admin -> admin.consumerGroups().putIfUnchanged(null, GroupSpec.of("unseen")));
+        call(
+                "ConsumerGroups.update",
+                admin -> admin.consumerGroups().update(null, SubscriptionGroupConfig.defaults("unseen"), BROKERS));
         call("ConsumerGroups.change", admin -> admin.consumerGroups().change("idle", known -> known));
         call("ConsumerGroups.share", admin -> admin.consumerGroups().share("idle", TOPIC, true, 0));
         call("ConsumerGroups.members", admin -> admin.consumerGroups().members(GROUP));
@@ -445,7 +462,19 @@ final class NewAdminIT {
             admin.users().putRulesAt(node, rules);
             admin.users().deleteRulesAt(node, "User:alice");
         });
+        AclInfo none = new AclInfo("User:alice", List.of());
+        call("Users.putRulesIfUnchanged", admin -> admin.users().putRulesIfUnchanged(none, rules));
+        call(
+                "Users.rulesOf",
+                admin -> assertFalse(
+                        admin.users().rulesOf("User:alice").policies().isEmpty()));
+        call("Users.deleteRulesIfUnchanged", admin -> admin.users().deleteRulesIfUnchanged(rules, entry.resource()));
+        call("Users.updateIfUnchanged", admin -> admin.users().updateIfUnchanged(user, user));
         call("Users.delete", admin -> admin.users().delete("alice"));
+        call("Users.deleteIfUnchanged", admin -> {
+            admin.users().create(user);
+            admin.users().deleteIfUnchanged(user);
+        });
         call("Quotas.put", admin -> admin.quotas().put(Quota.ofUser("alice").withSendMessages(1)));
         call("Quotas.all", admin -> admin.quotas().all());
         call("Quotas.delete", admin -> admin.quotas().delete(Quota.USER, "alice"));
