@@ -25,6 +25,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -165,6 +166,7 @@ abstract class JdbcServerContract extends JdbcContract {
     void batchedEffectThatWaitsOnASecondConnection_makesItsBatchGiveWay() throws Exception {
         List<ReceivedMessage> input = inputs("a", "b", "c");
         AtomicInteger timeouts = new AtomicInteger();
+        List<String> effects = new ArrayList<>();
         var listener = producer.once(topic, (message, tx) -> {
                     if (message.equals(input.get(1))) {
                         try (Connection second = pool.getConnection();
@@ -175,7 +177,7 @@ abstract class JdbcServerContract extends JdbcContract {
                             timeouts.incrementAndGet();
                         }
                     }
-                    increment(tx.connection(), 1);
+                    effects.add("m" + input.indexOf(message) + " wrote version " + increment(tx.connection(), 1));
                     tx.send(message("m" + input.indexOf(message)));
                 })
                 .batched(Duration.ofSeconds(2));
@@ -183,7 +185,7 @@ abstract class JdbcServerContract extends JdbcContract {
         assertTrue(listener.consume(input).isConsumed(input));
 
         assertEquals(0, timeouts.get());
-        assertEquals(3, increments());
+        assertEquals(3, increments(), effects::toString);
         expectDelivered("m0", "m1", "m2");
     }
 
