@@ -58,7 +58,10 @@ public final class RolloutConditions {
         for (String group : tracker.groups()) {
             if (watch.groups().contains(group)) {
                 NodeCondition differ = differ(group);
-                membership.coverage(group).topics().forEach(topic -> report(group, topic, WaitCause.ROLLOUT, differ));
+                membership
+                        .coverage(group)
+                        .topics()
+                        .forEach(topic -> waits.report(group, topic, WaitCause.ROLLOUT, differ.problem(), ""));
                 found.add(differ);
             }
             Optional.ofNullable(monitor.stallOf(group))
@@ -69,17 +72,13 @@ public final class RolloutConditions {
                     .forEach(topic -> waits.report(group, topic, WaitCause.ROLLOUT, WaitCause.ROLLOUT.meaning(), ""));
             tracker.of(group).forEach((topic, rollout) -> {
                 if (rollout.passedOver().count() > 0) {
-                    NodeCondition passedOver = passedOver(group, topic, rollout);
-                    report(group, topic, WaitCause.PASSED_OVER, passedOver);
-                    found.add(passedOver);
+                    // Tools show one detail for all broker groups, so it must not have this one's count.
+                    waits.report(group, topic, WaitCause.PASSED_OVER, WaitCause.PASSED_OVER.meaning(), "");
+                    found.add(passedOver(group, topic, rollout));
                 }
             });
         }
         return found;
-    }
-
-    private void report(String group, String topic, WaitCause cause, NodeCondition condition) {
-        waits.report(group, topic, cause, condition.problem(), "");
     }
 
     /** A warning, because members differ for a while in every rolling change of a subscription. */
