@@ -1,22 +1,24 @@
 package io.triadmq.broker.service.messaging.health;
 
 /**
- * A consumer group's running totals over all its topics, or the difference between two looks.
+ * A consumer group's running totals, or the difference between two looks.
  *
  * @param delivered by this node
  * @param filtered left out by this node
- * @param leased POP messages that are delivered and unfinished
+ * @param firstFailures the part of {@code cameBack} whose messages had not come back before
+ * @param leasedAgain the part of {@code cameBack} that stays unfinished in its queue, under a new lease
  * @param finished the sum of the committed offsets and of the acknowledgements beyond them
  */
-record Flow(long delivered, long filtered, long cameBack, long leased, long finished) {
-    static final Flow NONE = new Flow(0, 0, 0, 0, 0);
+record Flow(long delivered, long filtered, long cameBack, long firstFailures, long leasedAgain, long finished) {
+    static final Flow NONE = new Flow(0, 0, 0, 0, 0, 0);
 
     Flow plus(Flow other) {
         return new Flow(
                 delivered + other.delivered,
                 filtered + other.filtered,
                 cameBack + other.cameBack,
-                leased + other.leased,
+                firstFailures + other.firstFailures,
+                leasedAgain + other.leasedAgain,
                 finished + other.finished);
     }
 
@@ -26,15 +28,13 @@ record Flow(long delivered, long filtered, long cameBack, long leased, long fini
                 Math.max(0, delivered - earlier.delivered),
                 Math.max(0, filtered - earlier.filtered),
                 Math.max(0, cameBack - earlier.cameBack),
-                leased - earlier.leased,
+                Math.max(0, firstFailures - earlier.firstFailures),
+                Math.max(0, leasedAgain - earlier.leasedAgain),
                 Math.max(0, finished - earlier.finished));
     }
 
-    /**
-     * Estimates the deliveries that have ended, well or badly. A new lease has not ended yet. Only the commits show what followers have
-     * delivered, but with a filter they also pass messages that no listener has seen.
-     */
-    long ended() {
-        return Math.max(cameBack, Math.max(delivered - leased, filtered == 0 ? finished : 0));
+    /** The messages that will count as {@link #finished} although no listener has succeeded with them. */
+    long unsuccessful() {
+        return filtered + Math.max(0, cameBack - leasedAgain);
     }
 }

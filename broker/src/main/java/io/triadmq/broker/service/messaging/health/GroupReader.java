@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Reads the facts about a consumer group from the leader's tables. Thread-safe; reads from disk unless a method states otherwise. */
@@ -110,7 +111,6 @@ public final class GroupReader {
         TopicSettings retryTopic = topics.get(retryName);
         RetryCount retries = retryTopic == null ? RetryCount.NONE : timers.of(retryTopic.id());
         Map<String, Reading.Topic> byTopic = new TreeMap<>();
-        long committedFirst = 0;
         for (List<QueueLag> lags : progress.lags(group).stream()
                 .collect(Collectors.groupingBy(QueueLag::topic))
                 .values()) {
@@ -118,31 +118,22 @@ public final class GroupReader {
             if (topic == null) {
                 continue;
             }
-            String key = NamedTraffic.groupKey(topic.name(), group);
-            long leased = 0;
             long finished = 0;
             Unfinished unfinished = Unfinished.NONE;
             for (QueueLag lag : lags) {
                 QueueId queue = new QueueId(topic.id(), lag.queue());
                 long committed = offsets.get(group, queue).orElse(0);
-                leased += shared.leased(group, queue) - shared.undelivered(group, queue);
                 finished += committed + shared.acknowledgedAhead(group, queue, committed);
                 retries = retries.plus(shared.retries(group, queue));
-                committedFirst += topic.name().equals(retryName) ? 0 : committed;
                 unfinished = unfinished.plus(unfinishedIn(group, queue, lag, members));
             }
-            Flow totals = new Flow(
-                    traffic.total(Kind.GROUP_GET, key),
-                    traffic.total(Kind.GROUP_FILTERED, key),
-                    traffic.total(Kind.SEND_BACK, key),
-                    leased,
-                    finished);
+            String key = NamedTraffic.groupKey(topic.name(), group);
+            Flow totals = flowOf(kind -> traffic.total(kind, key), finished);
             ConsumerLags.Lag lag = GroupProgress.sum(lags, now);
             byTopic.put(topic.name(), new Reading.Topic(lag.messages(), lag.millis(), totals, unfinished));
         }
         return new Reading(
                 byTopic,
-                committedFirst,
                 retries,
                 byTopic.containsKey(retryName) ? byTopic.get(retryName).backlog() : 0,
                 deadLetters.openSince(group, now - StateRule.DEAD_LETTER_WINDOW.toMillis()));
@@ -151,16 +142,21 @@ public final class GroupReader {
     /** The consumer group's traffic in a topic in the last minute. Never touches the disk. */
     Flow lastMinute(String group, String topic) {
         String key = NamedTraffic.groupKey(topic, group);
-        return new Flow(
-                lastMinute(Kind.GROUP_GET, key),
-                lastMinute(Kind.GROUP_FILTERED, key),
-                lastMinute(Kind.SEND_BACK, key),
-                0,
+        return flowOf(
+                kind -> traffic.last(kind, key, MINUTE)
+                        .orElse(NamedTraffic.Span.NOTHING)
+                        .messages(),
                 0);
     }
 
-    private long lastMinute(Kind kind, String key) {
-        return traffic.last(kind, key, MINUTE).map(NamedTraffic.Span::messages).orElse(0L);
+    private static Flow flowOf(ToLongFunction<Kind> messages, long finished) {
+        return new Flow(
+                messages.applyAsLong(Kind.GROUP_GET),
+                messages.applyAsLong(Kind.GROUP_FILTERED),
+                messages.applyAsLong(Kind.SEND_BACK),
+                messages.applyAsLong(Kind.FIRST_FAILURE),
+                messages.applyAsLong(Kind.LEASED_AGAIN),
+                finished);
     }
 
     /** Counts nothing in a topic that no member subscribes to. */

@@ -8,13 +8,10 @@ import java.util.function.Function;
 
 /** Follows one consumer group from look to look, and makes its {@link Observation}. No clock and no I/O. Not thread-safe. */
 final class GroupWatch {
-    private final RecentDeliveries recent = new RecentDeliveries();
     private final RecentMessages messages;
-    private final FailureStreak streak;
     private final Map<String, TopicWatch> topics = new TreeMap<>();
 
     private Reading last;
-    private Duration age = Duration.ZERO;
     private Observation observation;
     private long lastCameBack;
 
@@ -23,9 +20,8 @@ final class GroupWatch {
         last = first;
         first.topics().forEach((name, topic) -> topics.put(name, new TopicWatch(topic, lastMinute.apply(name))));
         Flow before = topics.keySet().stream().map(lastMinute).reduce(Flow.NONE, Flow::plus);
-        messages = new RecentMessages(before, first.failed());
-        streak = new FailureStreak(first);
-        observation = observe(first.retries(), outcome(before));
+        messages = new RecentMessages(before, first.inFlight());
+        observation = observe(first.retries());
     }
 
     Observation observation() {
@@ -38,7 +34,6 @@ final class GroupWatch {
 
     /** @param elapsed since the last look */
     void look(Duration elapsed, Reading now, MemberPoll answers) {
-        age = age.plus(elapsed);
         topics.keySet().retainAll(now.topics().keySet());
         boolean finished = now.totals().finished() != last.totals().finished();
         now.topics().forEach((name, topic) -> {
@@ -48,31 +43,16 @@ final class GroupWatch {
             }
         });
         Flow flow = now.totals().since(last.totals());
-        messages.add(age, flow, now.failed());
-        RetryCount retries = retriesOf(now, flow);
-        Observation.Deliveries deliveries = outcome(flow);
-        boolean hasStreak = streak.look(
-                elapsed,
-                now,
-                retries.waiting(),
-                now.any(topic -> topic.unfinished().popped()));
-        boolean failsSlowly = hasStreak && now.any(topic -> topic.lagMillis() >= TopicWatch.NOTABLE_LAG_MILLIS);
+        messages.look(elapsed, flow, now.inFlight());
         last = now;
+        observation = observe(retriesOf(now, flow));
         lastCameBack = flow.cameBack();
-        observation = observe(retries, failsSlowly ? Observation.Deliveries.ALMOST_ALL_CAME_BACK : deliveries);
     }
 
-    private Observation observe(RetryCount retries, Observation.Deliveries deliveries) {
+    private Observation observe(RetryCount retries) {
         Map<String, Observation.Topic> seen = new TreeMap<>();
         topics.forEach((name, topic) -> seen.put(name, topic.observation()));
-        return new Observation(retries, last.deadLetters(), deliveries, seen);
-    }
-
-    private Observation.Deliveries outcome(Flow flow) {
-        Observation.Deliveries deliveries = recent.add(age, flow);
-        return deliveries == Observation.Deliveries.MOSTLY_CAME_BACK && messages.mostSucceeded(age)
-                ? Observation.Deliveries.MOSTLY_SUCCEEDED
-                : deliveries;
+        return new Observation(retries, last.deadLetters(), messages.verdict(), seen);
     }
 
     /**

@@ -211,8 +211,7 @@ public final class HealthMonitor {
     private void lookAt(String group, boolean mayAsk) {
         List<ConsumerMember> present = directory.members(group);
         Reading reading = reader.read(group, present);
-        boolean hasWork = reading.any(topic -> topic.backlog() > 0);
-        if (!reading.hasFailures() && (present.isEmpty() || !hasWork)) {
+        if (!reading.hasFailures() && (present.isEmpty() || !reading.hasBacklog())) {
             watched.remove(group);
             results.remove(group);
             return;

@@ -2,15 +2,13 @@ package io.triadmq.broker.service.messaging.health;
 
 import io.triadmq.broker.store.model.RetryCount;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /**
  * What one look reads from the leader's tables about a consumer group.
  *
- * @param committed the sum of the committed offsets, without those of its retry topic
  * @param dueRetries the backlog of its retry topic
  */
-record Reading(Map<String, Topic> topics, long committed, RetryCount retries, long dueRetries, long deadLetters) {
+record Reading(Map<String, Topic> topics, RetryCount retries, long dueRetries, long deadLetters) {
     /** @param lagMillis the age of the oldest unconsumed message */
     record Topic(long backlog, long lagMillis, Flow totals, Unfinished unfinished) {}
 
@@ -18,13 +16,16 @@ record Reading(Map<String, Topic> topics, long committed, RetryCount retries, lo
         return topics.values().stream().map(Topic::totals).reduce(Flow.NONE, Flow::plus);
     }
 
-    boolean any(Predicate<Topic> test) {
-        return topics.values().stream().anyMatch(test);
+    boolean hasBacklog() {
+        return topics.values().stream().anyMatch(topic -> topic.backlog() > 0);
     }
 
-    /** The messages that have failed at least once, without the retries that are due. */
-    long failed() {
-        return retries.waiting() + deadLetters;
+    /** The backlog without the messages that the members are known not to have fetched. */
+    long inFlight() {
+        return topics.values().stream()
+                .mapToLong(topic ->
+                        Math.max(0, topic.backlog() - topic.unfinished().undelivered()))
+                .sum();
     }
 
     boolean hasFailures() {

@@ -1,70 +1,119 @@
 package io.triadmq.broker.service.messaging.health;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Counts how a consumer group's most recent messages have fared, each message once. On a quiet topic, all {@link RecentDeliveries} soon
- * are retries of the same few bad messages, although the consumers have handled all others. Not thread-safe.
+ * Counts how a consumer group's most recent messages have fared. A message fails when it comes back for the first time, and succeeds when
+ * a commit or an acknowledgement finishes it. A retry that fails counts for nothing, because on a quiet topic all deliveries soon are
+ * retries of the same few bad messages. No clock and no I/O. Not thread-safe.
  */
 final class RecentMessages {
-    private record Sample(Duration at, long succeeded, long failed) {
-        long messages() {
-            return succeeded + failed;
-        }
+    /** How the most recent messages have fared. */
+    enum Verdict {
+        /** The leader has only begun to look. */
+        UNKNOWN,
+        /** The leader has seen no message fail for the first time, and none succeed. */
+        NONE,
+        MOSTLY_SUCCEEDED,
+        MOSTLY_FAILED,
+        /** Almost all messages have failed, for the whole window. */
+        ALMOST_ALL_FAILED
     }
 
-    private final Deque<Sample> samples = new ArrayDeque<>();
-
-    /** The failed and filtered messages that the commits have yet to pass. Those commits show no success. */
-    private long uncommitted;
-
-    /** The failed messages that are counted already. A retry leaves the tables while it is due, so only successes lower this. */
-    private long knownFailed;
+    private static final Duration WINDOW = Duration.ofSeconds(90);
 
     /**
-     * @param lastMinute the traffic before the first look
-     * @param failed the waiting retries and the recent dead letters
+     * The window moves in these steps. A POP failure shows only with its retry, and still belongs to the successes of its batch. A step is
+     * shorter than the 30 s between two looks, so that a look which comes a little early does not double it.
      */
-    RecentMessages(Flow lastMinute, long failed) {
-        uncommitted = lastMinute.cameBack() + lastMinute.filtered();
-        knownFailed = failed;
-        long succeeded = Math.max(0, lastMinute.delivered() - lastMinute.cameBack());
-        keep(new Sample(Duration.ZERO, succeeded, Math.min(failed, lastMinute.cameBack())));
+    private static final Duration STEP = Duration.ofSeconds(25);
+
+    /** A quiet topic's window reaches back until it has this many messages of one outcome. */
+    private static final int ENOUGH_MESSAGES = StateRule.FAILING_MESSAGES;
+
+    private static final int ALMOST_ALL_FAILURES_PER_SUCCESS = 10;
+
+    /** A new leader needs this long to see the messages of a busy consumer group. */
+    private static final Duration FIRST_SIGHT = Duration.ofSeconds(10);
+
+    /** @param start since the first look */
+    private record Step(Duration start, long failed, long succeeded) {
+        Step plus(Step later) {
+            return new Step(start, failed + later.failed, succeeded + later.succeeded);
+        }
     }
 
-    /** @param now since the first look */
-    void add(Duration now, Flow flow, long failed) {
-        uncommitted += flow.cameBack() + flow.filtered();
-        long succeeded = Math.max(0, flow.finished() - uncommitted);
-        uncommitted = Math.max(0, uncommitted - flow.finished());
-        keep(new Sample(now, succeeded, Math.max(0, failed - knownFailed)));
-        knownFailed = Math.max(failed, knownFailed - succeeded);
+    /** The oldest first. None is empty. */
+    private final List<Step> steps = new ArrayList<>();
+
+    private Duration age = Duration.ZERO;
+
+    /** The messages that the members have fetched and not finished. */
+    private long inFlight;
+
+    /** The part of {@link #inFlight} that was sent back or filtered out. The commits that pass those messages show no success. */
+    private long uncommitted;
+
+    /** @param lastMinute the traffic before the first look, which may have caused the failures. It has no commits */
+    RecentMessages(Flow lastMinute, long inFlight) {
+        this.inFlight = inFlight;
+        uncommitted = Math.min(lastMinute.unsuccessful(), inFlight);
+        count(lastMinute.firstFailures(), Math.max(0, lastMinute.delivered() - lastMinute.cameBack() - inFlight));
     }
 
-    /** Judges the messages of the window. Older samples fill them up to the minimum, each with its own share of failures. */
-    boolean mostSucceeded(Duration now) {
-        double succeeded = 0;
-        long counted = 0;
-        for (Iterator<Sample> newestFirst = samples.descendingIterator(); newestFirst.hasNext(); ) {
-            Sample sample = newestFirst.next();
-            long taken = now.minus(sample.at()).compareTo(RecentDeliveries.WINDOW) <= 0
-                    ? sample.messages()
-                    : Math.min(sample.messages(), Math.max(0, RecentDeliveries.MIN_DELIVERIES - counted));
-            succeeded += (double) taken * sample.succeeded() / sample.messages();
-            counted += taken;
+    /** @param flow since the last look */
+    void look(Duration elapsed, Flow flow, long nowInFlight) {
+        long unsuccessful = uncommitted + flow.unsuccessful();
+        count(flow.firstFailures(), Math.max(0, flow.finished() - unsuccessful));
+        inFlight = nowInFlight;
+        uncommitted = Math.clamp(unsuccessful - flow.finished(), 0, inFlight);
+        age = age.plus(elapsed);
+        while (isOldestStepNeedless()) {
+            steps.removeFirst();
         }
-        return 2 * succeeded > (double) counted;
     }
 
-    private void keep(Sample sample) {
-        if (sample.messages() > 0) {
-            samples.addLast(sample);
+    Verdict verdict() {
+        if (steps.isEmpty()) {
+            return age.compareTo(FIRST_SIGHT) < 0 ? Verdict.UNKNOWN : Verdict.NONE;
         }
-        if (samples.size() > RecentDeliveries.MAX_SAMPLES) {
-            samples.removeFirst();
+        Step sum = sumFrom(0);
+        // A long call keeps the commits from passing the failures behind it. It hides the successes between them too.
+        boolean commitsStandStill = 2 * uncommitted > sum.failed();
+        long succeeded = sum.succeeded() + (commitsStandStill ? inFlight - uncommitted : 0);
+        if (sum.failed() <= succeeded) {
+            return Verdict.MOSTLY_SUCCEEDED;
         }
+        boolean lasts = steps.stream().anyMatch(step -> step.failed() > 0 && startsBeforeWindow(step));
+        return lasts && sum.failed() >= ALMOST_ALL_FAILURES_PER_SUCCESS * Math.max(1, succeeded)
+                ? Verdict.ALMOST_ALL_FAILED
+                : Verdict.MOSTLY_FAILED;
+    }
+
+    private void count(long failed, long succeeded) {
+        Step latest = new Step(age, failed, succeeded);
+        if (!steps.isEmpty() && age.minus(steps.getLast().start()).compareTo(STEP) < 0) {
+            steps.add(steps.removeLast().plus(latest));
+        } else if (failed + succeeded > 0) {
+            steps.add(latest);
+        }
+    }
+
+    private boolean isOldestStepNeedless() {
+        if (steps.size() < 2 || !startsBeforeWindow(steps.get(1))) {
+            return false;
+        }
+        Step later = sumFrom(1);
+        return Math.max(later.failed(), later.succeeded()) >= ENOUGH_MESSAGES;
+    }
+
+    private boolean startsBeforeWindow(Step step) {
+        return age.minus(step.start()).compareTo(WINDOW) >= 0;
+    }
+
+    private Step sumFrom(int first) {
+        return steps.stream().skip(first).reduce(Step::plus).orElseThrow();
     }
 }

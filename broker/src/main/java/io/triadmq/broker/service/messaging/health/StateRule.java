@@ -52,18 +52,20 @@ final class StateRule {
 
     /** Whether a new leader cannot tell yet if the consumer group fails. */
     static boolean isUndecided(Observation seen) {
-        return seen.recent() == Observation.Deliveries.UNKNOWN && seen.failed() >= FAILING_MESSAGES;
+        return seen.recent() == RecentMessages.Verdict.UNKNOWN && seen.failed() >= FAILING_MESSAGES;
     }
 
     static boolean standsStill(Duration standstill) {
         return standstill.compareTo(STUCK_AFTER) >= 0;
     }
 
-    /** Retries wait up to 2 hours, so a new leader may see no delivery. The last delivery of each waiting retry has come back. */
     static boolean fails(Observation seen) {
         return switch (seen.recent()) {
-            case MOSTLY_CAME_BACK -> seen.failed() >= FAILING_MESSAGES;
-            case ALMOST_ALL_CAME_BACK -> seen.retries().waiting() + seen.deadLetters() >= FAILING_MESSAGES;
+            case MOSTLY_FAILED -> seen.failed() >= FAILING_MESSAGES;
+            // The retries of a consumer group that lags wait behind its backlog, so no message gets to a third failure.
+            case ALMOST_ALL_FAILED ->
+                (seen.lags() ? seen.retries().waiting() + seen.deadLetters() : seen.failed()) >= FAILING_MESSAGES;
+            // A new leader may see only retries, and the last delivery of each has failed.
             case NONE -> seen.retries().failedOften() >= FAILING_MESSAGES;
             case UNKNOWN, MOSTLY_SUCCEEDED -> false;
         };

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Follows a consumer group's progress in one topic from look to look. No clock and no I/O. Not thread-safe. */
 final class TopicWatch {
     /** Consumers commit every 5 s, and a long poll takes up to 20 s. A shorter lag means nothing. */
-    static final long NOTABLE_LAG_MILLIS = 30_000;
+    private static final long NOTABLE_LAG_MILLIS = 30_000;
 
     /** The lag is compared over at least this time, because commits make it jump. */
     private static final Duration LAG_PERIOD = Duration.ofSeconds(25);
@@ -75,11 +75,13 @@ final class TopicWatch {
     /** A delivery counts as progress, because some consumers never commit, unless the leader knows that it only fills a buffer. */
     Observation.Topic observation() {
         boolean prefetching = lastWork == null ? last.unfinished().popped() : !lastWork.hasFreeThread();
+        boolean lags = last.lagMillis() >= NOTABLE_LAG_MILLIS;
         return new Observation.Topic(
                 last.backlog(),
                 prefetching ? sinceFinish : sinceDelivery,
                 prefetching && (lastWork == null ? last.unfinished().leased() > 1 : lastWork.unfinished() > 0),
-                lagGrows && last.lagMillis() >= NOTABLE_LAG_MILLIS,
+                lags,
+                lags && lagGrows,
                 sinceFailure.compareTo(StateRule.DEAD_LETTER_WINDOW) < 0);
     }
 }

@@ -105,7 +105,7 @@ public final class DeadLetterService {
                 outcome -> {
                     if (outcome instanceof Outcome.Done<CommandResult> applied
                             && applied.value() instanceof CommandResult.Done) {
-                        traffic.sentBack(receipt.topic(), group);
+                        traffic.sentBack(receipt.topic(), group, /* first= */ lease.failures() == 0);
                     }
                     done.accept(outcome);
                 });

@@ -80,7 +80,7 @@ public final class RedeliveryReader {
                 open.hold(held);
                 deadLetters.bury(key.group(), id, row, failures, done -> {
                     if (done) {
-                        traffic.sentBack(validated.topic().name(), key.group());
+                        traffic.sentBack(validated.topic().name(), key.group(), /* first= */ failures == 1);
                     }
                     proposer.release(key, open, held, done);
                 });
@@ -100,7 +100,7 @@ public final class RedeliveryReader {
                 again.add(id);
                 if (failures > 0 && cause == RedeliveryCause.LEASE_ENDED) {
                     // A POP or gRPC consumer may fail by silence, so a failure is counted when its message comes again.
-                    traffic.sentBack(validated.topic().name(), key.group());
+                    traffic.leasedAgain(validated.topic().name(), key.group(), /* first= */ before + failures == 1);
                 }
                 if (limited && validated.inOrder()) {
                     break; // the message that ends the process may be a later one of this batch

@@ -51,7 +51,8 @@ public final class RetriedSends {
         String topic = original.startsWith(namespace) ? original : namespace + original;
         return outcome -> {
             if (outcome instanceof Outcome.Done<?>) {
-                traffic.sentBack(topic, group);
+                // An orderly consumer has retried in place, so the broker learns only now that the message fails.
+                traffic.sentBack(topic, group, /* first= */ true);
             }
             done.accept(outcome);
         };

@@ -76,9 +76,11 @@ public final class RetryService {
             leader.confirm(RetryResult.MESSAGE_GONE, done);
             return;
         }
-        createTopicAndSchedule(request, policy.next(request, settings, message), outcome -> {
+        RetryPolicy.Redelivery next = policy.next(request, settings, message);
+        createTopicAndSchedule(request, next, outcome -> {
             if (outcome instanceof Outcome.Done<?>) {
-                traffic.sentBack(originalTopic(message.record()), request.group());
+                boolean first = next.retry().reconsumeTimes() == 1;
+                traffic.sentBack(originalTopic(message.record()), request.group(), first);
             }
             done.accept(outcome.map(applied -> RetryResult.SCHEDULED));
         });

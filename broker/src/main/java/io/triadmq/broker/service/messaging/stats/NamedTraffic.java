@@ -38,7 +38,11 @@ public final class NamedTraffic {
         /** Those of them that another member of the group wanted; by topic and group. */
         GROUP_PASSED_OVER,
         /** Messages that could not be consumed and came back; by topic and group. */
-        SEND_BACK
+        SEND_BACK,
+        /** Those of them that came back for the first time; by topic and group. */
+        FIRST_FAILURE,
+        /** The part of {@link #SEND_BACK} that was delivered again under a new lease; by topic and group. */
+        LEASED_AGAIN
     }
 
     /**

@@ -92,9 +92,20 @@ public final class TrafficMeter {
      * A group could not consume a message and sent it back.
      *
      * @param topic from which the group got it the first time
+     * @param first whether the message has not come back before
      */
-    public void sentBack(String topic, String group) {
-        named.count(NamedTraffic.Kind.SEND_BACK, NamedTraffic.groupKey(topic, group), 1, 0);
+    public void sentBack(String topic, String group, boolean first) {
+        String key = NamedTraffic.groupKey(topic, group);
+        named.count(NamedTraffic.Kind.SEND_BACK, key, 1, 0);
+        if (first) {
+            named.count(NamedTraffic.Kind.FIRST_FAILURE, key, 1, 0);
+        }
+    }
+
+    /** As {@link #sentBack}, for a POP or gRPC message that stays in its queue and is delivered again. */
+    public void leasedAgain(String topic, String group, boolean first) {
+        sentBack(topic, group, first);
+        named.count(NamedTraffic.Kind.LEASED_AGAIN, NamedTraffic.groupKey(topic, group), 1, 0);
     }
 
     /**

@@ -29,15 +29,14 @@ final class GroupWatchTest {
     }
 
     private static Reading reading(int finishedOrders) {
-        return new Reading(
-                Map.of("Orders", topic(finishedOrders), "Refunds", topic(0)), finishedOrders, RetryCount.NONE, 0, 0);
+        return new Reading(Map.of("Orders", topic(finishedOrders), "Refunds", topic(0)), RetryCount.NONE, 0, 0);
     }
 
     private static Reading.Topic topic(int finished) {
         return new Reading.Topic(
                 LEASED,
                 60_000,
-                new Flow(LEASED + finished, 0, 0, LEASED, finished),
+                new Flow(LEASED + finished, 0, 0, 0, 0, finished),
                 new Unfinished(0, LEASED, 0, 0, /* popped= */ true));
     }
 }
