@@ -1,6 +1,6 @@
 package io.triadmq.broker.metrics;
 
-import io.triadmq.broker.service.messaging.health.ConsumerHealth;
+import io.triadmq.broker.service.messaging.consume.WaitReasons.Reason;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.metrics.Family;
@@ -40,18 +40,16 @@ final class ConsumerStateReadings {
             "Failed messages that wait for another attempt; only on the leader, and only above 0.",
             "consumer_group");
 
-    private record Row(String group, ConsumerHealth.Wait waiting) {}
-
     private final GroupTable groups;
-    private final List<Row> rows = new ArrayList<>();
+    private final List<Reason> rows = new ArrayList<>();
     private final Map<String, Long> waitingRetries = new TreeMap<>();
 
     ConsumerStateReadings(GroupTable groups) {
         this.groups = groups;
     }
 
-    void add(String group, List<ConsumerHealth.Wait> waits, long retries) {
-        waits.forEach(wait -> rows.add(new Row(group, wait)));
+    void add(String group, List<Reason> waits, long retries) {
+        rows.addAll(waits);
         if (retries > 0) {
             waitingRetries.put(group, retries);
         }
@@ -59,17 +57,15 @@ final class ConsumerStateReadings {
 
     void write(Readings readings) {
         Family states = readings.family(STATE);
-        rows.sort(
-                Comparator.comparing((Row row) -> row.waiting().cause().state()).reversed());
-        for (Row row : rows.subList(0, Math.min(rows.size(), MAX_SERIES))) {
-            ConsumerHealth.Wait wait = row.waiting();
+        rows.sort(Comparator.comparing((Reason wait) -> wait.cause().state()).reversed());
+        for (Reason wait : rows.subList(0, Math.min(rows.size(), MAX_SERIES))) {
             ConsumerState state = wait.cause().state();
             states.add(
                     1,
-                    row.group(),
+                    wait.group(),
                     state.label(),
                     Boolean.toString(state == ConsumerState.STUCK && wait.hasCondition()),
-                    teamOf(row.group()),
+                    teamOf(wait.group()),
                     wait.topic(),
                     wait.cause().label());
         }

@@ -29,6 +29,8 @@ public final class WaitReasons {
     private static final Duration REFUSED_LIFETIME = Duration.ofSeconds(10);
 
     /**
+     * Why a consumer group waits in one topic.
+     *
      * @param error the listener's last exception, or empty
      * @param hasCondition whether a condition of its own warns of it
      */

@@ -2,6 +2,7 @@ package io.triadmq.broker.service.messaging.health;
 
 import io.triadmq.broker.service.messaging.consume.BoundedMap;
 import io.triadmq.broker.service.messaging.consume.WaitReasons;
+import io.triadmq.broker.service.messaging.consume.WaitReasons.Reason;
 import io.triadmq.broker.service.messaging.explain.Viewer;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
@@ -46,19 +47,6 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
     private static final Duration DEPARTURE_MEMORY = Duration.ofSeconds(90);
 
     private static final int MAX_DEPARTURES = 10_000;
-
-    /**
-     * Why a consumer group is not ok in one topic.
-     *
-     * @param error the listener's last exception, or empty
-     * @param hasCondition whether a condition other than those of this class warns of it
-     */
-    public record Wait(String topic, WaitCause cause, String detail, String error, boolean hasCondition) {
-        ConsumerWait shownTo(Viewer viewer, String group) {
-            boolean showsError = !error.isEmpty() && viewer.maySee(group) && viewer.mayRead(topic);
-            return new ConsumerWait(topic, cause.state().label(), cause.label(), detail, showsError ? error : null);
-        }
-    }
 
     private final HealthMonitor monitor;
     private final GroupReader reader;
@@ -113,19 +101,19 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
      *
      * @param backlogs by topic
      */
-    public List<Wait> waitsOf(String group, Map<String, Long> backlogs) {
+    public List<Reason> waitsOf(String group, Map<String, Long> backlogs) {
         HealthMonitor.Result result = resultOf(group);
         Observation seen = result.observation();
-        List<WaitReasons.Reason> ofGroup = reasons.of(group);
+        List<Reason> ofGroup = reasons.of(group);
         Map<String, Long> waiting = broadcasts(group) ? Map.of() : backlogs;
         boolean hasBacklog = waiting.values().stream().anyMatch(backlog -> backlog > 0);
         Set<String> failing = failingTopics(result);
         Set<String> topics = new TreeSet<>(backlogs.keySet());
         ofGroup.forEach(reason -> topics.add(reason.topic()));
 
-        List<Wait> waits = new ArrayList<>();
+        List<Reason> waits = new ArrayList<>();
         for (String topic : topics) {
-            Map<WaitCause, WaitReasons.Reason> recorded = new EnumMap<>(WaitCause.class);
+            Map<WaitCause, Reason> recorded = new EnumMap<>(WaitCause.class);
             ofGroup.stream()
                     .filter(reason -> reason.topic().equals(topic))
                     .forEach(reason -> recorded.putIfAbsent(reason.cause(), reason));
@@ -139,7 +127,8 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
                     fails,
                     waiting.getOrDefault(topic, 0L),
                     seen.topics().getOrDefault(topic, Observation.Topic.NONE));
-            StateRule.decide(facts).ifPresent(cause -> waits.add(describe(topic, cause, recorded.get(cause), result)));
+            StateRule.decide(facts)
+                    .ifPresent(cause -> waits.add(recorded.getOrDefault(cause, observed(group, topic, cause, result))));
         }
         return waits;
     }
@@ -162,13 +151,11 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
         }
     }
 
-    private Wait describe(
-            String topic, WaitCause cause, WaitReasons.@Nullable Reason reason, HealthMonitor.Result result) {
-        if (reason != null) {
-            return new Wait(topic, cause, reason.detail(), reason.error(), reason.hasCondition());
-        }
+    /** The reason for a cause that the looks have found, and that no other code has recorded. */
+    private Reason observed(String group, String topic, WaitCause cause, HealthMonitor.Result result) {
         ListenerErrorLookup.Found error = cause == WaitCause.FAILING ? result.error() : null;
-        return new Wait(
+        return new Reason(
+                group,
                 topic,
                 cause,
                 cause == WaitCause.FAILING ? describeFailures(result.observation()) : cause.meaning(),
@@ -229,7 +216,7 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
     private Optional<NodeCondition> conditionOf(String group, Observation seen) {
         Map<String, Long> backlogs = new HashMap<>();
         seen.topics().forEach((name, topic) -> backlogs.put(name, topic.backlog()));
-        List<Wait> waits = waitsOf(group, backlogs);
+        List<Reason> waits = waitsOf(group, backlogs);
         if (waits.stream().anyMatch(wait -> wait.cause() == WaitCause.FAILING)) {
             return Optional.of(ConditionKind.CONSUMER_FAILING.of(
                     group, "consumer group " + group + " is failing: " + describeFailures(seen)));
@@ -264,12 +251,19 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
 
     /** Why a consumer group is not ok in the first of these topics in which it is not; null if there is none. */
     public @Nullable ConsumerWait waitIn(String group, List<String> topics, Viewer viewer) {
-        List<Wait> waits = waitsOf(group, progress.left(group));
+        List<Reason> waits = waitsOf(group, progress.left(group));
         return topics.stream()
                 .flatMap(topic -> waits.stream().filter(wait -> wait.topic().equals(topic)))
                 .findFirst()
-                .map(wait -> wait.shownTo(viewer, group))
+                .map(wait -> shownTo(viewer, wait))
                 .orElse(null);
+    }
+
+    private static ConsumerWait shownTo(Viewer viewer, Reason wait) {
+        boolean showsError = !wait.error().isEmpty() && viewer.maySee(wait.group()) && viewer.mayRead(wait.topic());
+        WaitCause cause = wait.cause();
+        return new ConsumerWait(
+                wait.topic(), cause.state().label(), cause.label(), wait.detail(), showsError ? wait.error() : null);
     }
 
     /** A recent exception of a failing consumer group's listener; null if there is none. */
@@ -291,14 +285,14 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
             }
             List<QueueLag> lags = progress.lags(group);
             ConsumerLags.Lag lag = GroupProgress.sum(lags, now);
-            List<Wait> waits = waitsOf(
+            List<Reason> waits = waitsOf(
                     group, lags.stream().collect(Collectors.toMap(QueueLag::topic, QueueLag::backlog, Long::sum)));
             ConsumerState state = waits.stream()
                     .map(wait -> wait.cause().state())
                     .max(Comparator.naturalOrder())
                     .orElse(ConsumerState.OK);
             List<ConsumerWait> shown = waits.stream()
-                    .map(wait -> wait.shownTo(viewer, group))
+                    .map(wait -> shownTo(viewer, wait))
                     .sorted(WaitCause.WORST_FIRST)
                     .toList();
             Observation seen = resultOf(group).observation();

@@ -170,15 +170,7 @@ public final class StalledListeners {
                 severityOf(stall),
                 listenerProblem(group, clientId, stall),
                 repairOrSkip(group, stall));
-        put(new Report(
-                group,
-                stall,
-                /* skipsFinished= */ false,
-                /* skippable= */ true,
-                condition,
-                after(DETECTED_LIFETIME),
-                "",
-                List.of()));
+        putDetected(group, stall, /* skippable= */ true, condition);
     }
 
     /**
@@ -194,15 +186,12 @@ public final class StalledListeners {
                 behindSkipped
                         ? "restart that consumer: it still retries its own copy of a message that was skipped"
                         : repairOrSkip(group, stall));
-        put(new Report(
-                group,
-                stall,
-                /* skipsFinished= */ false,
-                !behindSkipped,
-                condition,
-                after(DETECTED_LIFETIME),
-                "",
-                List.of()));
+        putDetected(group, stall, !behindSkipped, condition);
+    }
+
+    private void putDetected(String group, ListenerStall stall, boolean skippable, NodeCondition condition) {
+        long expiry = after(DETECTED_LIFETIME);
+        put(new Report(group, stall, /* skipsFinished= */ false, skippable, condition, expiry, "", List.of()));
     }
 
     /** Forgets the stalls at a message that the consumer group has finished. */
