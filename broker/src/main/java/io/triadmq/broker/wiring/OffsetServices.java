@@ -1,8 +1,10 @@
 package io.triadmq.broker.wiring;
 
+import io.triadmq.broker.remoting.deadletter.MemberFrames;
 import io.triadmq.broker.service.messaging.consume.ConnectionReads;
 import io.triadmq.broker.service.messaging.consume.GroupReads;
 import io.triadmq.broker.service.messaging.consume.YoungQueues;
+import io.triadmq.broker.service.messaging.deadletter.SkipNotices;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.offset.OffsetBuffer;
@@ -149,7 +151,11 @@ final class OffsetServices {
                 state.shared(),
                 resets,
                 retries,
-                retryChanges);
+                retryChanges,
+                new SkipNotices(
+                        directory,
+                        new MemberFrames(
+                                shared.consumers().clients(), node.identity().group())));
         passedOver = new PassedOverService(rollouts.tracker, membership, resets);
         startSaver = new StartSaver(
                 rollouts.tracker,

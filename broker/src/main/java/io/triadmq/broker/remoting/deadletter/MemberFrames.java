@@ -141,19 +141,20 @@ public final class MemberFrames implements MemberCalls {
     }
 
     @Override
-    public void continueAfter(String clientId, QueuedMessage message) {
-        ClientSession session = clients.connectionOf(message.group(), clientId);
+    public void continueAt(String clientId, String group, String topic, Map<Integer, Long> offsets) {
+        ClientSession session = clients.connectionOf(group, clientId);
         Connection connection = RemotingSession.unwrap(session);
-        ConsumerMember member = session == null ? null : clients.memberOn(session, message.group());
+        ConsumerMember member = session == null ? null : clients.memberOn(session, group);
         if (connection == null || member == null) {
             return;
         }
-        ResetOffsetTable table = new ResetOffsetTable(Map.of(
-                new MessageQueue(message.topic(), brokerName, message.queue().number()), message.offset() + 1));
+        Map<MessageQueue, Long> byQueue = new HashMap<>();
+        offsets.forEach((number, offset) -> byQueue.put(new MessageQueue(topic, brokerName, number), offset));
+        ResetOffsetTable table = new ResetOffsetTable(byQueue);
         Body body = member.language().equals("CPP") || member.language().equals("GO") ? table.toList() : table;
         connection.sendOneWay(Command.oneWay(RequestCode.RESET_CONSUMER_CLIENT_OFFSET)
-                .with("topic", message.topic())
-                .with("group", message.group())
+                .with("topic", topic)
+                .with("group", group)
                 .with("timestamp", 0)
                 .with("isForce", "true")
                 .withBody(body.toJson()));

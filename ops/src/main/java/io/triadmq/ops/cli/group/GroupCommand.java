@@ -322,8 +322,13 @@ public final class GroupCommand {
                         "Consumer group " + group
                                 + " does not exist yet; check the name. A new consumer group of that name starts at these offsets.");
             }
-            if (admin.consumerGroups().members(group).stream()
-                    .anyMatch(member -> member.model().equals("BROADCASTING"))) {
+            List<GroupMember> members = admin.consumerGroups().members(group);
+            if (members.stream().anyMatch(GroupMember::pops)
+                    && plan.filter(counted -> counted.skipped() > 0).isPresent()) {
+                output.warn("Warning: running gRPC and POP consumers still handle the skipped messages that they"
+                        + " have already fetched. Restart them to prevent that.");
+            }
+            if (members.stream().anyMatch(member -> member.model().equals("BROADCASTING"))) {
                 output.warn("Broadcasting consumers keep their own offsets. Some may ignore the reset, and the lag"
                         + " shown does not fall as they consume.");
             }

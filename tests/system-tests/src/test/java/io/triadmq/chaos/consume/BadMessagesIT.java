@@ -106,6 +106,37 @@ final class BadMessagesIT {
         }
     }
 
+    /** The consumer has fetched the whole backlog, so it already pulls from the reset's offset. */
+    @Test
+    @Tag("release")
+    void resetToNow_freesEachVersionOfRocketMqsBlockedConsumer() throws Exception {
+        start(ClusterSpec.in(directory.resolve("cluster")).nodesPerGroup(1).nameServers(1));
+        int backlog = 10;
+        for (StockVersion version : StockVersion.values()) {
+            String name = "reset-" + version.name();
+            fill(name, backlog);
+            List<String> lines = new CopyOnWriteArrayList<>();
+            try (LineProcess consumer =
+                            StockProcess.start(version, cluster.nameServerAddresses(), directory, name, lines::add);
+                    Producer producer = newProducer()) {
+                consumer.say("listen " + name + " " + name + " blocked");
+                await(() -> lines.stream().anyMatch(line -> line.startsWith("FAILED ")));
+
+                assertEquals(0, triad("group", "reset", name, "--topic", name, "--to", "now"), output);
+                producer.send(new Message(name, "good", new byte[1]));
+
+                await(() -> lines.contains("CONSUMED " + backlog));
+                assertEquals(
+                        List.of("CONSUMED 0", "CONSUMED 1", "CONSUMED " + backlog),
+                        lines.stream()
+                                .filter(line -> line.startsWith("CONSUMED "))
+                                .distinct()
+                                .toList());
+                consumer.kill();
+            }
+        }
+    }
+
     @Test
     @Tag("release")
     void explain_blamesNoMessageOfAQueueThatWaitsForAThread() throws Exception {

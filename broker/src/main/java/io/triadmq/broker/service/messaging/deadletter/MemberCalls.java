@@ -48,6 +48,19 @@ public interface MemberCalls {
     /** Asks RocketMQ's consumer where it stands. The answer lacks idle queues, and is empty if the consumer is not orderly. */
     CompletableFuture<Heads> heads(String group, String clientId);
 
-    /** Tells RocketMQ's consumer to drop what it has pulled from the message's queue, and to continue after the message. One-way. */
-    void continueAfter(String clientId, QueuedMessage message);
+    /**
+     * Tells RocketMQ's push consumer to drop what it has pulled from some queues, and to continue at new offsets. One-way.
+     *
+     * @param offsets by queue number
+     */
+    void continueAt(String clientId, String group, String topic, Map<Integer, Long> offsets);
+
+    /** As {@link #continueAt}, after one message. */
+    default void continueAfter(String clientId, QueuedMessage message) {
+        continueAt(
+                clientId,
+                message.group(),
+                message.topic(),
+                Map.of(message.queue().number(), message.offset() + 1));
+    }
 }

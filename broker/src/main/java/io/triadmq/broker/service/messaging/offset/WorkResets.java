@@ -46,6 +46,13 @@ public final class WorkResets {
     private final OffsetResetService resets;
     private final WaitingRetries retries;
     private final RetryChanges changes;
+    private final SkipListener skips;
+
+    /** Learns of the queues in which a reset has skipped messages that a running member may have fetched. Must not block. */
+    public interface SkipListener {
+        /** @param offsets the new offsets by queue number */
+        void skipped(String group, String topic, Map<Integer, Long> offsets);
+    }
 
     public WorkResets(
             TopicTable topics,
@@ -55,7 +62,8 @@ public final class WorkResets {
             SharedQueues shared,
             OffsetResetService resets,
             WaitingRetries retries,
-            RetryChanges changes) {
+            RetryChanges changes,
+            SkipListener skips) {
         this.topics = topics;
         this.index = index;
         this.offsets = offsets;
@@ -64,17 +72,23 @@ public final class WorkResets {
         this.resets = resets;
         this.retries = retries;
         this.changes = changes;
+        this.skips = skips;
     }
 
     /**
      * A reset, as decided from one reading of the state.
      *
      * @param moves the new offsets by queue number
+     * @param forward the part of {@code moves} that may skip messages
      * @param skipsBefore by queue number, the offset before which the reset drops retries
      * @param skipsBornBefore the same as a time, for a retry whose message is in no queue
      */
     private record Decision(
-            TopicSettings topic, Map<Integer, Long> moves, Map<Integer, Long> skipsBefore, long skipsBornBefore) {
+            TopicSettings topic,
+            Map<Integer, Long> moves,
+            Map<Integer, Long> forward,
+            Map<Integer, Long> skipsBefore,
+            long skipsBornBefore) {
         boolean drops(WaitingRetries.Original original) {
             MessageLookup.Located row = original.row();
             if (!original.topic().equals(topic.name())) {
@@ -97,6 +111,7 @@ public final class WorkResets {
         boolean byTime = reset.offset() < 0 && reset.force() && reset.queueId() < 0;
         boolean toEnd = byTime && reset.timeMillis() < 0;
         Map<Integer, Long> moves = new LinkedHashMap<>();
+        Map<Integer, Long> forward = new HashMap<>();
         Map<Integer, Long> skipsBefore = new HashMap<>();
         resets.targets(reset, topic).forEach((number, target) -> {
             QueueId queue = new QueueId(topic.id(), number);
@@ -105,12 +120,16 @@ public final class WorkResets {
             if (!forwardOnly || target > position) {
                 moves.put(number, target);
             }
+            // The leader that stored an earlier reset to the end may have died before it told the members.
+            if (target > Math.max(0, position) || toEnd) {
+                forward.put(number, target);
+            }
             if (forwardOnly || toEnd) {
                 skipsBefore.put(number, target);
             }
         });
         long skipsBornBefore = forwardOnly ? reset.timeMillis() : Long.MIN_VALUE;
-        return new Decision(topic, moves, skipsBefore, toEnd ? Long.MAX_VALUE : skipsBornBefore);
+        return new Decision(topic, moves, forward, skipsBefore, toEnd ? Long.MAX_VALUE : skipsBornBefore);
     }
 
     /**
@@ -126,6 +145,9 @@ public final class WorkResets {
         String group = reset.group();
         Decision decision = decide(reset, forwardOnly, topic);
         resets.move(group, topic.name(), same -> decision.moves(), moved -> {
+            if (moved instanceof Outcome.Done<?> && !decision.forward().isEmpty()) {
+                skips.skipped(group, topic.name(), decision.forward());
+            }
             Consumer<Outcome<?>> dropped = outcome -> done.accept(outcome.then(result -> moved));
             if (!(moved instanceof Outcome.Done<?>) || (decision.skipsBefore().isEmpty() && !decision.skipsAll())) {
                 done.accept(moved);
