@@ -12,10 +12,13 @@ import io.triadmq.ops.cli.group.GroupCommand;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.Moments;
 import io.triadmq.ops.cli.input.NameServerOption;
+import io.triadmq.ops.cli.input.StopSignal;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.cli.output.WaitProgress;
+import io.triadmq.ops.copy.CopiedOffsets;
 import io.triadmq.ops.copy.CopySender;
 import io.triadmq.ops.copy.TopicReader;
 import io.triadmq.ops.copy.TopicReader.Range;
@@ -120,22 +123,50 @@ final class TopicCopyCommand implements Callable<Integer> {
                     parts.stream().mapToLong(part -> part.end() - part.begin()).sum();
             String what = "copied " + all + " message(s) from " + from + " to " + to;
             String then = reader == null ? "" : ", and moved the offsets of " + reader + " past them";
-            dryRun.run(what + then, () -> {
-                Map<MessageQueue, Long> saved = reader == null ? Map.of() : saved(admin, reader, from);
-                if (reader != null) {
-                    commitStartOffsets(admin, nextReader == null ? reader : nextReader);
+            if (dryRun.isGiven()) {
+                dryRun.say(what + then);
+                return ExitCode.OK;
+            }
+            // After Ctrl-C, the JVM lives only until the signal is closed. So a thrown failure might not be printed.
+            try (StopSignal _ = StopSignal.interrupting()) {
+                String problem = copyAndSkip(admin, parts, rules, all);
+                if (problem != null) {
+                    Terminal.fail(command.commandLine().getErr(), problem);
+                    return ExitCode.FAILED;
                 }
-                long copied = copy(new TopicReader(admin.messages()), parts, rules, all);
-                if (reader != null) {
-                    skipCopiedMessages(admin, reader, parts, saved, copied);
-                }
-                if (copied < all) {
-                    throw new CommandFailure(
-                            "copied " + copied + " of " + all + " message(s); the others expired during the copy");
-                }
-            });
+                dryRun.say(what + then);
+                return ExitCode.OK;
+            }
         }
-        return ExitCode.OK;
+    }
+
+    /** Returns why the copy is incomplete, and what a second run does; null if it is complete. */
+    private @Nullable String copyAndSkip(Admin admin, List<Range> parts, TopicRules rules, long all) {
+        String group = reader;
+        Map<MessageQueue, Long> saved = group == null ? Map.of() : saved(admin, group, from);
+        if (group != null) {
+            commitStartOffsets(admin, nextReader == null ? group : nextReader);
+        }
+        CopiedOffsets copied = new CopiedOffsets();
+        CopySender.Outcome outcome = copy(new TopicReader(admin.messages()), parts, rules, all, copied);
+        String count = "copied " + outcome.stored() + " of " + all + " message(s)";
+        Map<MessageQueue, Long> ends = outcome.problem() == null
+                ? parts.stream().collect(Collectors.toMap(Range::queue, Range::end))
+                : copied.endsAfter(outcome.stored());
+        String notSkipped = group == null ? null : skip(admin, group, ends, saved);
+        if (notSkipped != null) {
+            return count + ", but " + group + " will consume them too: " + notSkipped;
+        }
+        if (outcome.problem() == null) {
+            return outcome.stored() < all ? count + "; the others expired during the copy" : null;
+        }
+        long uncertain = outcome.started() - outcome.stored();
+        return count + (uncertain > 0 ? ", and perhaps " + uncertain + " more" : "") + ", then: " + outcome.problem()
+                + (group == null
+                        ? ". A second run copies them again, so first delete and create " + to
+                                + " if it has nothing else"
+                        : ". The offsets of " + group + " have passed the " + outcome.stored()
+                                + ", so the same command copies the rest");
     }
 
     /** Without the right to ask, only the copied messages can show it. */
@@ -211,8 +242,9 @@ final class TopicCopyCommand implements Callable<Integer> {
         return parts;
     }
 
-    /** Returns the number of copies, after all messages that could be read are stored. */
-    private long copy(TopicReader source, List<Range> parts, TopicRules rules, long all) {
+    /** Returns after all messages that could be read are stored, or after the first failure. */
+    private CopySender.Outcome copy(
+            TopicReader source, List<Range> parts, TopicRules rules, long all, CopiedOffsets copied) {
         if (rules.needsInspection() && parts.size() > 1) {
             try (WaitProgress _ = WaitProgress.start(command, "checking the queues of the keys")) {
                 source.read(parts, message -> rules.inspect(message.queue(), MessageContent.of(message)));
@@ -224,33 +256,32 @@ final class TopicCopyCommand implements Callable<Integer> {
             try {
                 source.read(parts, message -> {
                     progress.update(sender.stored());
+                    copied.add(message, sender.stored());
                     MessageContent content = MessageContent.of(message);
                     return sender.send(CopySender.envelope(to), content, rules.ruleFor(message.queue(), content));
                 });
             } catch (TriadClientException e) {
-                readProblem = e.getMessage();
+                readProblem = String.valueOf(e.getMessage());
             }
             CopySender.Outcome outcome = sender.finish();
-            String problem = outcome.problem() != null ? outcome.problem() : readProblem;
-            if (problem != null) {
-                throw new CommandFailure("copied " + outcome.stored() + " of " + all + " message(s), then: " + problem);
-            }
-            return outcome.stored();
+            return outcome.problem() != null
+                    ? outcome
+                    : new CopySender.Outcome(outcome.stored(), outcome.started(), readProblem);
         }
     }
 
-    private void skipCopiedMessages(
-            Admin admin, String group, List<Range> parts, Map<MessageQueue, Long> savedBefore, long copied) {
-        String problem = "copied " + copied + " message(s), but " + group + " will consume them too: ";
-        Map<MessageQueue, Long> ends = parts.stream().collect(Collectors.toMap(Range::queue, Range::end));
+    /** Moves the consumer group to the offsets. Returns why it has not; null if it has. */
+    private @Nullable String skip(
+            Admin admin, String group, Map<MessageQueue, Long> ends, Map<MessageQueue, Long> savedBefore) {
         try {
             if (!admin.consumerGroups().members(group).isEmpty()
                     || !saved(admin, group, from).equals(savedBefore)) {
-                throw new CommandFailure(problem + "its consumers were started during the copy");
+                return "its consumers were started during the copy";
             }
             admin.setOffsets(group, ends);
+            return null;
         } catch (TriadClientException e) {
-            throw new CommandFailure(problem + e.getMessage());
+            return String.valueOf(e.getMessage());
         }
     }
 }

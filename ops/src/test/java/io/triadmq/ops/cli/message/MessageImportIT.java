@@ -280,6 +280,33 @@ final class MessageImportIT extends OneBrokerFixture {
     }
 
     @Test
+    void copyOfABacklogThatIsTerminated_isContinuedByTheSameCommand() throws Exception {
+        String source = newTopic();
+        String target = newTopic();
+        List<String> numbers =
+                IntStream.range(0, 1_500).mapToObj(Integer::toString).toList();
+        Path file = Files.write(
+                directory.resolve("backlog"),
+                numbers.stream().map("{\"queue\":0,\"body\":\"%s\"}"::formatted).toList());
+        done("message", "import", file.toString(), "-t", source);
+        done("group", "reset", "slow", "--topic", source, "--to", "begin");
+        done("quota", "set", "topic", target, "--send-messages", "200");
+        String[] copy = {"topic", "copy", source, target, "--unread-by", "slow"};
+        Process process = triad(copy).start();
+        while (process.isAlive() && admin.content(target).getFirst().endOffset() == 0) {
+            Thread.sleep(20);
+        }
+
+        process.toHandle().destroy();
+
+        String said = new String(process.getErrorStream().readAllBytes(), UTF_8);
+        assertTrue(said.contains("so the same command copies the rest"), said);
+        done("quota", "delete", "topic", target);
+        done(copy);
+        assertEquals(numbers, bodies(browse(target)));
+    }
+
+    @Test
     void closedPipe_isNoError_butAFullDiskIs() throws Exception {
         Process piped = triad("message", "list", "Source").start();
         piped.getInputStream().close();
