@@ -70,21 +70,19 @@ public final class ConsumerSurvey {
     public static ConsumerSurvey ask(
             RpcClient rpc, Map<String, NodeStatus> leaders, int brokerGroups, @Nullable String only)
             throws InterruptedException {
-        List<CompletableFuture<Answer<Command>>> asked = new ArrayList<>();
+        List<Map.Entry<String, CompletableFuture<Answer<Command>>>> asked = new ArrayList<>();
         new TreeMap<>(leaders).forEach((address, status) -> {
             if (status.consumerStates()) {
-                asked.add(Answer.to(
-                        rpc,
-                        address,
-                        Command.request(TriadCode.GET_CONSUMER_STATES).with("group", only),
-                        TIMEOUT));
+                Command request = Command.request(TriadCode.GET_CONSUMER_STATES).with("group", only);
+                asked.add(Map.entry(status.group(), Answer.to(rpc, address, request, TIMEOUT)));
             }
         });
         List<ConsumerStates> answers = new ArrayList<>();
-        for (CompletableFuture<Answer<Command>> each : asked) {
-            Command answer = Answer.await(each).value();
+        for (var each : asked) {
+            Command answer = Answer.await(each.getValue()).value();
             if (answer != null && answer.code() == ResponseCode.SUCCESS) {
-                answers.add(BodyCodec.decode(answer.body(), ConsumerStates.class));
+                ConsumerStates states = BodyCodec.decode(answer.body(), ConsumerStates.class);
+                answers.add(brokerGroups > 1 ? states.naming(each.getKey()) : states);
             }
         }
         return new ConsumerSurvey(answers, answers.size() == brokerGroups);

@@ -20,6 +20,39 @@ public record ConsumerStates(Map<String, Entry> groups, boolean counting) implem
         groups = groups == null ? Map.of() : groups;
     }
 
+    /** Adds the broker group to each detail that has its counts or queues, because {@link Entry#plus} keeps only one detail of a topic. */
+    public ConsumerStates naming(String brokerGroup) {
+        Map<String, Entry> named = new LinkedHashMap<>();
+        groups.forEach((name, entry) -> named.put(
+                name,
+                new Entry(
+                        entry.state(),
+                        entry.backlog(),
+                        entry.lagMillis(),
+                        entry.waitingRetries(),
+                        entry.failedOften(),
+                        entry.error(),
+                        entry.waits().stream()
+                                .map(wait -> naming(wait, brokerGroup))
+                                .toList())));
+        return new ConsumerStates(named, counting);
+    }
+
+    private static ConsumerWait naming(ConsumerWait wait, String brokerGroup) {
+        boolean general = WaitCause.find(wait.cause())
+                .map(WaitCause::meaning)
+                .filter(wait.detail()::equals)
+                .isPresent();
+        return general
+                ? wait
+                : new ConsumerWait(
+                        wait.topic(),
+                        wait.state(),
+                        wait.cause(),
+                        wait.detail() + " (seen in " + brokerGroup + ")",
+                        wait.error());
+    }
+
     /**
      * One consumer group.
      *
