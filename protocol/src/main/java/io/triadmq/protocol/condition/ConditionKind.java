@@ -84,7 +84,7 @@ public enum ConditionKind {
             Owner.CONSUMER_GROUP,
             Severity.WARNING,
             "a consumer group is [failing](../operate/consumer-states.md#failing): at least 10 messages wait after 3 failures or became "
-                    + "dead letters in the last 10 minutes, and most recent messages have failed",
+                    + "dead letters in the last 10 minutes, and most recent deliveries came back",
             "repair the consumers, or a service that they call; their logs have the errors"),
     CONSUMER_STUCK(
             "consumer-stuck",
