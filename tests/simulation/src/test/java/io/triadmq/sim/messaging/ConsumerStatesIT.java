@@ -94,6 +94,25 @@ final class ConsumerStatesIT extends MessagingFixture {
     }
 
     @Test
+    void failedMessagesOfAStoppedSharedConsumer_areCountedByANewLeader() {
+        simulate(1, () -> {
+            startWith(3, "Orders");
+            try (var _ = SharedConsumer.builder("packing")
+                    .nameServers(cluster.addresses())
+                    .subscribe("Orders", "*")
+                    .start(_ -> SharedListener.Result.later(Duration.ofSeconds(5)))) {
+                send("Orders", "bad", 5);
+                sleep(20);
+            }
+
+            crashLeader();
+            sleep(40);
+
+            assertContains(succeed("triad group show packing"), "Waiting retries: 5");
+        });
+    }
+
+    @Test
     void repairedConsumer_isOkWhileItsOldRetriesStillWait() {
         simulate(1, () -> {
             startWith(1, "Orders");

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the facts about a consumer group from the leader's tables. Thread-safe; reads from disk unless a method states otherwise. */
 public final class GroupReader {
@@ -88,6 +89,16 @@ public final class GroupReader {
             }
         }
         return groups;
+    }
+
+    /** The consumer groups whose failed messages wait under leases. Never touches the disk. */
+    Stream<String> groupsWithFailedLeases() {
+        return shared.byGroup().entrySet().stream()
+                .filter(group -> group.getValue().keySet().stream()
+                        .anyMatch(packed -> shared.retries(group.getKey(), QueueId.unpack(packed))
+                                        .waiting()
+                                > 0))
+                .map(Map.Entry::getKey);
     }
 
     /** A quick test that is true for a consumer group with nothing to do, and then {@link #read} is not needed. Never touches the disk. */

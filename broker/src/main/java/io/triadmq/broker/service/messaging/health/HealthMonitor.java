@@ -190,6 +190,7 @@ public final class HealthMonitor {
                 due.add(group);
             }
         });
+        reader.groupsWithFailedLeases().forEach(due::add);
         directory.groups().stream()
                 .filter(group -> isIn(part, group) && !reader.isIdle(group))
                 .forEach(due::add);
