@@ -253,7 +253,7 @@ groups:
           severity: warning
           scope: application
         annotations:
-          summary: "{{ $labels.consumer_group }} fails on most of its messages"
+          summary: "{{ $labels.consumer_group }} fails on most of its recent deliveries"
           description: "Repair the consumer, or a service that it calls. triad group show {{ $labels.consumer_group }} counts its retries."
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/consumer-states.md#failing"
 

@@ -14,7 +14,7 @@ public record HealthVerdict(State state, int errors, int warnings, int blockedGr
     public enum State {
         HEALTHY,
         WARNING,
-        /** A consumer group fails on most of its messages. */
+        /** A consumer group fails on most of its recent deliveries. */
         FAILING,
         /** A consumer group makes no progress, and no node knows the cause. */
         STUCK,

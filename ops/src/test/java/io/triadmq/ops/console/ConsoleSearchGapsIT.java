@@ -94,7 +94,7 @@ final class ConsoleSearchGapsIT {
             }
         }
         operator.openUntil("/explain?q=order-4", "nothing stuck");
-        operator.open("/topics").hides("do not answer");
+        operator.open("/topics").hides("do not answer").shows("This page shows the state of ");
         operator.open("/messages?topic=Both").hides("cannot be read");
         cluster.stopFirst();
 

@@ -16,7 +16,7 @@ public enum WaitCause {
     CRASH_LOOP(ConsumerState.STUCK, "one consumer after another reads the same messages, and commits none"),
     DENIED(ConsumerState.STOPPED, "the user of its consumers lacks a right on the topic or the consumer group"),
     NO_MEMBER(ConsumerState.STOPPED, "messages wait, and no member subscribes to the topic"),
-    FAILING(ConsumerState.FAILING, "most of its recent messages have failed"),
+    FAILING(ConsumerState.FAILING, "most of its recent deliveries have failed"),
     RETRIES_UNREAD(ConsumerState.STOPPED, "no member reads its retries"),
     LEASE_LIMIT(ConsumerState.BEHIND, "too many messages are unacknowledged, so it gets no new ones"),
     BARRIER(ConsumerState.BEHIND, "the topic's queues have changed, and it must first finish the older messages"),

@@ -92,7 +92,7 @@ public final class GroupCommand {
             Set<String> paused = admin.consumerGroups().paused();
             for (String group : admin.consumerGroups().names()) {
                 List<GroupMember> members = admin.consumerGroups().members(group);
-                long left = admin.progress(group, null).stream()
+                long left = admin.consumerGroups().availableProgress(group, null).stream()
                         .mapToLong(QueueProgress::lag)
                         .sum();
                 listing.row(

@@ -180,7 +180,7 @@ public final class GroupPages implements Page {
         ConsumerSurvey survey = request.cluster().consumerStates(name.isEmpty() ? null : name);
         if (!name.isEmpty()) {
             request.cluster().requireGetOnGroup(name);
-            List<QueueProgress> progress = admin.progress(name, null);
+            List<QueueProgress> progress = admin.consumerGroups().availableProgress(name, null);
             return templates.page(
                     request,
                     "group",
@@ -204,7 +204,7 @@ public final class GroupPages implements Page {
                         admin,
                         each,
                         GroupState.of(survey, each, request),
-                        admin.progress(each, null),
+                        admin.consumerGroups().availableProgress(each, null),
                         paused,
                         filtered,
                         teams));

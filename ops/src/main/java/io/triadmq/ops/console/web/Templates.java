@@ -75,6 +75,7 @@ public final class Templates {
      * @param clusterName empty until it is known
      * @param clusterAddresses the NameServers, which tell clusters of one name apart; empty for a visitor who must sign in first
      * @param offline says which broker groups the page lacks; empty if it lacks none
+     * @param asOf when a page that does not refresh itself was made; empty for one that shows no changing figures
      * @param staleSince the text that a live page shows once this content is out of date
      */
     record Frame(
@@ -91,6 +92,7 @@ public final class Templates {
             String csrf,
             Change.@Nullable Done notice,
             String offline,
+            String asOf,
             String staleSince,
             String zone,
             Map<String, String> w) {}
@@ -108,7 +110,7 @@ public final class Templates {
      * @param view the view model, whose methods supply the template's variables
      */
     public Reply page(int status, ConsoleRequest request, String template, Object view) {
-        Frame frame = frame(request, status == Reply.OK ? offline(request) : "");
+        Frame frame = frame(request, status == Reply.OK && MERGING_PLACES.contains(request.pathSegment(0)));
         StringWriter content = new StringWriter();
         template(template).execute(view, frame, content);
         StringWriter page = new StringWriter();
@@ -126,16 +128,15 @@ public final class Templates {
     }
 
     private static String offline(ConsoleRequest request) {
-        if (!MERGING_PLACES.contains(request.pathSegment(0))) {
-            return "";
-        }
         return ClusterClient.ifAvailable(() -> request.admin().catalog().offlineGroups())
                 .filter(groups -> !groups.isEmpty())
                 .map(groups -> request.say("offlineGroups", String.join(", ", groups)))
                 .orElse("");
     }
 
-    private Frame frame(ConsoleRequest request, String offline) {
+    /** @param merges whether the page shows what several broker groups have answered */
+    private Frame frame(ConsoleRequest request, boolean merges) {
+        String now = Formats.second(Instant.now());
         UiTexts words = request.words();
         boolean seesWholeCluster = request.cluster().seesWholeCluster();
         List<Place> places = PLACES.stream()
@@ -157,8 +158,9 @@ public final class Templates {
                 canReturn ? "/sign-in?next=" + Links.encoded(request.link()) : "/sign-in",
                 session == null ? "" : session.csrfToken(),
                 session == null || request.visitor().polls() ? null : session.takeNotice(),
-                offline,
-                words.say("stale", Formats.second(Instant.now())),
+                merges ? offline(request) : "",
+                merges ? words.say("asOf", now) : "",
+                words.say("stale", now),
                 ZoneId.systemDefault().getId(),
                 words.texts());
     }

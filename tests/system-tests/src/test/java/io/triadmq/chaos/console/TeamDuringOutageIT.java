@@ -50,6 +50,13 @@ final class TeamDuringOutageIT {
                     assertEquals(Set.of("orders-mail"), consumerGroupsAt(node, ann), node);
                 }
 
+                cluster.kill(cluster.awaitLeader("broker-b", TwoTeams.TIMEOUT).name());
+                TwoTeams.Result withoutMajority = TwoTeams.runAsAnn("group", "list", "-n", nameServers);
+                assertEquals(ExitCode.OK, withoutMajority.exitCode(), withoutMajority.output());
+                assertTrue(
+                        withoutMajority.output().matches("(?s)(?=.*orders-mail)(?=.*broker-b).*"),
+                        withoutMajority.output());
+
                 cluster.stop(cluster.brokersOf("broker-b"));
                 Waiter.within(TwoTeams.TIMEOUT)
                         .until(
