@@ -228,7 +228,8 @@ final class OperationsTableIT {
 
     private static void backlog_countsUnfinishedMessages(Cell cell) throws Exception {
         cell.awaitBacklog(0);
-        cell.sendTagged(ConsumerFleet.HELD, "held");
+        // A gRPC consumer gets one key's messages in order, also in a consumer group that is not FIFO.
+        cell.sendWithKey(ConsumerFleet.HELD, "held", cell.kind.isOrdered() ? Cell.KEY : "another key");
         cell.expect("held");
         cell.send("m1", "m2", "m3");
         if (!cell.kind.isOrdered()) {
@@ -243,6 +244,8 @@ final class OperationsTableIT {
 
     /** A topic of one queue, a consumer group of the same name, and one consumer. Owned by one thread. */
     private static final class Cell {
+        static final String KEY = "key";
+
         final ConsumerKind kind;
         final String name;
 
@@ -329,8 +332,12 @@ final class OperationsTableIT {
         }
 
         void sendTagged(String tag, String body) throws InterruptedException {
+            sendWithKey(tag, body, KEY);
+        }
+
+        void sendWithKey(String tag, String body, String key) throws InterruptedException {
             producer.send(
-                    new Message(name, tag, body.getBytes(StandardCharsets.UTF_8)).withShardingKey("key"),
+                    new Message(name, tag, body.getBytes(StandardCharsets.UTF_8)).withShardingKey(key),
                     SdkDriver.TIMEOUT);
         }
 
