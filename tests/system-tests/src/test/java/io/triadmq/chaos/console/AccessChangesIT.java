@@ -127,10 +127,14 @@ final class AccessChangesIT {
                 "/change/delete-group?group=payroll-billing",
                 "/change/reset-offsets?group=payroll-billing")) {
             browser.open(link.replace("payroll", "nobodys"));
-            String unused = browser.text("main");
+            String unused = textWithoutTime();
             browser.open(link);
-            assertEquals(unused, browser.text("main").replace("payroll", "nobodys"), link);
+            assertEquals(unused, textWithoutTime().replace("payroll", "nobodys"), link);
         }
+    }
+
+    private String textWithoutTime() {
+        return browser.text("main").replaceAll("the state of [\\d-]+ [\\d:]+", "the state of now");
     }
 
     /** The error that the form shows, with the same word for both teams' prefixes. */
