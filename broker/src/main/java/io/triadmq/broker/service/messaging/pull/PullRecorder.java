@@ -81,8 +81,9 @@ public final class PullRecorder {
             reads.recordFiltered(group, pull.queue(), pull.offset(), first);
         }
         if (batch.count() > 0) {
+            // A batch lacks the records that retention has deleted on this node, so it may hold fewer than its count.
             int last = 0;
-            for (int i = 1; i < batch.count(); i++) {
+            while (last + MessageRecord.totalSize(records, last) < records.length) {
                 last += MessageRecord.totalSize(records, last);
             }
             reads.recordFiltered(group, pull.queue(), MessageRecord.queueOffset(records, last) + 1, batch.nextOffset());
