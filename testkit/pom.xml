@@ -122,6 +122,7 @@
                             <relocations>
                                 <relocation><pattern>io.netty</pattern><shadedPattern>io.triadmq.shaded.io.netty</shadedPattern></relocation>
                                 <relocation><pattern>tools.jackson</pattern><shadedPattern>io.triadmq.shaded.tools.jackson</shadedPattern></relocation>
+                                <relocation><pattern>io.triadmq.protocol.json</pattern><shadedPattern>io.triadmq.shaded.io.triadmq.protocol.json</shadedPattern></relocation>
                                 <relocation><pattern>com.fasterxml.jackson</pattern><shadedPattern>io.triadmq.shaded.com.fasterxml.jackson</shadedPattern></relocation>
                                 <!-- RocketMQ's gRPC SDK has other classes of these names. The excluded name is that of the service, not of a class. -->
                                 <relocation>

@@ -79,6 +79,8 @@
                             <relocations>
                                 <relocation><pattern>io.netty</pattern><shadedPattern>io.triadmq.shaded.io.netty</shadedPattern></relocation>
                                 <relocation><pattern>tools.jackson</pattern><shadedPattern>io.triadmq.shaded.tools.jackson</shadedPattern></relocation>
+                                <!-- Its signatures have Jackson's types. An embedded server must find the plain form, also if this jar comes first. -->
+                                <relocation><pattern>io.triadmq.protocol.json</pattern><shadedPattern>io.triadmq.shaded.io.triadmq.protocol.json</shadedPattern></relocation>
                                 <relocation>
                                     <pattern>com.fasterxml.jackson</pattern>
                                     <shadedPattern>io.triadmq.shaded.com.fasterxml.jackson</shadedPattern>
