@@ -40,6 +40,8 @@ final class PublishedClientIT {
             <dependencies>
               %%s
               <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
+              <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+              <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
             </dependencies>
             """;
 
