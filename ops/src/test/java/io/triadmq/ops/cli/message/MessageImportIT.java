@@ -15,6 +15,7 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.ops.cli.OneBrokerFixture;
 import io.triadmq.ops.cli.Triad;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.testing.Waiter;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
@@ -264,9 +265,7 @@ final class MessageImportIT extends OneBrokerFixture {
         done("quota", "set", "topic", topic, "--send-messages", "300");
         Process process =
                 triad("message", "import", file.toString(), "-t", topic).start();
-        while (process.isAlive() && admin.content(topic).getFirst().endOffset() == 0) {
-            Thread.sleep(20);
-        }
+        awaitFirstMessage(process, topic);
 
         process.toHandle().destroy();
 
@@ -293,9 +292,7 @@ final class MessageImportIT extends OneBrokerFixture {
         done("quota", "set", "topic", target, "--send-messages", "200");
         String[] copy = {"topic", "copy", source, target, "--unread-by", "slow"};
         Process process = triad(copy).start();
-        while (process.isAlive() && admin.content(target).getFirst().endOffset() == 0) {
-            Thread.sleep(20);
-        }
+        awaitFirstMessage(process, target);
 
         process.toHandle().destroy();
 
@@ -318,6 +315,16 @@ final class MessageImportIT extends OneBrokerFixture {
         assertEquals(
                 ExitCode.FAILED,
                 triad("message", "list", "Source").redirectOutput(full).start().waitFor());
+    }
+
+    /** Also returns if the process has ended, so that the test shows what it has printed. */
+    private void awaitFirstMessage(Process sender, String topic) {
+        Waiter.within(TIMEOUT.multipliedBy(4))
+                .everyMillis(20)
+                .until(
+                        "a message in " + topic,
+                        () -> !sender.isAlive()
+                                || admin.content(topic).getFirst().endOffset() > 0);
     }
 
     private ProcessBuilder triad(String... arguments) {
