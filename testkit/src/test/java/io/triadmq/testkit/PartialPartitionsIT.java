@@ -58,7 +58,7 @@ import org.springframework.transaction.annotation.Isolation;
  * Two instances of an application share a database, and one of them is <i>impaired</i>: it cannot send some or all messages. The
  * application's user may only send. The broker group broker-a has three nodes, and broker-b has one.
  */
-@Tag("release")
+@Tag("long")
 @ParameterizedClass(name = "outbox={0}")
 @ValueSource(booleans = {true, false})
 final class PartialPartitionsIT {

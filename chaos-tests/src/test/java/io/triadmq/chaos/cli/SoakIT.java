@@ -34,7 +34,7 @@ final class SoakIT {
     Path directory;
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void shortSoak_holdsEveryPromise_andIsTooShortToTellOfLeaks() throws Exception {
         Path soak = directory.resolve("soak");
 

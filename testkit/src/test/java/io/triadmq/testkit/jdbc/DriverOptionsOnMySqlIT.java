@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.springframework.transaction.annotation.Isolation;
 
 /** The same tests behind Druid's filters, with the driver's common URL options. */
-@Tag("release")
+@Tag("long")
 final class DriverOptionsOnMySqlIT extends JdbcOnMySqlIT {
     @Override
     List<Setup> setups() {

@@ -3,7 +3,7 @@ package io.triadmq.testkit.jdbc;
 import io.triadmq.database.DatabaseServer;
 import org.junit.jupiter.api.Tag;
 
-@Tag("release")
+@Tag("long")
 class EmptiedOutcomesOnMariaDbIT extends EmptiedOutcomesContract {
     EmptiedOutcomesOnMariaDbIT() {
         super(DatabaseServer.Kind.MARIADB);

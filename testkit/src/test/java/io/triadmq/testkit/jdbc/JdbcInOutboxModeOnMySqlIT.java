@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.springframework.transaction.annotation.Isolation;
 
-@Tag("release")
+@Tag("long")
 final class JdbcInOutboxModeOnMySqlIT extends JdbcServerContract {
     JdbcInOutboxModeOnMySqlIT() {
         super(DatabaseServer.Kind.MYSQL);

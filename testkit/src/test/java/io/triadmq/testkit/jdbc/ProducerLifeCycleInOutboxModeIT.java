@@ -2,7 +2,7 @@ package io.triadmq.testkit.jdbc;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("release")
+@Tag("long")
 final class ProducerLifeCycleInOutboxModeIT extends ProducerLifeCycleIT {
     @Override
     boolean outbox() {

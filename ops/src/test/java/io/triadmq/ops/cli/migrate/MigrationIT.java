@@ -40,7 +40,7 @@ final class MigrationIT {
     Path directory;
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void masterAndSlave_moveWithoutLossAndInOrder() throws Exception {
         run("master-slave", "5.5.1");
     }
@@ -88,7 +88,7 @@ final class MigrationIT {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void outboxRows_flowThroughEitherNameServer() throws Exception {
         run("outbox", "5.5.1");
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Plants a bug in {@link Directives}, and judges it in real JVMs. */
-@Tag("release")
+@Tag("long")
 final class PlantsIT {
     private static final Path ROOT = Path.of("../..");
     private static final String EDIT = """

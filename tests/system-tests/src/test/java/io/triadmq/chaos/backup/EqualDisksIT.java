@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a log onto tmpfs disks that are smaller than it. The only checkpoint is older than all messages. Needs root. */
-@Tag("release")
+@Tag("long")
 final class EqualDisksIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Waiter WAIT = Waiter.within(TIMEOUT).everyMillis(50);

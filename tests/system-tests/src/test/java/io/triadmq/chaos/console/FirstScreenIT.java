@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The console's first page in Chromium at 1280 by 800 pixels, with 30 problems of applications and one dead node. The cluster has
  * two broker groups in three zones. {@code -Dconsole.screenshots=DIRECTORY} saves the pages.
  */
-@Tag("release")
+@Tag("long")
 final class FirstScreenIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String KEY = "tenant-northwind/order-7f3c2a9e-51d4-4b8a-9c60-2e1f0a7d5b33";

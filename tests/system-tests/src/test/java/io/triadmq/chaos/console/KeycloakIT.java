@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Single sign-on in Chromium with a real Keycloak. The console is at {@code localhost} and Keycloak at {@code 127.0.0.1}, so
  * the browser applies its rules for cookies and redirects between two sites.
  */
-@Tag("release")
+@Tag("long")
 final class KeycloakIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

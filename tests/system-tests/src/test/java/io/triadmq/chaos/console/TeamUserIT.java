@@ -36,7 +36,7 @@ import picocli.CommandLine;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("release")
+@Tag("long")
 final class TeamUserIT {
     /** A team's own work, in order. Each line succeeds, shows the text after the arrow, and causes no refusal. */
     private static final String OWN_COMMANDS = """

@@ -98,7 +98,7 @@ final class BadMessagesIT {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void statusPrintsTheSkip_forEachVersionOfRocketMqsConsumer() throws Exception {
         start(ClusterSpec.in(directory.resolve("cluster")).nodesPerGroup(1).nameServers(1));
         for (StockVersion version : List.of(StockVersion.V4_3_2, StockVersion.V4_9_8, StockVersion.V5_5_1)) {
@@ -108,7 +108,7 @@ final class BadMessagesIT {
 
     /** The consumer has fetched the whole backlog, so it already pulls from the reset's offset. */
     @Test
-    @Tag("release")
+    @Tag("long")
     void resetToNow_freesEachVersionOfRocketMqsBlockedConsumer() throws Exception {
         start(ClusterSpec.in(directory.resolve("cluster")).nodesPerGroup(1).nameServers(1));
         int backlog = 10;
@@ -138,7 +138,7 @@ final class BadMessagesIT {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void explain_blamesNoMessageOfAQueueThatWaitsForAThread() throws Exception {
         start(ClusterSpec.in(directory.resolve("cluster")).nodesPerGroup(1).nameServers(1));
         admin.putTopic(TopicSpec.of("busy", STOCK_THREADS + 1));
@@ -174,7 +174,7 @@ final class BadMessagesIT {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void skipAndStates_surviveTheLeadersDeath_andARestart() throws Exception {
         start(ClusterSpec.in(directory.resolve("cluster")));
         failAll("billing", 30);

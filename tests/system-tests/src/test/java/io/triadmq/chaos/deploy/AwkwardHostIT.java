@@ -76,14 +76,14 @@ final class AwkwardHostIT {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void message_survivesARestartAndARestore() throws Exception {
         sendRestartAndRestore(USUAL);
     }
 
     /** The script gives the broker a path that is not ASCII in an environment variable. */
     @Test
-    @Tag("release")
+    @Tag("long")
     void broker_startsWithAnotherFileEncoding_andAnOrdinaryTemporaryDirectory() throws Exception {
         host.shell("mount -o remount,bind,exec /tmp");
         environment.putAll(Map.of("JAVA_TOOL_OPTIONS", "-Dfile.encoding=GBK", "JAVA_OPT", "-Xmx150m"));

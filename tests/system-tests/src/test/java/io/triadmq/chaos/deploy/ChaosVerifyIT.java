@@ -49,7 +49,7 @@ final class ChaosVerifyIT {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void signalDuringAFault_undoesIt_judges_andCleansUp() throws Exception {
         start(1);
         Program run = verify("--faults", faults(PAUSE, RESUME), "--yes", "--hold=600");

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The services that {@code docker compose config} renders form a monitored group. */
-@Tag("release")
+@Tag("long")
 final class ComposeIT {
     private static final List<String> ON_THE_NETWORK = List.of("TRIAD_HOST=10.77.0.1", "TRIAD_BIND=0.0.0.0");
 

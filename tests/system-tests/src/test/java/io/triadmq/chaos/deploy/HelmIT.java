@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The chart renders, and its pods form a group. No Kubernetes runs, so the test starts and probes the pods itself. */
-@Tag("release")
+@Tag("long")
 final class HelmIT {
     private static final String BROKER = "/spec/template/spec/containers/0";
     private static final String RESTORE = "/spec/template/spec/initContainers/0";

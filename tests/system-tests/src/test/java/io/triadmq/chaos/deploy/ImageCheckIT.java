@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code .ci/image} against real servers behind a {@link DockerStandIn}. This tests the script, and not the image. */
-@Tag("release")
+@Tag("long")
 final class ImageCheckIT {
     private static final String BROKER_LOG_LINE = "boot success";
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The image's content, and its tools under a user id without an account. */
-@Tag("release")
+@Tag("long")
 final class ImageIT {
     /** Runs the command of "kubectl OPTION OPTION exec POD OPTION -- COMMAND" here. */
     private static final String KUBECTL = "#!/bin/sh\n[ \"$3\" = exec ] && shift 6 && exec \"$@\"\n";
@@ -60,7 +60,6 @@ final class ImageIT {
     }
 
     @Test
-    @Tag("long")
     void arbitraryUser_runsABroker_andTheToolsCheckIt_andTheKubectlSampleCrashesIt() throws Exception {
         try (Lan lan = Lan.create(directory, release)) {
             Map<String, String> variables = Map.of(
@@ -97,7 +96,6 @@ final class ImageIT {
     }
 
     @Test
-    @Tag("long")
     void consolesLog_namesACommandThatShowsItsPassword() throws Exception {
         try (Lan lan = Lan.create(directory, release)) {
             Container container = new Container(lan.add("console"), Map.of("NAMESRV_ADDR", "127.0.0.1:9876"));

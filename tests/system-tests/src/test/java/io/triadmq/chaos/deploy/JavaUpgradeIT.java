@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the changelog from 0.8.0 on Java 17, on three hosts with the units of that release. The operator's shell has Java 25. No
  * systemd runs, so the test starts and stops the units itself.
  */
-@Tag("release")
+@Tag("long")
 @Timeout(1_800) // the first run builds the release
 final class JavaUpgradeIT {
     private static final Path JAVA_17 = UnpackedRelease.CHECKOUT.resolve("target/ci-tools/java17");

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The installer and the upgrade's check judge the Java of the units, not that of the shell. {@link JavaUpgradeIT} runs real servers. */
-@Tag("release")
+@Tag("long")
 final class ServiceJavaIT {
     private static final String BROKER = "triadmq-broker-a-n0.service";
     private static final String TOO_OLD = "Java 25 or newer is needed, /opt/old/bin/java is 17.0.15";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of {@code triad init} install and boot unchanged. No systemd runs, so the test starts the units itself. */
-@Tag("release")
+@Tag("long")
 final class SystemdIT {
     private static final List<String> HOSTS = List.of("mq1", "mq2", "mq3");
 
@@ -151,7 +151,6 @@ final class SystemdIT {
     }
 
     @Test
-    @Tag("long")
     void installScript_failsWhenAServiceExits_andLateDnsLeavesTheBrokerRestartable() throws Exception {
         try (Lan lan = Lan.create(directory, release)) {
             init("--hosts=mq1", "--nodes=1", "--heap=128");
@@ -177,7 +176,6 @@ final class SystemdIT {
     }
 
     @Test
-    @Tag("long")
     void noexecTmp_doesNotKeepZstdFromLoading_andHaproxyStartsWithoutDns() throws Exception {
         Program.assumeInstalled("haproxy");
         try (Lan lan = Lan.create(directory, release)) {

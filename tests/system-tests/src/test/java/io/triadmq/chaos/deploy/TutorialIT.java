@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of RocketMQ's quick start and Docker tutorials work, on their usual ports and paths. A container needs one more variable. */
-@Tag("release")
+@Tag("long")
 final class TutorialIT {
     @TempDir
     static Path directory;
@@ -35,7 +35,6 @@ final class TutorialIT {
     }
 
     @Test
-    @Tag("long")
     void localCluster_takesTheUsualPorts_andSpreadsAThousandMessagesOverBothGroups() throws Exception {
         try (Machine laptop = lan.add("laptop")) {
             QuickStart user = new QuickStart(laptop, "localhost:9876");

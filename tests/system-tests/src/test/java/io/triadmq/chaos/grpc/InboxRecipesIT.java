@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the recipes of {@code examples/inbox} before {@link InboxJudge}, and the statements and models of their page. */
-@Tag("release")
+@Tag("long")
 final class InboxRecipesIT {
     private static final Path GUIDE = Path.of("../../docs/develop/outbox-any-language.md");
     private static final Path TABLE_REFERENCE = Path.of("../../docs/reference/outbox-table.md");

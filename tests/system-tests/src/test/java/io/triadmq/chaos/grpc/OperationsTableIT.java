@@ -41,7 +41,7 @@ import tools.jackson.databind.JsonNode;
  * at once on one broker group of three nodes. {@code -Dcells=REGEX} selects cells by names such as {@code resend-GRPC_PUSH}.
  */
 @Tag("interop")
-@Tag("release")
+@Tag("long")
 final class OperationsTableIT {
     private static final long TIMEOUT_SECONDS = Long.getLong("cells.timeoutSeconds", SdkDriver.TIMEOUT.toSeconds());
 

@@ -2,7 +2,7 @@ package io.triadmq.chaos.jdbc;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("release")
+@Tag("long")
 final class SuccessionInOutboxModeIT extends SuccessionIT {
     @Override
     boolean outbox() {

@@ -91,7 +91,7 @@ import org.junit.jupiter.api.io.TempDir;
  * when the other budgets are exhausted at once.
  * {@code -Dbudgets.only=REGEX} selects budgets.
  */
-@Tag("release")
+@Tag("long")
 final class BudgetsIT {
     private static final String GROUP = "broker-a";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -163,7 +163,6 @@ final class BudgetsIT {
     }
 
     @Test
-    @Tag("long")
     void eachBudgetAtTenTimesItsLimit_stopsNoNode_andNoOtherClient() throws Exception {
         flood(System.getProperty("budgets.only", ".*"), ClusterSpec.in(directory));
     }

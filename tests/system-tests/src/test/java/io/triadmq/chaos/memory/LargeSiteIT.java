@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dsite.groups} makes the large site smaller. A busy machine needs a higher {@code -Dsite.electionTimeout}.
  * {@code -Dsite.measure=true} prints the leader's memory after each kind of consumer has started. {@code bench/site} times the sends.
  */
-@Tag("release")
+@Tag("long")
 final class LargeSiteIT {
     private static final int MEMBERS = 2;
 
@@ -38,7 +38,6 @@ final class LargeSiteIT {
 
     /** 2,000 topics of 8 queues, 500 consumer groups and 1,000 consumers. */
     @Test
-    @Tag("long")
     void largeSite_isServedWithoutARefusal() throws Exception {
         List<Integer> groups = numbers(Integer.getInteger("site.groups", 500));
         try (SiteCluster cluster = startCluster(SiteCluster.chartHeapMiB());
@@ -56,7 +55,6 @@ final class LargeSiteIT {
 
     /** A heap of 144 MiB leaves clients a fifth of what 512 MiB do, so each budget is as full as at the large site. */
     @Test
-    @Tag("long")
     void fifthOfTheLargeSite_onAFifthOfTheMemory_isServedThroughRoutineWork() throws Exception {
         serveRoutineWork(100, 144);
     }
@@ -101,7 +99,6 @@ final class LargeSiteIT {
 
     /** 450 clients wait in 128 queues each, which is about what the chart's heap holds. */
     @Test
-    @Tag("long")
     void idleConsumersAtTheLimitOfLongPolls_holdUpNoSendOnTheirConnections() throws Exception {
         List<RpcClient> clients = new ArrayList<>();
         try (SiteCluster cluster = startCluster(SiteCluster.chartHeapMiB())) {

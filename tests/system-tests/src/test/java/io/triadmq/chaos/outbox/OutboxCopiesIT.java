@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands of {@code triad outbox} on replicas and on copies of a database. Each test has its own topic. */
-@Tag("release")
+@Tag("long")
 final class OutboxCopiesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Waiter WAITER = Waiter.within(TIMEOUT).everyMillis(100);

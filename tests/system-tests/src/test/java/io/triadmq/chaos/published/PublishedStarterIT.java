@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The published starter works in a Maven project that is made from its manual page. */
-@Tag("release")
+@Tag("long")
 final class PublishedStarterIT {
     private static final Path PAGE = CHECKOUT.resolve("docs/develop/spring.md");
     private static final String BOOT_3 = "3.5.16";
@@ -133,7 +133,6 @@ final class PublishedStarterIT {
         }
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("bootVersions")
     void jpaHealthMetricsAndTraces_work(String version) throws Exception {

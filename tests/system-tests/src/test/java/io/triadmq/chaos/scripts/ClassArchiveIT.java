@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker's first start creates the class archive. Each case gets a copy, and must print what a start without one prints. */
-@Tag("release")
+@Tag("long")
 final class ClassArchiveIT {
     /** After this time, the broker gives up the archive and starts without one. */
     private static final Duration TRAINING_LIMIT = Duration.ofSeconds(90);

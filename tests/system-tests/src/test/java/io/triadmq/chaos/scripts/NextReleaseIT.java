@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator unpacks the next release beside the first one, and starts it in the same way. */
-@Tag("release")
+@Tag("long")
 final class NextReleaseIT {
     private static final String BOOTED = "boot success";
 

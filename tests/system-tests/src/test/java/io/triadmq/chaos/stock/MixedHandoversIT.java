@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Concurrent members with a few slow calls replace each other, while a producer sends 100 numbers per second. */
 @Tag("interop")
-@Tag("release")
+@Tag("long")
 final class MixedHandoversIT {
     private static final String TOPIC = "Orders";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -106,7 +106,6 @@ final class MixedHandoversIT {
 
     /** Prints the redeliveries of two consumer groups that get the same messages. Their number depends on the machine's timing. */
     @Test
-    @Tag("long")
     void threeMembersThatAreReplacedInTurn_skipNothing() throws Exception {
         try (SlowMembers current = members(null, "current");
                 SlowMembers released = members(Release.LAST, "released")) {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * other messages at the same offsets, and the abandoned site has recorded the later loss. Consumers of this build and of the
  * last release read at the abandoned site first.
  */
-@Tag("release")
+@Tag("long")
 final class AbandonedSiteIT {
     private static final String TOPIC = "Orders";
     private static final String GROUP = "broker-a";

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rolling deployments of RocketMQ's orderly consumers that change a subscription. Servers and clients are processes. */
 @Tag("interop")
-@Tag("release")
+@Tag("long")
 final class SubscriptionChangesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String GROUP = "billing";
