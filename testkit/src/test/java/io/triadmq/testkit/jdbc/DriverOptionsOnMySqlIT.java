@@ -23,7 +23,6 @@ final class DriverOptionsOnMySqlIT extends JdbcOnMySqlIT {
                         "useServerPrepStmts=true",
                         "cachePrepStmts=true",
                         "useLocalSessionState=true",
-                        "useLocalTransactionState=true",
                         "elideSetAutoCommits=true",
                         "cacheResultSetMetadata=true",
                         "cacheServerConfiguration=true",
