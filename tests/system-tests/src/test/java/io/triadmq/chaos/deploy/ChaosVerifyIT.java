@@ -37,8 +37,9 @@ final class ChaosVerifyIT {
 
     @AfterEach
     void stop() throws InterruptedException {
-        started.stream().filter(Program::isRunning).forEach(run -> ProcessHandle.of(run.pid())
-                .ifPresent(ProcessHandle::destroyForcibly));
+        started.stream()
+                .filter(Program::isRunning)
+                .forEach(run -> ProcessHandle.of(run.pid()).ifPresent(ProcessHandle::destroyForcibly));
         admin.close();
         if (LocalCluster.isRecordedIn(cluster.directory())) {
             cluster.close();

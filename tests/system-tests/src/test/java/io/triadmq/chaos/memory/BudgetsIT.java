@@ -233,14 +233,18 @@ final class BudgetsIT {
             // The invented nodes name a port of this test that accepts nothing.
             try (Socket nowhere = new Socket()) {
                 nowhere.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-                ask(cluster.nameServerAddresses(), TIMES * 1_000, NO_MEMORY, n -> Command.request(TriadCode.CLAIM)
-                        .with(ClaimField.CLUSTER, "invented")
-                        .with(ClaimField.GROUP, "invented" + n)
-                        .with(ClaimField.NODE, "n0")
-                        .with(ClaimField.NUMBER, 1)
-                        .with(ClaimField.ADDRESS, "127.0.0.1:" + nowhere.getLocalPort())
-                        .with(ClaimField.ROLE, "F")
-                        .with(ClaimField.TERM, 1));
+                ask(
+                        cluster.nameServerAddresses(),
+                        TIMES * 1_000,
+                        NO_MEMORY,
+                        n -> Command.request(TriadCode.CLAIM)
+                                .with(ClaimField.CLUSTER, "invented")
+                                .with(ClaimField.GROUP, "invented" + n)
+                                .with(ClaimField.NODE, "n0")
+                                .with(ClaimField.NUMBER, 1)
+                                .with(ClaimField.ADDRESS, "127.0.0.1:" + nowhere.getLocalPort())
+                                .with(ClaimField.ROLE, "F")
+                                .with(ClaimField.TERM, 1));
             }
         });
     }
@@ -329,23 +333,33 @@ final class BudgetsIT {
         check("leases", "lease", () -> {
             fill("Leased", 8_000, 1);
             int pops = tenTimes("lease", 32);
-            ask(leader.address(), pops, "", n -> pop("leaser" + n % (pops / 250), "Leased", 32, 0)
-                    .with("invisibleTime", 3_600_000));
+            ask(
+                    leader.address(),
+                    pops,
+                    "",
+                    n -> pop("leaser" + n % (pops / 250), "Leased", 32, 0).with("invisibleTime", 3_600_000));
         });
         check("half messages", "half-message", () -> {
             fill("Halves", 1, 1);
             ask(leader.address(), tenTimes("half-message", 20), "too many messages wait", BudgetsIT::halves);
         });
-        checkRows("topics", "topic", 33_000, n -> Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
-                .with("topic", "topic" + n)
-                .with("readQueueNums", 256)
-                .with("writeQueueNums", 256)
-                .with("perm", 6)
-                .with("topicFilterType", "SINGLE_TAG")
-                .with("order", "false"));
-        checkRows("consumer groups", "consumer-group", 16_000, n -> Command.request(
-                        RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
-                .withBody(new Group("group" + n, Map.of("note", "n".repeat(8_000))).toJson()));
+        checkRows(
+                "topics",
+                "topic",
+                33_000,
+                n -> Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
+                        .with("topic", "topic" + n)
+                        .with("readQueueNums", 256)
+                        .with("writeQueueNums", 256)
+                        .with("perm", 6)
+                        .with("topicFilterType", "SINGLE_TAG")
+                        .with("order", "false"));
+        checkRows(
+                "consumer groups",
+                "consumer-group",
+                16_000,
+                n -> Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+                        .withBody(new Group("group" + n, Map.of("note", "n".repeat(8_000))).toJson()));
         checkRows(
                 "users and quotas",
                 "access-rule",
