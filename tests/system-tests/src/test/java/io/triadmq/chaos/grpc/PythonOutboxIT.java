@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@code examples/grpc/python/outbox} with two relays and three brokers. {@code -Dtriad.kills} sets the rounds of kills. */
-@Tag("release")
+@Tag("long")
 final class PythonOutboxIT {
     private static final Path EXAMPLE =
             Path.of("../../examples/grpc/python/outbox").toAbsolutePath();

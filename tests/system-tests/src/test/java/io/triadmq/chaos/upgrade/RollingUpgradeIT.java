@@ -73,6 +73,7 @@ final class RollingUpgradeIT {
 
     @Test
     @Tag("release")
+    @Tag("alone")
     void secureClusterOfTheLastRelease_isUpgradedNodeByNode_andLosesNothing() throws Exception {
         try (MixedGroup first = new MixedGroup(directory, release.classPath(), true);
                 MixedGroup second = new MixedGroup(first, "broker-b")) {
