@@ -334,7 +334,7 @@ final class DifferentialIT {
             return switch (kind) {
                 case POSTGRESQL ->
                     List.of(
-                            // A session lists PL/pgSQL's settings only after its first use, such as the outbox's trigger.
+                            // A session lists PL/pgSQL's settings only after its first use, as by a trigger.
                             "DO 'BEGIN END'",
                             "SHOW ALL",
                             "SELECT objid FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()");
