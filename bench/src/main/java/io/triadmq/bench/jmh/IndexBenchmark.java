@@ -97,7 +97,7 @@ public class IndexBenchmark {
         for (int queue = 0; queue < QUEUES; queue++) {
             writer.open(TOPIC, queue);
             for (int row = 0; row < ROWS_OF_A_ROUND / QUEUES; row++) {
-                writer.append(position, RECORD_BYTES, 0, 0, storeTime, round);
+                writer.append(position, RECORD_BYTES, 0, 0, IndexRow.NEVER, storeTime, round);
                 position += RECORD_BYTES;
             }
         }

@@ -76,7 +76,10 @@ final class ConsumerServices {
         pullServices = new PullServices(node, shared, others, readServices, selection, offsetServices, coldBytes);
 
         deadLetters = new DeadLetters(
-                replica.proposals(), shared.oldRecords(), group -> deadLetterTopic(shared.topicMaker(), group));
+                replica.proposals(),
+                shared.oldRecords(),
+                state.index(),
+                group -> deadLetterTopic(shared.topicMaker(), group));
         popServices = new PopServices(
                 node, shared, rollouts, readServices, selection, young, deadLetters, lockServices.retryPolicies);
 

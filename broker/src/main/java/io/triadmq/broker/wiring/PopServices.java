@@ -67,7 +67,13 @@ final class PopServices {
                 state.shared(),
                 dueLeases,
                 new NewMessageReader(
-                        state.index(), state.shared(), replica.reader(), popStarts, reading.barriers, reading.notes),
+                        state.index(),
+                        state.shared(),
+                        replica.reader(),
+                        popStarts,
+                        reading.barriers,
+                        reading.notes,
+                        shared.traffic()),
                 new RedeliveryReader(
                         state.index(),
                         replica.reader(),

@@ -3,6 +3,7 @@ package io.triadmq.broker.wiring;
 import io.triadmq.broker.config.BrokerConfig;
 import io.triadmq.broker.service.messaging.group.ClientRegistry;
 import io.triadmq.broker.service.messaging.produce.DelayedSends;
+import io.triadmq.broker.service.messaging.produce.ExpiringSends;
 import io.triadmq.broker.service.messaging.produce.HalfSends;
 import io.triadmq.broker.service.messaging.produce.LeaderCheck;
 import io.triadmq.broker.service.messaging.produce.MessageIds;
@@ -80,7 +81,12 @@ final class ProducerServices {
                 new ReusedHalfPositions(state.halves(), state.losses(), replica.waitingLookup(), pool::tryExecute);
         halves = new HalfSends(config.transactions(), state.halves());
 
-        records = new SendRecords(config, node.storeHost(), delays, halves);
+        records = new SendRecords(
+                config,
+                node.storeHost(),
+                delays,
+                halves,
+                new ExpiringSends(state.featureLevel(), node.clock()::millis));
         sendProposer = new SendProposer(sends, proposer.outcomes(), deadlines, ids, shared.traffic());
         LeaderCheck leaderCheck = new LeaderCheck(shared.raftRead(), pool, proposer.outcomes());
         retries = new RetryService(
@@ -90,7 +96,8 @@ final class ProducerServices {
                         node.live()::topics,
                         delays,
                         shared.oldRecords(),
-                        new DisplacedRetries(shared.consumers().membership())),
+                        new DisplacedRetries(shared.consumers().membership()),
+                        state.index()),
                 shared.topicMaker(),
                 proposer,
                 leaderCheck,

@@ -183,7 +183,7 @@ final class ServiceLayer {
                 proposer,
                 announcer,
                 node.config(),
-                new BrokerGroupLimits(live::keep));
+                new BrokerGroupLimits(live::keep, state.featureLevel()));
         OldRecords old = new OldRecords(replica.wholeLog(), live::keep, node.clock());
         AccessConfig access = node.config().access();
         accounts = new Accounts(state.settings(), new KeyRing(ClusterKeyFile.read(access.keyFile())));

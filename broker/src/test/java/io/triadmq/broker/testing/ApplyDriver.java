@@ -6,6 +6,7 @@ import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreOptions;
 import io.triadmq.broker.store.sequencer.LeaderTerms;
 import io.triadmq.broker.store.state.LeadershipView;
+import io.triadmq.broker.store.time.ExpiryTime;
 import io.triadmq.raftlog.AppliedPoint;
 import io.triadmq.raftlog.CommittedEntry;
 import java.io.IOException;
@@ -40,7 +41,14 @@ public final class ApplyDriver implements AutoCloseable {
     public ApplyDriver(Path directory) {
         store = StateStore.open(directory, StoreOptions.DEFAULT);
         applier = new Applier(
-                store, new LeadershipView("n0"), NOBODY, SEGMENT_BYTES, () -> {}, System::nanoTime, cause -> {
+                store,
+                new LeadershipView("n0"),
+                NOBODY,
+                SEGMENT_BYTES,
+                () -> {},
+                System::nanoTime,
+                () -> ExpiryTime.UNKNOWN,
+                cause -> {
                     throw new AssertionError("broken", cause);
                 });
     }

@@ -40,8 +40,8 @@ public final class TestRetention implements AutoCloseable {
         ReplicaState state = replica.state();
         OldRecords old = new OldRecords(whole.log(), () -> KEEP, clock);
         RetentionConfig config = new RetentionConfig(KEEP, Set.of(4), 0.75, 0.85, true, 0.90, /* deleteEarly= */ true);
-        deadLetters =
-                new DeadLetters(whole.proposals(), old, group -> state.topics().get("%DLQ%" + group));
+        deadLetters = new DeadLetters(
+                whole.proposals(), old, state.index(), group -> state.topics().get("%DLQ%" + group));
         timers = new TimerService(
                 clock,
                 state.leadership(),

@@ -1,5 +1,6 @@
 package io.triadmq.protocol.attribute;
 
+import io.triadmq.protocol.internal.TimeToLive;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,17 @@ public final class TopicAttributes {
             .limitedBy("fileReservedTime")
             .build();
 
+    /** Zero while the topic's messages do not expire. */
+    public static final Attribute<Duration> TIME_TO_LIVE = Attribute.of(
+                    "message.ttl",
+                    new AttributeType<>("DURATION", TimeToLive.LIMITS + ", or off", TopicAttributes::parseTimeToLive),
+                    Duration.ZERO,
+                    "The time to live of each later message that has none of its own. An expired message is never delivered.")
+            .defaultText("`off`")
+            .flag("--ttl")
+            .limitedBy("feature level")
+            .build();
+
     /** Empty while the topic has no team. */
     public static final Attribute<String> TEAM = Attribute.of(
                     "team",
@@ -76,7 +88,7 @@ public final class TopicAttributes {
 
     /** Every constant of this class. */
     public static final List<Attribute<?>> ALL =
-            List.of(MESSAGE_TYPE, UNIQUE_KEY_WINDOW, CLEANUP_POLICY, RESERVE_TIME, TEAM);
+            List.of(MESSAGE_TYPE, UNIQUE_KEY_WINDOW, CLEANUP_POLICY, RESERVE_TIME, TIME_TO_LIVE, TEAM);
 
     private TopicAttributes() {}
 
@@ -88,6 +100,10 @@ public final class TopicAttributes {
     /** Whether each queue of the topic stands for the priority of its number. */
     public static boolean hasPriorities(Map<String, String> attributes) {
         return PRIORITY.equals(attributes.get(MESSAGE_TYPE.name()));
+    }
+
+    private static Optional<Duration> parseTimeToLive(String text) {
+        return text.equals("off") ? Optional.of(Duration.ZERO) : TimeToLive.parse(text);
     }
 
     private static Optional<Integer> parseHours(String text) {

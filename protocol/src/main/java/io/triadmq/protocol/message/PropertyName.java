@@ -92,6 +92,12 @@ public final class PropertyName {
 
     /** {@code true}: as {@link #CANCELS_NAME}, in a broker group from which a layout change has moved the name. */
     public static final String CANCELS_MOVED_NAME = "__TRIAD_CANCEL_MOVED";
+    /** The message's time to live, such as {@code 30s}. It is not reserved, so that any client can set it as a user property. */
+    public static final String TIME_TO_LIVE = "TRIAD_TTL";
+
+    /** In a delivered message only: when it expires. It is never stored. */
+    public static final String EXPIRY = "__TRIAD_EXPIRY";
+
     /** Those that ask for a delivery at a later time. */
     public static final List<String> DELAYS = List.of(DELAY, TIMER_DELAY_SEC, TIMER_DELAY_MS, TIMER_DELIVER_MS);
 
@@ -161,6 +167,7 @@ public final class PropertyName {
             MESSAGE_NAME,
             CANCELS_NAME,
             CANCELS_MOVED_NAME,
+            EXPIRY,
             "TIMER_DELAY_LEVEL",
             "POP_CK",
             "POP_CK_OFFSET",

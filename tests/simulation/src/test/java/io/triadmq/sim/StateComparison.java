@@ -6,6 +6,7 @@ import io.triadmq.broker.store.kv.StoreCursor;
 import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.sequencer.LeaderTerms;
 import io.triadmq.broker.store.state.LeadershipView;
+import io.triadmq.broker.store.time.ExpiryTime;
 import io.triadmq.raftlog.StateMachine;
 import io.triadmq.sim.kernel.Servers;
 import io.triadmq.sim.log.SimLogs;
@@ -85,6 +86,7 @@ final class StateComparison implements SimLogs.Sampler {
                 Cluster.SEGMENT_BYTES,
                 () -> {},
                 () -> 0,
+                () -> ExpiryTime.UNKNOWN,
                 cause -> {})) {
             return TablesInMemory.of(restarted);
         }

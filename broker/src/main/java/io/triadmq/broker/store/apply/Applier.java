@@ -31,6 +31,7 @@ import io.triadmq.broker.store.sequencer.LeaderTerms;
 import io.triadmq.broker.store.state.AppliedListener;
 import io.triadmq.broker.store.state.LeadershipView;
 import io.triadmq.broker.store.state.ReplicaState;
+import io.triadmq.broker.store.time.ExpiryTime;
 import io.triadmq.broker.store.time.TimeStepTable;
 import io.triadmq.broker.store.time.TimeSteps;
 import io.triadmq.raftlog.AppliedPoint;
@@ -46,6 +47,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,6 +125,7 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
      * @param segmentBytes this node's segment size, to be compared with the group's
      * @param force makes the log durable up to what is applied
      * @param nanoClock limits the time that the leader spends on answers to duplicates; never affects the state
+     * @param expiryTime for the readers of the index; never affects the state
      * @param onBroken the replica cannot go on; any thread
      */
     public Applier(
@@ -132,10 +135,11 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
             long segmentBytes,
             LogForce force,
             LongSupplier nanoClock,
+            Supplier<ExpiryTime> expiryTime,
             Consumer<Throwable> onBroken) {
         StateFormat.migrate(store);
         this.store = store;
-        this.index = new StoredIndex(store, timeSteps::current);
+        this.index = new StoredIndex(store, timeSteps::current, expiryTime);
         this.indexWriter = index.writer();
         this.producers = new ProducerTable(store, topics);
         this.halves = new HalfTable(store, gaplessTime, owned);

@@ -10,6 +10,7 @@ import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.HalfMessage;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Move;
 import io.triadmq.broker.store.model.NameChange;
 import io.triadmq.broker.store.model.OrderKey;
@@ -90,7 +91,8 @@ final class HalfApplier {
                 request.orderKey(),
                 request.later() ? request.dueMillis() : HalfMessage.NOT_DELAYED,
                 isRelative(request),
-                request.named());
+                request.named(),
+                request.timeToLive());
         halves.addNew(half);
         return new SendResult(Status.STORED, position, new long[] {position}, logTime, 0);
     }
@@ -118,7 +120,8 @@ final class HalfApplier {
                         request.tagHash(),
                         logTime,
                         previous,
-                        OrderKey.ofName(change.name()))
+                        OrderKey.ofName(change.name()),
+                        request.timeToLive())
                 .changing(change, request.dueMillis(), isRelative(request)));
         return true;
     }
@@ -141,14 +144,21 @@ final class HalfApplier {
      * @return false if the message may enter its queue now
      */
     boolean holdBack(
-            MessageBatchCursor request, int recordAt, int tagHash, long entryPosition, long logTime, long previous) {
+            MessageBatchCursor request,
+            int recordAt,
+            int tagHash,
+            long timeToLive,
+            long entryPosition,
+            long logTime,
+            long previous) {
         QueueId queue = new QueueId(request.topicId(), request.queueNumber());
         long key = OrderKey.ofRecord(request.payload(), recordAt);
         if (halves.order().sizeOf(queue, key) == 0) {
             return false;
         }
         int size = MessageRecord.totalSize(request.payload(), recordAt);
-        halves.addNew(HalfMessage.waitingSend(entryPosition + recordAt, queue, size, tagHash, logTime, previous, key));
+        halves.addNew(HalfMessage.waitingSend(
+                entryPosition + recordAt, queue, size, tagHash, logTime, previous, key, timeToLive));
         return true;
     }
 
@@ -207,16 +217,16 @@ final class HalfApplier {
         }
         long offset = -1;
         if (command.commit() && half.isDelayed()) {
-            setTimer(half, position, batch);
+            setTimer(half, position, logTime, batch);
         } else if (command.commit()) {
-            offset = show(half, queueOf(half), position, logTime, batch);
+            offset = show(half, queueOf(half), IndexRow.deadline(logTime, half.timeToLive()), position, logTime, batch);
         }
         halves.resolve(half, command.commit(), offset, logTime, batch);
         return new CommandResult.Resolved(command.commit(), offset, !waiting);
     }
 
     /** Also if the due time has passed: the leader then fires the timer, and appends an old record again first. */
-    private void setTimer(HalfMessage half, long position, StoreBatch batch) {
+    private void setTimer(HalfMessage half, long position, long logTime, StoreBatch batch) {
         if (topics.stored(half.queue().topicId()) != null) {
             long at = half.position();
             // A clock jump has moved the half message already, so a shift of timers that is in progress must skip this
@@ -232,7 +242,8 @@ final class HalfApplier {
                     half.tagHash(),
                     null,
                     previous,
-                    named == null ? null : named.name());
+                    named == null ? null : named.name(),
+                    TimerApplier.lifeAfter(half.due(), half.timeToLive(), logTime));
             if (named == null) {
                 timers.add(timer, batch);
             } else {
@@ -281,7 +292,7 @@ final class HalfApplier {
                 || (reopened && halves.led(logTime) - half.nextCheck() < REOPENED_MILLIS)) {
             return new CommandResult.Unresolved(List.of(half.position()));
         }
-        show(half, command.target(), position, logTime, batch);
+        show(half, command.target(), IndexRow.NEVER, position, logTime, batch);
         if (parks) {
             halves.move(half, half.parked(halves.led(logTime)), batch);
             return new CommandResult.Unresolved(List.of(half.position()));
@@ -330,7 +341,7 @@ final class HalfApplier {
                 : half.queue();
     }
 
-    private long show(HalfMessage half, QueueId queue, long position, long logTime, StoreBatch batch) {
+    private long show(HalfMessage half, QueueId queue, long expiresAt, long position, long logTime, StoreBatch batch) {
         TopicSettings topic = topics.stored(queue.topicId());
         if (topic == null) {
             return -1;
@@ -338,7 +349,7 @@ final class HalfApplier {
         // The topic may have fewer queues by now.
         long offset = index.open(queue.topicId(), queue.number() < topic.queueCount() ? queue.number() : 0);
         Move move = new Move(position, !half.isPlainSend(), null);
-        index.appendMoved(move, half.position(), half.size(), half.tagHash(), logTime, batch);
+        index.appendMoved(move, half.position(), half.size(), half.tagHash(), expiresAt, logTime, batch);
         return offset;
     }
 

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * HALVES    position 8 -> topic 4, queue 4, previous + 1 varint, size varint, tag hash 4, store time varint,
  *                         checks varint, next check varint, 1 flags, [order key 8], [due varint],
- *                         [name length varint, name],                          producer group (the rest; empty for a waiting send)
+ *                         [name length varint, name], [0xff, time to live varint],
+ *                         producer group (the rest; empty for a waiting send; UTF-8 never has 0xff)
  *           0xff, position 8 -> the same, of a parked message
  *           flags: bit 0 begun, bit 1 checked until resolved (the order key follows), bits 2 and 3 the state,
  *                  bit 4 delayed (the due time follows), bit 5 the delay is relative,
@@ -57,6 +58,8 @@ import org.jspecify.annotations.Nullable;
 final class HalfTable implements HalfMessages {
     /** Some 200 bytes each. */
     private static final int MAX_CACHED = 50_000;
+
+    private static final byte EXPIRES = (byte) 0xff;
 
     private static final int BEGUN = 1;
     private static final int UNTIL_RESOLVED = 2;
@@ -243,6 +246,9 @@ final class HalfTable implements HalfMessages {
         if (named != null) {
             byte[] name = named.name().getBytes(StandardCharsets.UTF_8);
             value.putVarint(name.length).putBytes(name);
+        }
+        if (half.timeToLive() != 0) {
+            value.putByte(EXPIRES).putVarint(half.timeToLive());
         }
         value.putBytes(half.producerGroup().getBytes(StandardCharsets.UTF_8));
         byte[] rowKey = keyOf(half);
@@ -479,6 +485,11 @@ final class HalfTable implements HalfMessages {
                 ? null
                 : new NameChange(
                         new String(cursor.getBytes(cursor.getCount()), StandardCharsets.UTF_8), (flags & CANCELS) != 0);
+        long timeToLive = 0;
+        if (cursor.remaining() > 0 && bytes[cursor.position()] == EXPIRES) {
+            cursor.getByte();
+            timeToLive = cursor.getVarint();
+        }
         String group = new String(cursor.getBytes(cursor.remaining()), StandardCharsets.UTF_8);
         return new HalfMessage(
                 position,
@@ -496,7 +507,8 @@ final class HalfTable implements HalfMessages {
                 orderKey,
                 due,
                 (flags & RELATIVE) != 0,
-                named);
+                named,
+                timeToLive);
     }
 
     @Override

@@ -226,12 +226,20 @@ final class SendApplier {
             long stored;
             if (mayWait
                     && halves.holdBack(
-                            request, request.recordAt(), request.tagHash(), entryPosition, storeTime, previous)) {
+                            request,
+                            request.recordAt(),
+                            request.tagHash(),
+                            request.timeToLive(),
+                            entryPosition,
+                            storeTime,
+                            previous)) {
                 waiting.add(i);
                 stored = ProducerChain.waitingAt(positions[i]);
             } else {
                 long link = ProducerChain.link(offset, previous);
-                writer.append(positions[i], request.recordBytes(), request.tagHash(), link, storeTime, batch);
+                long expiresAt = TimerApplier.expiresAt(request, storeTime);
+                writer.append(
+                        positions[i], request.recordBytes(), request.tagHash(), link, expiresAt, storeTime, batch);
                 stored = offset++;
             }
             if (producer != null) {

@@ -11,6 +11,7 @@ import io.triadmq.broker.store.index.RecordCopies;
 import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Move;
 import io.triadmq.broker.store.model.NameChange;
 import io.triadmq.broker.store.model.QueueId;
@@ -59,6 +60,17 @@ final class TimerApplier {
         return request.later() && (request.named() != null || request.isBeforeItsTime(logTime));
     }
 
+    /** The deadline of the message that the cursor stands on, if it enters its queue now. The copy of a timer keeps the timer's. */
+    static long expiresAt(MessageBatchCursor request, long logTime) {
+        boolean isCopy = request.later() && request.instead() != Timer.NONE;
+        return IndexRow.deadline(isCopy ? request.dueMillis() : logTime, request.timeToLive());
+    }
+
+    /** The {@link Timer#timeToLive} of a new timer. A due time in the past does not shorten the message's life. */
+    static long lifeAfter(long due, long timeToLive, long logTime) {
+        return timeToLive == 0 ? 0 : timeToLive + Math.max(0, logTime - due);
+    }
+
     /** Ends the timer that a request's message is to replace, if any; false when that has ended already. */
     boolean makeRoom(MessageBatchCursor request, StoreBatch batch) {
         if (!request.later() || request.instead() == Timer.NONE) {
@@ -93,7 +105,10 @@ final class TimerApplier {
                 request.tagHash(),
                 null,
                 previous,
-                named == null ? null : named.name());
+                named == null ? null : named.name(),
+                request.instead() == Timer.NONE
+                        ? lifeAfter(request.dueMillis(), request.timeToLive(), logTime)
+                        : request.timeToLive());
         if (named == null || request.instead() != Timer.NONE) {
             timers.add(timer, batch);
         } else if (!halves.holdBack(request, named, position, logTime, previous)) {
@@ -177,7 +192,7 @@ final class TimerApplier {
             // The topic may have fewer queues than the leader knew.
             index.open(queue.topicId(), queue.number() < topic.queueCount() ? queue.number() : 0);
             Move move = new Move(position, /* wasHalf= */ false, timer.retry());
-            index.appendMoved(move, timer.position(), timer.size(), timer.tagHash(), logTime, batch);
+            index.appendMoved(move, timer.position(), timer.size(), timer.tagHash(), timer.expiresAt(), logTime, batch);
         }
     }
 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * TIMERS         due 8, id 8       -> topic varint, queue varint, record position varint, size varint, tag hash 4,
  *                                     previous + 1 varint, failed deliveries varint [, origin varint],
- *                                     [name (the rest)]
+ *                                     [0xff, time to live varint], [name (the rest; UTF-8 never has 0xff)]
  * TIMER_RECORDS  position 8, id 8  -> due 8; not of recalled messages
  * </pre>
  *
@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Timers}, which see only written rounds.
  */
 final class TimerTable implements Timers {
+    private static final byte EXPIRES = (byte) 0xff;
+
     private final StateStore store;
     private final TimerNames names;
 
@@ -79,6 +81,9 @@ final class TimerTable implements Timers {
             value.putVarint(0);
         } else {
             value.putVarint(retry.reconsumeTimes()).putVarint(retry.origin());
+        }
+        if (timer.timeToLive() != 0) {
+            value.putByte(EXPIRES).putVarint(timer.timeToLive());
         }
         String name = timer.name();
         if (name != null) {
@@ -302,10 +307,15 @@ final class TimerTable implements Timers {
         long previous = cursor.getVarint() - 1;
         int times = (int) cursor.getVarint();
         Retry retry = times == 0 ? null : new Retry(times, cursor.getVarint());
+        long timeToLive = 0;
+        if (cursor.remaining() > 0 && bytes[cursor.position()] == EXPIRES) {
+            cursor.getByte();
+            timeToLive = cursor.getVarint();
+        }
         String name = cursor.remaining() == 0
                 ? null
                 : new String(cursor.getBytes(cursor.remaining()), StandardCharsets.UTF_8);
-        return new Timer(due, id, queue, position, size, tagHash, retry, previous, name);
+        return new Timer(due, id, queue, position, size, tagHash, retry, previous, name, timeToLive);
     }
 
     @Override

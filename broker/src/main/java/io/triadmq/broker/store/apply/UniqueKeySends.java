@@ -7,6 +7,7 @@ import io.triadmq.broker.store.entry.SendResult.Status;
 import io.triadmq.broker.store.index.IndexWriter;
 import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.model.HalfMessage;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Timer;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.MessageRecord;
@@ -54,7 +55,13 @@ final class UniqueKeySends {
      * @param repeated an earlier one of the request has the same key and body; that one is remembered
      */
     private record Part(
-            @Nullable String key, int bodyCrc, int recordAt, int recordBytes, int tagHash, boolean repeated) {}
+            @Nullable String key,
+            int bodyCrc,
+            int recordAt,
+            int recordBytes,
+            int tagHash,
+            long timeToLive,
+            boolean repeated) {}
 
     SendResult store(
             MessageBatchCursor request, long windowMillis, long entryPosition, long logTime, StoreBatch batch) {
@@ -90,7 +97,7 @@ final class UniqueKeySends {
                 : new String(data, (int) (found >>> Integer.SIZE), length, StandardCharsets.UTF_8);
         int bodyCrc = RecordChecksum.bodyCrc(data, at);
         boolean repeated = key != null && message.messageCount() > 1 && !seen.add(bodyCrc + key);
-        return new Part(key, bodyCrc, at, message.recordBytes(), message.tagHash(), repeated);
+        return new Part(key, bodyCrc, at, message.recordBytes(), message.tagHash(), message.timeToLive(), repeated);
     }
 
     private @Nullable SendResult known(MessageBatchCursor request, Part[] parts, long logTime) {
@@ -147,11 +154,19 @@ final class UniqueKeySends {
             Part part = parts[i];
             positions[i] = entryPosition + part.recordAt;
             boolean waits = mayWait
-                    && halves.holdBack(request, part.recordAt, part.tagHash, entryPosition, logTime, HalfMessage.NONE);
+                    && halves.holdBack(
+                            request,
+                            part.recordAt,
+                            part.tagHash,
+                            part.timeToLive,
+                            entryPosition,
+                            logTime,
+                            HalfMessage.NONE);
             if (waits) {
                 waiting.add(i);
             } else {
-                writer.append(positions[i], part.recordBytes, part.tagHash, 0, logTime, batch);
+                long expiresAt = IndexRow.deadline(logTime, part.timeToLive);
+                writer.append(positions[i], part.recordBytes, part.tagHash, 0, expiresAt, logTime, batch);
             }
             long place = waits ? positions[i] : offset++;
             if (!part.repeated) {

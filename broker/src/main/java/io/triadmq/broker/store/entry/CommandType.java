@@ -379,7 +379,7 @@ public enum CommandType {
 
     SEND_BACK(
             19,
-            needs(BASE),
+            c -> c.timer().timeToLive() == 0 ? BASE : Feature.MESSAGE_EXPIRY,
             CommandType::sendsPass,
             bytes(SendBack.class, TimerCommands::encode, TimerCommands::sentBack)),
 

@@ -30,7 +30,8 @@ public final class MessageBatchCursor {
             | MessageBatchEncoder.MORE_FLAGS
             | MessageBatchEncoder.NAMED
             | MessageBatchEncoder.CANCELS
-            | MessageBatchEncoder.RESENDS;
+            | MessageBatchEncoder.RESENDS
+            | MessageBatchEncoder.EXPIRES;
 
     private final ByteCursor heads = new ByteCursor();
     private byte[] payload = new byte[0];
@@ -57,6 +58,9 @@ public final class MessageBatchCursor {
     private @Nullable NameChange named;
     private SendRequest.@Nullable Letter resends;
 
+    private boolean expires;
+
+    private long timeToLive;
     private int tagHash;
     private int recordAt;
     private int recordBytes;
@@ -107,6 +111,7 @@ public final class MessageBatchCursor {
             half = (flags & MessageBatchEncoder.HALF) != 0;
             untilResolved = (flags & MessageBatchEncoder.UNTIL_RESOLVED) != 0;
             keyOrder = (flags & MessageBatchEncoder.KEY_ORDER) != 0;
+            expires = (flags & MessageBatchEncoder.EXPIRES) != 0;
             if (half) {
                 firstCheckMillis = heads.getVarint();
                 producerGroup = new String(heads.getBytes(heads.getCount()), StandardCharsets.UTF_8);
@@ -135,6 +140,7 @@ public final class MessageBatchCursor {
             tagHash = heads.getInt();
             recordBytes = heads.getCount();
             orderKey = untilResolved ? heads.getLong() : HalfMessage.UNORDERED;
+            timeToLive = expires ? heads.getVarint() : 0;
         } catch (IndexOutOfBoundsException e) {
             throw damaged(e.toString());
         }
@@ -248,6 +254,11 @@ public final class MessageBatchCursor {
 
     public long orderKey() {
         return orderKey;
+    }
+
+    /** See {@link SendRequest.Message#timeToLive}. */
+    public long timeToLive() {
+        return timeToLive;
     }
 
     public int tagHash() {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *                 bit 5 half messages that are checked until resolved, bit 6 keyed messages wait behind the half messages of
  *                 their keys, bit 7 more flags follow. Bits 1 and 2 together: a delayed half message
  *         [1      more flags: bit 0 the delayed message has a name, bit 1 it only cancels that name, bit 2 the
- *                 request resends a dead letter]
+ *                 request resends a dead letter, bit 3 a message has a time to live]
  *         varint  topic id
  *         varint  queue number
  *         varint  number of messages
@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  *         [varint of a delayed message: id of the timer that it replaces + 1, or 0]
  *         [varint of a named message: bytes of its name, then the name]
  *         [varints of a resend: the dead letter's packed queue id, its offset, and that queue's first offset]
- *         per message: 4 tag hash, varint record bytes, [with bit 5: 8 order key]
+ *         per message: 4 tag hash, varint record bytes, [with bit 5: 8 order key],
+ *                 [with bit 3 of the second byte: varint time to live in milliseconds, or 0]
  * </pre>
  *
  * <p>The record of a delayed message holds its due time in the field for the physical offset.
@@ -69,6 +70,7 @@ public final class MessageBatchEncoder {
     static final int NAMED = 256;
     static final int CANCELS = 512;
     static final int RESENDS = 1024;
+    static final int EXPIRES = 2048;
 
     private final ByteSink heads = new ByteSink(4096);
     private final ByteSink behind = new ByteSink(4096);
@@ -130,7 +132,7 @@ public final class MessageBatchEncoder {
 
     private static final int MAX_HEAD_BYTES = 40;
     private static final int MAX_LATER_BYTES = 20;
-    private static final int MAX_MESSAGE_HEAD_BYTES = 9;
+    private static final int MAX_MESSAGE_HEAD_BYTES = 16;
 
     public void add(SendRequest request) {
         ProducerStamp stamp = request.stamp();
@@ -139,7 +141,8 @@ public final class MessageBatchEncoder {
         SendRequest.Later later = request.later();
         NameChange named = later == null ? null : later.named();
         SendRequest.Letter letter = request.resends();
-        int moreFlags = flagsOf(named) | (letter == null ? 0 : RESENDS);
+        boolean expires = anyExpires(messages);
+        int moreFlags = flagsOf(named) | (letter == null ? 0 : RESENDS) | (expires ? EXPIRES : 0);
         heads.putByte((stamp == null ? 0 : STAMPED)
                 | flagsOf(half)
                 | flagsOf(later)
@@ -174,9 +177,21 @@ public final class MessageBatchEncoder {
             if (half != null && half.untilResolved()) {
                 heads.putLong(half.orderKeys().get(i));
             }
+            if (expires) {
+                heads.putVarint(message.timeToLive());
+            }
             recordBytes += message.size();
         }
         requests++;
+    }
+
+    private static boolean anyExpires(List<SendRequest.Message> messages) {
+        for (int i = 0; i < messages.size(); i++) {
+            if (messages.get(i).timeToLive() != 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static int flagsOf(@Nullable NameChange named) {

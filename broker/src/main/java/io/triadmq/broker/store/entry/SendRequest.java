@@ -111,9 +111,19 @@ public record SendRequest(
         private final ObjIntConsumer<byte[]> writer;
         private final int size;
         private final int tagHash;
+        private final long timeToLive;
 
+        /** A message that does not expire. */
         public Message(byte[] record, int tagHash) {
-            this((target, at) -> System.arraycopy(record, 0, target, at, record.length), record.length, tagHash);
+            this(record, tagHash, 0);
+        }
+
+        public Message(byte[] record, int tagHash, long timeToLive) {
+            this(
+                    (target, at) -> System.arraycopy(record, 0, target, at, record.length),
+                    record.length,
+                    tagHash,
+                    timeToLive);
         }
 
         /**
@@ -121,15 +131,16 @@ public record SendRequest(
          *
          * @throws io.triadmq.protocol.message.MessageFormatException if the record cannot be written
          */
-        public Message(MessageRecordBuilder record, int tagHash) {
-            this(record::writeTo, record.size(), tagHash);
+        public Message(MessageRecordBuilder record, int tagHash, long timeToLive) {
+            this(record::writeTo, record.size(), tagHash, timeToLive);
             record.check();
         }
 
-        private Message(ObjIntConsumer<byte[]> writer, int size, int tagHash) {
+        private Message(ObjIntConsumer<byte[]> writer, int size, int tagHash, long timeToLive) {
             this.writer = writer;
             this.size = size;
             this.tagHash = tagHash;
+            this.timeToLive = timeToLive;
         }
 
         public int size() {
@@ -138,6 +149,11 @@ public record SendRequest(
 
         public int tagHash() {
             return tagHash;
+        }
+
+        /** Milliseconds for which the message lives once it is deliverable; 0 if it never expires. */
+        public long timeToLive() {
+            return timeToLive;
         }
 
         void writeTo(byte[] target, int at) {

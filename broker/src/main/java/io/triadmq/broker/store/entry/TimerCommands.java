@@ -1,6 +1,7 @@
 package io.triadmq.broker.store.entry;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.Retry;
@@ -53,6 +54,7 @@ final class TimerCommands {
         Retry retry = requireNonNull(timer.retry());
         row.reconsumeTimes = retry.reconsumeTimes();
         row.origin = retry.origin();
+        row.timeToLive = timer.timeToLive() == 0 ? null : timer.timeToLive();
     }
 
     static DelayCommand.FireTimer fired(byte[] fields) {
@@ -75,7 +77,9 @@ final class TimerCommands {
                 requireNonNull(row.size),
                 requireNonNull(row.tagHash),
                 new Retry(requireNonNull(row.reconsumeTimes), requireNonNull(row.origin)),
-                Timer.NONE);
+                Timer.NONE,
+                null,
+                requireNonNullElse(row.timeToLive, 0L));
         return new DelayCommand.SendBack(timer, row.once != null);
     }
 

@@ -39,4 +39,7 @@ public final class TimerRow {
 
     @Tag(10)
     public @Nullable Long millis;
+
+    @Tag(11)
+    public @Nullable Long timeToLive;
 }

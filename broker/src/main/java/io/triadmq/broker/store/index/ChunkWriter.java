@@ -1,6 +1,7 @@
 package io.triadmq.broker.store.index;
 
 import io.triadmq.broker.store.bytes.ByteSink;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Move;
 import io.triadmq.broker.store.model.Retry;
 
@@ -13,6 +14,7 @@ final class ChunkWriter {
     private long firstPosition;
     private long endPosition;
     private boolean moved;
+    private boolean expires;
     private int count;
 
     int count() {
@@ -39,6 +41,7 @@ final class ChunkWriter {
 
     private void begin(long offset, long position, boolean ofMoved) {
         moved = ofMoved;
+        expires = false;
         rows.clear();
         firstOffset = offset;
         firstPosition = position;
@@ -67,6 +70,23 @@ final class ChunkWriter {
         count++;
     }
 
+    /** Whether the next row can join this chunk. Rows without a deadline may follow rows with one, but not the reverse. */
+    boolean hasRoomFor(long expiresAt) {
+        return count < IndexChunk.MAX_ROWS && (expires || expiresAt == IndexRow.NEVER);
+    }
+
+    /** Ends the row that was just added. */
+    void addDeadline(long expiresAt, long storeTime) {
+        expires |= expiresAt != IndexRow.NEVER;
+        if (expires) {
+            rows.putVarint(IndexChunk.encodeDeadline(expiresAt, storeTime));
+        }
+    }
+
+    boolean expires() {
+        return expires;
+    }
+
     long firstOffset() {
         return firstOffset;
     }
@@ -74,7 +94,7 @@ final class ChunkWriter {
     /** Replaces what {@code value} holds by the chunk's bytes. */
     void encode(long storeTime, ByteSink value) {
         value.clear();
-        value.putLong(moved ? storeTime | IndexChunk.MOVED : storeTime)
+        value.putLong(storeTime | (moved ? IndexChunk.MOVED : 0) | (expires ? IndexChunk.EXPIRES : 0))
                 .putLong(firstPosition)
                 .putVarint(count)
                 .putBytes(rows.array(), 0, rows.length());

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * the first row's queue offset.
  *
  * <pre>
- * 0   8       store time, milliseconds; the top bit is set in a chunk of messages that were moved here ({@link Move})
+ * 0   8       store time, milliseconds; the top bit is set in a chunk of messages that were moved here ({@link Move}),
+ *             and the next bit in a chunk in which a message expires
  * 8   8       position of the first record, or of the command that made the first one visible
  * 16  varint  number of rows, then for each:
  *     varint  bytes between the end of the record before and this one; 0 for the first. Of moved messages: bytes from
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *             link to a waiting message. Of moved messages instead: 0 it
  *             was a half message, 1 it waited for its time or its key, 1 + n it was sent back n times, and then
  *     varint  distance from its command back to the position of the message's first delivery
+ *     varint  only if the chunk has the second bit: 0 if the message never expires, else 1 + its deadline less the store time, in
+ *             zigzag form
  * </pre>
  *
  * <p>A row takes about eight bytes. The links make a producer's messages in a queue a chain, on which apply finds
@@ -48,6 +51,9 @@ record IndexChunk(long firstOffset, int count, byte[] bytes, int length) {
     /** Set in the store time of a chunk of moved messages. */
     static final long MOVED = Long.MIN_VALUE;
 
+    /** Set in the store time of a chunk whose rows have a deadline. */
+    static final long EXPIRES = 1L << 62;
+
     static final int WAS_HALF = 0;
     static final int WAS_TIMER = 1;
 
@@ -61,11 +67,25 @@ record IndexChunk(long firstOffset, int count, byte[] bytes, int length) {
     }
 
     long storeTime() {
-        return BigEndian.getLong(bytes, STORE_TIME_AT) & ~MOVED;
+        return BigEndian.getLong(bytes, STORE_TIME_AT) & ~(MOVED | EXPIRES);
     }
 
     boolean moved() {
         return BigEndian.getLong(bytes, STORE_TIME_AT) < 0;
+    }
+
+    boolean expires() {
+        return (BigEndian.getLong(bytes, STORE_TIME_AT) & EXPIRES) != 0;
+    }
+
+    /** A retry can enter its queue after its deadline, so the distance from the store time may be negative. */
+    static long encodeDeadline(long expiresAt, long storeTime) {
+        long distance = expiresAt - storeTime;
+        return expiresAt == IndexRow.NEVER ? 0 : 1 + ((distance << 1) ^ (distance >> 63));
+    }
+
+    private static long decodeDeadline(long field, long storeTime) {
+        return field == 0 ? IndexRow.NEVER : storeTime + (((field - 1) >>> 1) ^ -((field - 1) & 1));
     }
 
     long firstPosition() {
@@ -84,6 +104,8 @@ record IndexChunk(long firstOffset, int count, byte[] bytes, int length) {
         private int size;
         private int tagHash;
         private long link;
+        private boolean expires;
+        private long expiresAt;
         private @Nullable Retry retry;
 
         void open(IndexChunk chunk) {
@@ -92,6 +114,7 @@ record IndexChunk(long firstOffset, int count, byte[] bytes, int length) {
             offset = chunk.firstOffset - 1;
             end = chunk.endOffset();
             moved = chunk.moved();
+            expires = chunk.expires();
             visibleAt = chunk.firstPosition();
             position = visibleAt;
             size = 0;
@@ -115,13 +138,14 @@ record IndexChunk(long firstOffset, int count, byte[] bytes, int length) {
             if (moved) {
                 retry = link <= WAS_TIMER ? null : new Retry((int) link - WAS_TIMER, visibleAt - cursor.getVarint());
             }
+            expiresAt = expires ? decodeDeadline(cursor.getVarint(), storeTime) : IndexRow.NEVER;
             return true;
         }
 
         /** The row as an object. */
         IndexRow row() {
             Move move = moved ? new Move(visibleAt, link == WAS_HALF, retry) : null;
-            return new IndexRow(offset, position, size, tagHash, storeTime, move);
+            return new IndexRow(offset, position, size, tagHash, storeTime, move, expiresAt);
         }
 
         long offset() {

@@ -4,6 +4,7 @@ import io.triadmq.broker.store.bytes.BigEndian;
 import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.kv.StoreBatch;
 import io.triadmq.broker.store.kv.Table;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Move;
 import io.triadmq.broker.store.model.QueueId;
 import java.util.AbstractSet;
@@ -85,20 +86,23 @@ public final class IndexWriter {
      * Adds a row to the open queue.
      *
      * @param link see {@link IndexChunk}
+     * @param expiresAt see {@link IndexRow#expiresAt}
      * @param batch the round's batch
      * @param storeTime of the entry
      */
-    public void append(long position, int size, int tagHash, long link, long storeTime, StoreBatch batch) {
+    public void append(
+            long position, int size, int tagHash, long link, long expiresAt, long storeTime, StoreBatch batch) {
         QueueTail tail = requireOpen();
         ChunkWriter writer = tail.building;
         if (writer == null) {
             writer = startBuilding(tail);
             writer.begin(tail.pendingNext, position);
-        } else if (writer.count() == IndexChunk.MAX_ROWS) {
+        } else if (!writer.hasRoomFor(expiresAt)) {
             finish(tail, writer, storeTime, batch);
             writer.begin(tail.pendingNext, position);
         }
         writer.add(position, size, tagHash, link);
+        writer.addDeadline(expiresAt, storeTime);
         tail.pendingNext++;
     }
 
@@ -108,13 +112,14 @@ public final class IndexWriter {
      *
      * @param position of the record
      */
-    public void appendMoved(Move move, long position, int size, int tagHash, long storeTime, StoreBatch batch) {
+    public void appendMoved(
+            Move move, long position, int size, int tagHash, long expiresAt, long storeTime, StoreBatch batch) {
         QueueTail tail = requireOpen();
         ChunkWriter writer = tail.building;
         if (writer == null) {
             writer = startBuilding(tail);
             writer.beginMoved(tail.pendingNext, move.visibleAt());
-        } else if (writer.count() == IndexChunk.MAX_ROWS) {
+        } else if (!writer.hasRoomFor(expiresAt)) {
             finish(tail, writer, storeTime, batch);
             writer.beginMoved(tail.pendingNext, move.visibleAt());
         }
@@ -122,6 +127,7 @@ public final class IndexWriter {
             throw new IllegalStateException("queue " + tail.id + " has rows of another kind in this entry");
         }
         writer.addMoved(move, position, size, tagHash);
+        writer.addDeadline(expiresAt, storeTime);
         batch.put(Table.MOVES, BigEndian.longs(position, move.visibleAt()), NOTHING);
         tail.pendingNext++;
     }
@@ -161,6 +167,10 @@ public final class IndexWriter {
         System.arraycopy(tail.key, 0, indexKey, 0, tail.key.length);
         BigEndian.putLong(indexKey, tail.key.length, writer.firstOffset());
         batch.put(Table.INDEX, indexKey, indexKey.length, indexValue.array(), indexValue.length());
+        if (writer.expires() && !tail.expires()) {
+            tail.markExpiring();
+            batch.put(Table.QUEUES, tail.key, QueueDirectory.EXPIRING);
+        }
         if (tail.isRead()) {
             tail.finish(
                     new IndexChunk(writer.firstOffset(), writer.count(), indexValue.toArray(), indexValue.length()));
@@ -185,7 +195,7 @@ public final class IndexWriter {
     public void endRound(StoreBatch batch) {
         for (int i = 0; i < inRound.size(); i++) {
             QueueTail tail = inRound.get(i);
-            if (tail.next() == 0) {
+            if (tail.next() == 0 && !tail.expires()) {
                 batch.put(Table.QUEUES, tail.key, NOTHING);
             }
         }

@@ -11,14 +11,18 @@ import io.triadmq.broker.store.model.Retry;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.broker.store.state.TopicTable;
+import io.triadmq.broker.store.time.ExpiryTime;
+import io.triadmq.protocol.internal.ExpiryStamp;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.MessageRecord;
+import io.triadmq.protocol.message.MessageRecordBuilder;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.message.TagExpression;
 import io.triadmq.raftlog.PositionGoneException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -266,7 +270,7 @@ public final class LogMessageReader implements MessageReader {
             }
             fillPlace(queue, row, bytes, at);
             Retry retry = row.move() == null ? null : row.move().retry();
-            if (retry != null || givenUp || row.position() < renamedBefore) {
+            if (retry != null || givenUp || row.position() < renamedBefore || row.expires()) {
                 if (longer == null) {
                     longer = new ByteSink(bytes.length + MORE_WHEN_RETRIED * rows.size());
                     longer.putBytes(bytes, 0, at);
@@ -274,19 +278,31 @@ public final class LogMessageReader implements MessageReader {
                 byte[] record = RenamedRecord.of(topics, bytes, at, row.position());
                 int start = record == bytes ? at : 0;
                 if (retry != null) {
-                    longer.putBytes(
-                            RetriedRecord.of(record, start, nameOf(queue, record, start), queue.number(), retry));
+                    record = RetriedRecord.of(record, start, nameOf(queue, record, start), queue.number(), retry);
                 } else if (givenUp) {
-                    longer.putBytes(GivenUpRecord.of(record, start, queue.number()));
-                } else {
-                    longer.putBytes(record, start, MessageRecord.totalSize(record, start));
+                    record = GivenUpRecord.of(record, start, queue.number());
                 }
+                if (row.expires()) {
+                    record = withExpiry(record, record == bytes ? at : 0, row);
+                }
+                start = record == bytes ? at : 0;
+                longer.putBytes(record, start, MessageRecord.totalSize(record, start));
             } else if (longer != null) {
                 longer.putBytes(bytes, at, row.size());
             }
             at += row.size();
         }
         return longer == null ? bytes : longer.toArray();
+    }
+
+    /** Adds the {@link ExpiryStamp}. Returns {@code record} itself if its properties have no room. */
+    private byte[] withExpiry(byte[] record, int at, IndexRow row) {
+        ExpiryTime time = index.expiryTime();
+        String stamp = new ExpiryStamp(time.deadlineOf(row), time.nowMillis()).text();
+        byte[] more = MessageProperties.append("", PropertyName.EXPIRY, stamp).getBytes(StandardCharsets.UTF_8);
+        return MessageRecord.propertiesLength(record, at) + 1 + more.length > MessageRecord.MAX_PROPERTIES_BYTES
+                ? record
+                : MessageRecordBuilder.of(record, at).moreProperties(more).build();
     }
 
     /** Whether the rows belong to the topic of half messages that ran out of checks. */

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * removes. Topic ids are dense small numbers, so plain arrays find a queue without hashing or boxing.
  */
 final class QueueDirectory {
+    /** The value in table QUEUES of a queue that has had a message with a time to live. */
+    static final byte[] EXPIRING = {1};
+
     private static final int QUEUE_KEY_BYTES = 8;
     private static final QueueTail[] NO_QUEUES = {};
 
@@ -29,8 +32,12 @@ final class QueueDirectory {
             for (boolean more = rows.first(); more; more = rows.next()) {
                 QueueId queue = QueueId.unpack(BigEndian.getLong(rows.key(), 0));
                 long min = minimum(store, rows.key());
-                directory.put(new QueueTail(
-                        queue, BigEndian.longs(queue.packed()), min, Math.max(min, endOfRows(index, queue))));
+                QueueTail tail = new QueueTail(
+                        queue, BigEndian.longs(queue.packed()), min, Math.max(min, endOfRows(index, queue)));
+                if (rows.valueLength() == EXPIRING.length) {
+                    tail.markExpiring();
+                }
+                directory.put(tail);
             }
         }
         return directory;

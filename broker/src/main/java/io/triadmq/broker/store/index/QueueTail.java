@@ -28,6 +28,11 @@ final class QueueTail {
     /** Only {@link #forgetRecent} takes it back, so the chunks that are kept have no gap and end with the newest. */
     private volatile boolean read;
 
+    private volatile boolean expires;
+
+    /** The rows that {@link ExpiredRuns} has last found expired. Any thread writes it. */
+    volatile ExpiredRuns.Run expired = ExpiredRuns.Run.NONE;
+
     /** Offset that the next message of the round gets. */
     long pendingNext;
 
@@ -64,6 +69,15 @@ final class QueueTail {
 
     long next() {
         return next;
+    }
+
+    /** Whether the queue has ever had a message with a time to live. */
+    boolean expires() {
+        return expires;
+    }
+
+    void markExpiring() {
+        expires = true;
     }
 
     IndexChunk[] recent() {

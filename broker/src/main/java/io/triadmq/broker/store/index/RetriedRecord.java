@@ -30,6 +30,11 @@ final class RetriedRecord {
                 && topicBytes.length <= MessageRecord.MAX_V1_TOPIC_BYTES;
         MessageRecordBuilder retried =
                 MessageRecordBuilder.of(record, at).queueId(queueNumber).reconsumeTimes(retry.reconsumeTimes());
+        if (SystemTopic.isDeadLetter(topic)) {
+            // The kept copy of a leased message has the deadline of its delivery. A dead letter never expires.
+            retried.properties(MessageProperties.remove(MessageRecord.properties(record, at), PropertyName.EXPIRY)
+                    .getBytes(StandardCharsets.UTF_8));
+        }
         return room ? retried.topic(topicBytes).moreProperties(more).build() : retried.build();
     }
 

@@ -8,6 +8,7 @@ import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
+import io.triadmq.broker.store.time.ExpiryTime;
 import io.triadmq.broker.store.time.TimeSteps;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ public final class StoredIndex implements ConsumeQueueIndex {
 
     private final StateStore store;
     private final Supplier<TimeSteps> timeSteps;
+    private final Supplier<ExpiryTime> expiryTime;
+    private final ExpiredRuns expiredRuns;
     private final IndexWriter writer;
     final ReadAhead readAhead;
     final RecordCopies copies;
@@ -44,14 +47,16 @@ public final class StoredIndex implements ConsumeQueueIndex {
     private final Object removal = new Object();
 
     public StoredIndex(StateStore store) {
-        this(store, () -> TimeSteps.NONE);
+        this(store, () -> TimeSteps.NONE, () -> ExpiryTime.UNKNOWN);
     }
 
     /** @param timeSteps correct the stamps in a search by time */
-    public StoredIndex(StateStore store, Supplier<TimeSteps> timeSteps) {
+    public StoredIndex(StateStore store, Supplier<TimeSteps> timeSteps, Supplier<ExpiryTime> expiryTime) {
+        this.expiryTime = expiryTime;
         this.timeSteps = timeSteps;
         this.store = store;
         this.readAhead = new ReadAhead(store);
+        this.expiredRuns = new ExpiredRuns(readAhead);
         this.copies = new RecordCopies(store);
         this.queues = QueueDirectory.load(store);
         this.lost = LostRanges.load(store);
@@ -99,6 +104,30 @@ public final class StoredIndex implements ConsumeQueueIndex {
         Set<QueueId> found = new HashSet<>();
         queues.forEach(tail -> found.add(tail.id));
         return found;
+    }
+
+    @Override
+    public ExpiryTime expiryTime() {
+        return expiryTime.get();
+    }
+
+    @Override
+    public boolean hasExpiring(QueueId queue) {
+        QueueTail tail = queues.get(queue.topicId(), queue.number());
+        return tail != null && tail.expires();
+    }
+
+    @Override
+    public long pastExpired(QueueId queue, long offset) {
+        QueueTail tail = queues.get(queue.topicId(), queue.number());
+        if (tail == null || !tail.expires() || offset >= tail.next()) {
+            return offset;
+        }
+        long from = Math.max(offset, tail.min());
+        ExpiryTime time = expiryTime();
+        // Most consumers are near the end, where the rows are in memory and live.
+        IndexRow first = get(queue, from);
+        return first != null && time.isExpired(first) ? expiredRuns.endOfRun(tail, from, time) : from;
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  * table      key                                  value
  * META       ASCII name                           applied point, format, feature level, last ids and versions
  * INDEX      topic 4, queue 4, first offset 8     some consecutive rows of a queue (index.IndexChunk)
- * QUEUES     topic 4, queue 4                     nothing: it had a message (format 1: next offset 8)
+ * QUEUES     topic 4, queue 4                     nothing: it had a message; 1 byte: also one that expires (format 1: next offset 8)
  * LOCAL      topic 4, queue 4                     first offset that retention left on this node 8
  * TOPICS     topic 4                              entry.TopicRow
  * GROUPS     name                                 entry.GroupRow

@@ -87,6 +87,9 @@ public record Feature(int level) {
     /** Sends that resend a dead letter. Apply stores such a message only if the dead letter is open, and marks it as resent. */
     public static final Feature CONDITIONAL_RESENDS = new Feature(9);
 
+    /** The time to live in sends, retries, and the rows of the index, timers and half messages. */
+    public static final Feature MESSAGE_EXPIRY = new Feature(9);
+
     /** The note that a reset has dropped a message's scheduled retry. */
     public static final Feature DROPPED_RETRIES = new Feature(9);
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param due milliseconds since 1970 before which the message is not delivered; else {@link #NOT_DELAYED}
  * @param relative whether the due time comes from a delay, and so follows a step of the broker group's time
  * @param named null unless the commit sets or cancels a named message; the order key is then the hash of that name
+ * @param timeToLive milliseconds for which the message lives once it is deliverable; 0 if it never expires
  */
 public record HalfMessage(
         long position,
@@ -40,7 +41,8 @@ public record HalfMessage(
         long orderKey,
         long due,
         boolean relative,
-        @Nullable NameChange named) {
+        @Nullable NameChange named,
+        long timeToLive) {
     /** {@link #previous} of a message without predecessor. */
     public static final long NONE = -1;
 
@@ -69,7 +71,14 @@ public record HalfMessage(
      * @param previous the {@code ProducerChain} reference to the producer's message before it
      */
     public static HalfMessage waitingSend(
-            long position, QueueId queue, int size, int tagHash, long storeTime, long previous, long orderKey) {
+            long position,
+            QueueId queue,
+            int size,
+            int tagHash,
+            long storeTime,
+            long previous,
+            long orderKey,
+            long timeToLive) {
         return new HalfMessage(
                 position,
                 queue,
@@ -86,7 +95,8 @@ public record HalfMessage(
                 orderKey,
                 NOT_DELAYED,
                 /* relative= */ false,
-                null);
+                null,
+                timeToLive);
     }
 
     /** This {@link #waitingSend} as one that sets or cancels a named message. */
@@ -107,7 +117,8 @@ public record HalfMessage(
                 orderKey,
                 dueMillis,
                 relativeDue,
-                change);
+                change,
+                timeToLive);
     }
 
     /** Whether it is a {@link #waitingSend}. Every transactional message has a producer group. */
@@ -185,6 +196,7 @@ public record HalfMessage(
                 orderKey,
                 dueMillis,
                 relative,
-                named);
+                named,
+                timeToLive);
     }
 }

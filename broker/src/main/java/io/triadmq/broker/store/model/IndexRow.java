@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param tagHash {@code String.hashCode()} of the tag, 0 without tag
  * @param storeTime milliseconds, log time
  * @param move how it came here when it had been stored before; null for a message that was visible from the beginning
+ * @param expiresAt the log time at which the message expires, or {@link #NEVER}. {@code ExpiryTime} corrects it for later steps of
+ *     the clock
  */
 public record IndexRow(
         long queueOffset,
@@ -17,7 +19,28 @@ public record IndexRow(
         int size,
         int tagHash,
         long storeTime,
-        @Nullable Move move) {
+        @Nullable Move move,
+        long expiresAt) {
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** A message that does not expire. */
+    public IndexRow(long queueOffset, long position, int size, int tagHash, long storeTime, @Nullable Move move) {
+        this(queueOffset, position, size, tagHash, storeTime, move, NEVER);
+    }
+
+    /**
+     * Returns the {@link #expiresAt} of a message that is deliverable from a time on.
+     *
+     * @param timeToLive milliseconds; 0 for none
+     */
+    public static long deadline(long deliverableAt, long timeToLive) {
+        return timeToLive == 0 ? NEVER : deliverableAt + timeToLive;
+    }
+
+    public boolean expires() {
+        return expiresAt != NEVER;
+    }
+
     /** A message that was visible from the beginning. */
     public IndexRow(long queueOffset, long position, int size, int tagHash, long storeTime) {
         this(queueOffset, position, size, tagHash, storeTime, null);
@@ -33,7 +56,7 @@ public record IndexRow(
 
     /** Returns this row with another record position, such as that of a copy. */
     public IndexRow at(long newPosition) {
-        return new IndexRow(queueOffset, newPosition, size, tagHash, storeTime, move);
+        return new IndexRow(queueOffset, newPosition, size, tagHash, storeTime, move, expiresAt);
     }
 
     /** Returns the position that identified the message at its first delivery. */

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param previous id of the same idempotent producer's previous timer for this queue, or -1. For a half message that
  *     was committed during a shift of timers, the position of the commit
  * @param name null unless this is a named delayed message
+ * @param timeToLive milliseconds from {@code due} until the message expires, so that the deadline follows a shift of the timer; 0 if
+ *     it never expires
  */
 public record Timer(
         long due,
@@ -29,11 +31,12 @@ public record Timer(
         int tagHash,
         @Nullable Retry retry,
         long previous,
-        @Nullable String name) {
+        @Nullable String name,
+        long timeToLive) {
     /** {@link #previous} of a timer without predecessor, and {@link #id} of one that is not set yet. */
     public static final long NONE = -1;
 
-    /** A timer without a name. */
+    /** A timer without a name or a time to live. */
     public Timer(
             long due,
             long id,
@@ -43,7 +46,23 @@ public record Timer(
             int tagHash,
             @Nullable Retry retry,
             long previous) {
-        this(due, id, queue, position, size, tagHash, retry, previous, null);
+        this(due, id, queue, position, size, tagHash, retry, previous, null, 0);
+    }
+
+    /**
+     * The timer, not set yet, that delivers a failed message again. It is due before the deadline at the latest, so that an expired
+     * retry does not wait on as unfinished work.
+     *
+     * @param expiresAt the message's deadline, which the retry keeps; {@link IndexRow#NEVER} for a dead letter
+     */
+    public static Timer redelivering(IndexRow row, QueueId queue, long due, @Nullable Retry retry, long expiresAt) {
+        long at = Math.min(due, expiresAt - 1);
+        long timeToLive = expiresAt == IndexRow.NEVER ? 0 : expiresAt - at;
+        return new Timer(at, NONE, queue, row.position(), row.size(), row.tagHash(), retry, NONE, null, timeToLive);
+    }
+
+    public long expiresAt() {
+        return IndexRow.deadline(due, timeToLive);
     }
 
     /** Whether a record's due time comes from a delay, and not from a delivery time. */
@@ -65,10 +84,10 @@ public record Timer(
 
     /** Returns this timer with the given log position as its id. */
     public Timer setAt(long position) {
-        return new Timer(due, position, queue, this.position, size, tagHash, retry, previous);
+        return new Timer(due, position, queue, this.position, size, tagHash, retry, previous, null, timeToLive);
     }
 
     public Timer dueAt(long millis) {
-        return new Timer(millis, id, queue, position, size, tagHash, retry, previous, name);
+        return new Timer(millis, id, queue, position, size, tagHash, retry, previous, name, timeToLive);
     }
 }

@@ -35,6 +35,11 @@ public record TopicSettings(
         return TopicAttributes.UNIQUE_KEY_WINDOW.read(attributes).toMillis();
     }
 
+    /** The time to live of a message that has none of its own, in milliseconds; 0 if it does not expire. */
+    public long timeToLive() {
+        return TopicAttributes.TIME_TO_LIVE.read(attributes).toMillis();
+    }
+
     /** For how many hours messages can be read; 0 if they can be read as long as the log is kept. */
     public int reserveHours() {
         return TopicAttributes.RESERVE_TIME.read(attributes);

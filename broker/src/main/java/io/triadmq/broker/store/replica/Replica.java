@@ -194,6 +194,7 @@ public final class Replica implements AutoCloseable {
                     config.log().segmentBytes(),
                     () -> Environment.current().join(started).force(),
                     Environment.current()::nanoTime,
+                    clock::expiryTime,
                     onBroken);
             CommitLog<EntryAnswer> log = opener.open(config.log(), applier);
             started.complete(log);

@@ -6,6 +6,7 @@ import io.triadmq.broker.store.kv.StoreException;
 import io.triadmq.broker.store.kv.StoreOptions;
 import io.triadmq.broker.store.sequencer.LeaderTerms;
 import io.triadmq.broker.store.state.LeadershipView;
+import io.triadmq.broker.store.time.ExpiryTime;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.AppliedPoint;
 import io.triadmq.raftlog.CommittedEntry;
@@ -38,6 +39,7 @@ public final class StateReplay implements Closeable, LeaderTerms {
                     segmentBytes,
                     () -> {},
                     Environment.current()::nanoTime,
+                    () -> ExpiryTime.UNKNOWN,
                     cause -> {});
             point = applier.restored();
             members = point.configuration();

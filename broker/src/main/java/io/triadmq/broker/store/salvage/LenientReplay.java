@@ -111,7 +111,8 @@ final class LenientReplay {
                         ? new SendRequest.Half(batch.producerGroup(), batch.firstCheckMillis(), keys)
                         : null;
                 QueueId queue = queue(topic, batch.queueNumber(), position);
-                List<SendRequest.Message> one = List.of(new SendRequest.Message(record, batch.tagHash()));
+                List<SendRequest.Message> one =
+                        List.of(new SendRequest.Message(record, batch.tagHash(), batch.timeToLive()));
                 send(new SendRequest(queue, one, null, half, later, batch.keyOrder()), position + batch.recordAt());
             }
         }

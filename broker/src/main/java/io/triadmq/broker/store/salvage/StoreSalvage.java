@@ -20,6 +20,7 @@ import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.sequencer.LeaderTerms;
 import io.triadmq.broker.store.state.LeadershipView;
 import io.triadmq.broker.store.state.ReplicaState;
+import io.triadmq.broker.store.time.ExpiryTime;
 import io.triadmq.raftlog.AppliedPoint;
 import io.triadmq.raftlog.CommitLogConfig;
 import io.triadmq.raftlog.CommittedEntry;
@@ -172,6 +173,7 @@ public final class StoreSalvage {
                     config.segmentBytes(),
                     () -> {},
                     () -> 0,
+                    () -> ExpiryTime.UNKNOWN,
                     cause -> {})) {
                 replay(applier, founded, end);
                 dropped = dropPending(applier);

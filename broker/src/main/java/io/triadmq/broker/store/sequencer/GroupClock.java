@@ -1,5 +1,6 @@
 package io.triadmq.broker.store.sequencer;
 
+import io.triadmq.broker.store.time.ExpiryTime;
 import io.triadmq.broker.store.time.TimeSteps;
 import io.triadmq.protocol.cluster.MachineClock;
 import io.triadmq.protocol.env.Environment;
@@ -172,6 +173,18 @@ public final class GroupClock extends Clock implements ClockExchange {
             base = shown;
         }
         return base + passed;
+    }
+
+    /** The time by which messages expire. A node that has only its machine's clock lets none expire, because that clock may be wrong. */
+    public synchronized ExpiryTime expiryTime() {
+        while (true) {
+            TimeSteps applied = steps.get();
+            long now = millis();
+            if (applied.number() == steps.get().number()) {
+                // A follower may have copied a step of the leader's time before it has applied that step.
+                return known && step == applied.number() ? new ExpiryTime(now, applied) : ExpiryTime.UNKNOWN;
+            }
+        }
     }
 
     /** The time since this node's start, including suspends of the machine. */

@@ -8,6 +8,7 @@ import io.triadmq.broker.store.index.IndexWriter;
 import io.triadmq.broker.store.index.StoredIndex;
 import io.triadmq.broker.store.kv.StateStore;
 import io.triadmq.broker.store.kv.StoreOptions;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.protocol.command.TriadCode.SendField;
 import java.nio.file.Path;
@@ -48,8 +49,8 @@ final class DuplicateOffsetLookupTest {
         IndexWriter writer = index.writer();
         store.update(batch -> {
             writer.open(QUEUE.topicId(), QUEUE.number());
-            writer.append(1_000, 100, 0, 0, 1, batch);
-            writer.append(1_100, 100, 0, 1, 1, batch);
+            writer.append(1_000, 100, 0, 0, IndexRow.NEVER, 1, batch);
+            writer.append(1_100, 100, 0, 1, IndexRow.NEVER, 1, batch);
             writer.endEntry(1, batch);
         });
         writer.publish();

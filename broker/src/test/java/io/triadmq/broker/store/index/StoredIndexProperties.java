@@ -90,7 +90,7 @@ class StoredIndexProperties {
         int tag = random.nextInt();
         List<IndexRow> rows = model.get(queue);
         assertEquals(rows.size(), writer.open(1, queue), "offsets are dense");
-        writer.append(position, size, tag, 0, time, batch);
+        writer.append(position, size, tag, 0, IndexRow.NEVER, time, batch);
         rows.add(new IndexRow(rows.size(), position, size, tag, time));
         touched.add(new QueueId(1, queue));
         position += size;

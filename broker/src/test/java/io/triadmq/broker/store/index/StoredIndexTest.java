@@ -50,7 +50,7 @@ class StoredIndexTest {
         try (StoreBatch batch = store.newBatch()) {
             for (int queue = 0; queue < queues; queue++) {
                 index.writer().open(TOPIC, queue);
-                index.writer().append(position, SIZE, 0, 0, 1, batch);
+                index.writer().append(position, SIZE, 0, 0, IndexRow.NEVER, 1, batch);
                 position += SIZE;
             }
             index.writer().endEntry(1, batch);

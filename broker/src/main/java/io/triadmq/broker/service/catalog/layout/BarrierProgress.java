@@ -11,6 +11,7 @@ import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.protocol.text.internal.Plurals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * messages only after it has consumed those before the barrier. Reads from disk. Thread-safe.
  */
 public final class BarrierProgress {
+    /**
+     * A listener may still work on a message that has expired since its delivery, so an expired message holds the barrier for as long
+     * as a call may take. That matters only for a consumer that commits nothing after it has passed such messages.
+     */
+    public static final Duration EXPIRY_GRACE = Duration.ofMinutes(15);
+
     private static final int MAX_SKIPS = 100_000;
 
     /** The offset up to which no message matches the consumer group's filter. */

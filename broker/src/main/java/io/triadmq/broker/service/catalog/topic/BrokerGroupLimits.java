@@ -1,9 +1,12 @@
 package io.triadmq.broker.service.catalog.topic;
 
 import io.triadmq.broker.service.outcome.RefusedException;
+import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.TopicAttributes;
+import io.triadmq.protocol.message.SystemTopic;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -13,14 +16,31 @@ import java.util.function.Supplier;
  */
 public final class BrokerGroupLimits {
     private final Supplier<Duration> retention;
+    private final FeatureLevel level;
 
     /** @param retention the current retention time of the log */
-    public BrokerGroupLimits(Supplier<Duration> retention) {
+    public BrokerGroupLimits(Supplier<Duration> retention, FeatureLevel level) {
         this.retention = retention;
+        this.level = level;
     }
 
     void check(TopicSettings topic) {
         checkReserveTime(topic, retention.get().toHours());
+        checkTimeToLive(topic);
+        if (topic.timeToLive() != 0 && !level.allows(Feature.MESSAGE_EXPIRY)) {
+            throw RefusedException.invalid("attribute " + TopicAttributes.TIME_TO_LIVE + " needs feature level "
+                    + Feature.MESSAGE_EXPIRY.level() + "; upgrade all nodes, and run triad upgrade finalize");
+        }
+    }
+
+    static void checkTimeToLive(TopicSettings topic) {
+        TopicAttributes.TIME_TO_LIVE.problem(topic.attributes()).ifPresent(problem -> {
+            throw RefusedException.invalid("attribute " + problem);
+        });
+        if (topic.timeToLive() != 0 && SystemTopic.consumerGroupOf(topic.name()).isPresent()) {
+            throw RefusedException.invalid("topic " + topic.name()
+                    + " cannot have a time to live: a retry keeps its message's deadline, and a dead letter has none");
+        }
     }
 
     /** @param logHours the retention time of the log that holds the topic */

@@ -68,6 +68,7 @@ public final class TopicValidator {
                 checkValue(attribute, settings.attributes());
             }
         }
+        BrokerGroupLimits.checkTimeToLive(settings);
         checkMayHaveTeam(settings);
         return settings;
     }
@@ -101,6 +102,7 @@ public final class TopicValidator {
             }
         });
         attributes.remove(TopicAttributes.TEAM.name(), "");
+        attributes.remove(TopicAttributes.TIME_TO_LIVE.name(), "off");
         return attributes;
     }
 

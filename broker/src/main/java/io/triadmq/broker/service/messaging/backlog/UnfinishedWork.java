@@ -37,7 +37,7 @@ import java.util.stream.IntStream;
  *       their tables is unfinished, so this class need not list them
  * </ul>
  *
- * <p>A topic that no consumer group reads has no unfinished work. Neither has a queue that only tools read, or that a
+ * <p>An expired message is finished. A topic that no consumer group reads has no unfinished work. Neither has a queue that only tools read, or that a
  * consumer with assigned queues leaves alone. A consumer group that has never named a topic holds nothing, because it
  * would otherwise hold the whole log.
  *
@@ -140,6 +140,7 @@ public final class UnfinishedWork {
             Map<QueueId, Long> first =
                     topic == null || SystemTopic.isSystem(topic.name()) ? Map.of() : firstUnread(group, topic, saved);
             if (topic != null && !first.isEmpty()) {
+                first.replaceAll(index::pastExpired);
                 found.add(new TopicBacklog(TopicBacklog.Kind.UNREAD, group, topic, first, countUnread(group, first)));
             }
         });

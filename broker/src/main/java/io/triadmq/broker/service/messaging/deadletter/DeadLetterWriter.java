@@ -64,15 +64,12 @@ public final class DeadLetterWriter {
             return CompletableFuture.completedFuture(
                     creation.then(result -> Outcome.refused(Cause.NOT_READY, name + " has just been deleted")));
         }
-        Timer letter = new Timer(
-                old.dueAtOnce(row.position()),
-                Timer.NONE,
+        Timer letter = Timer.redelivering(
+                row,
                 new QueueId(topic.id(), 0),
-                row.position(),
-                row.size(),
-                row.tagHash(),
+                old.dueAtOnce(row.position()),
                 new Retry(1, row.origin()),
-                Timer.NONE);
+                IndexRow.NEVER);
         CompletableFuture<Outcome<CommandResult>> applied = new CompletableFuture<>();
         proposer.propose(
                 notes.attach(List.of(ending, new DelayCommand.SendBack(letter)), group, row, SKIP), applied::complete);

@@ -119,7 +119,7 @@ public final class GroupProgress {
                 .toArray();
     }
 
-    /** Messages that a group has not consumed yet, by topic. Reads the disk only for a queue with a recorded start. */
+    /** Messages that a group has not consumed yet, by topic. Reads the disk only for a queue with a recorded start or a time to live. */
     public Map<String, Long> left(String group) {
         Map<String, Long> left = new TreeMap<>();
         for (TopicSettings topic : topicsOf(group)) {
@@ -127,12 +127,17 @@ public final class GroupProgress {
             for (int number : queues(group, topic)) {
                 QueueId queue = new QueueId(topic.id(), number);
                 QueueRange range = index.range(queue);
-                long consumed = recorded.position(group, queue);
+                long consumed = position(group, queue);
                 sum += Math.max(0, range.next() - consumed - shared.acknowledgedAhead(group, queue, consumed));
             }
             left.put(topic.name(), sum);
         }
         return left;
+    }
+
+    /** The offset of the first message that the consumer group has not finished. An expired message is finished. */
+    private long position(String group, QueueId queue) {
+        return index.pastExpired(queue, recorded.position(group, queue));
     }
 
     /** Counts, by topic id, the unread messages of deleted topics and consumer groups that can still be undeleted. */
@@ -148,7 +153,7 @@ public final class GroupProgress {
             for (int number : queues(group, topic)) {
                 QueueId queue = new QueueId(topic.id(), number);
                 QueueRange range = index.range(queue);
-                long consumed = Math.min(range.next(), recorded.position(group, queue));
+                long consumed = Math.min(range.next(), position(group, queue));
                 long taken = consuming ? Math.max(consumed, taken(group, queue, range)) : consumed;
                 long oldest = visibleSince(queue, range, firstWanted(group, queue, consumed));
                 long undelivered =
@@ -227,7 +232,7 @@ public final class GroupProgress {
         for (int number : queues(group, topic)) {
             QueueId queue = new QueueId(topic.id(), number);
             QueueRange range = index.range(queue);
-            long consumed = recorded.position(group, queue);
+            long consumed = position(group, queue);
             IndexRow last = consumed > range.min() ? index.get(queue, consumed - 1) : null;
             table.put(
                     new MessageQueue(topic.name(), brokerName, number),

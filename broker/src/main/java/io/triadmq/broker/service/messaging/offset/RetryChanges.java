@@ -113,7 +113,16 @@ public final class RetryChanges {
     private static GroupCommand appending(WaitingRetries.Waiting retry, QueueId queue) {
         Timer old = retry.timer();
         Timer timer = new Timer(
-                old.due(), Timer.NONE, queue, old.position(), old.size(), old.tagHash(), retry.attempts(), Timer.NONE);
+                old.due(),
+                Timer.NONE,
+                queue,
+                old.position(),
+                old.size(),
+                old.tagHash(),
+                retry.attempts(),
+                Timer.NONE,
+                null,
+                old.timeToLive());
         return new DelayCommand.SendBack(timer, /* once= */ false);
     }
 

@@ -157,9 +157,9 @@ public final class WaitingRetries {
         return new Queued(queue, found, Math.max(unread, range.next()));
     }
 
-    private static Timer timerOf(QueueId queue, IndexRow row, long due) {
+    private Timer timerOf(QueueId queue, IndexRow row, long due) {
         Retry retry = row.move() == null ? null : row.move().retry();
-        return new Timer(due, Timer.NONE, queue, row.position(), row.size(), row.tagHash(), retry, Timer.NONE);
+        return Timer.redelivering(row, queue, due, retry, index.deadlineOf(row));
     }
 
     /** @param deliveries the attempts that a lease has counted */

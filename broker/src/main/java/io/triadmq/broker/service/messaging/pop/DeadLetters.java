@@ -12,6 +12,7 @@ import io.triadmq.broker.store.model.Retry;
 import io.triadmq.broker.store.model.Timer;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.sequencer.Proposals;
+import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.raftlog.AppendOutcome;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,12 +27,18 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetters {
     private final Proposals proposals;
     private final OldRecords old;
+    private final ConsumeQueueIndex index;
     private final Function<String, @Nullable TopicSettings> topics;
 
     /** @param topics the dead-letter topic of a group; null: it is being created, and the message waits until it is there */
-    public DeadLetters(Proposals proposals, OldRecords old, Function<String, @Nullable TopicSettings> topics) {
+    public DeadLetters(
+            Proposals proposals,
+            OldRecords old,
+            ConsumeQueueIndex index,
+            Function<String, @Nullable TopicSettings> topics) {
         this.proposals = proposals;
         this.old = old;
+        this.index = index;
         this.topics = topics;
     }
 
@@ -54,16 +61,13 @@ public final class DeadLetters {
 
     /** The command that ends the lease and appends its message to {@code topic}; it does neither if the lease has ended. */
     GroupCommand command(String group, TopicSettings topic, LeaseId lease, IndexRow row, int deliveries) {
-        Timer timer = new Timer(
-                old.dueAtOnce(row.position()),
-                Timer.NONE,
-                new QueueId(topic.id(), 0),
-                row.position(),
-                row.size(),
-                row.tagHash(),
-                new Retry(Math.max(1, deliveries), row.origin()),
-                Timer.NONE);
-        return new GroupCommand.Together(
-                List.of(new LeaseCommand.FinishMessages(group, List.of(lease)), new DelayCommand.SendBack(timer)));
+        GroupCommand finish = new LeaseCommand.FinishMessages(group, List.of(lease));
+        if (index.isExpired(row)) {
+            return finish; // an expired message is no dead letter
+        }
+        Retry retry = new Retry(Math.max(1, deliveries), row.origin());
+        Timer timer = Timer.redelivering(
+                row, new QueueId(topic.id(), 0), old.dueAtOnce(row.position()), retry, IndexRow.NEVER);
+        return new GroupCommand.Together(List.of(finish, new DelayCommand.SendBack(timer)));
     }
 }

@@ -5,6 +5,10 @@ import io.triadmq.broker.store.model.Lease;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.SharedQueues;
+import io.triadmq.protocol.internal.ExpiryStamp;
+import io.triadmq.protocol.message.MessageProperties;
+import io.triadmq.protocol.message.MessageRecord;
+import io.triadmq.protocol.message.PropertyName;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -45,6 +49,16 @@ public final class HeldMessages {
     static @Nullable IndexRow rowOf(ConsumeQueueIndex index, QueueId queue, Lease lease) {
         IndexRow kept = lease.kept();
         return kept != null ? kept : index.get(queue, lease.offset());
+    }
+
+    /** Whether a leased message is expired. The row of a {@linkplain Lease#kept kept} copy has no deadline, but its record has. */
+    static boolean isExpired(ConsumeQueueIndex index, IndexRow row, byte[] record) {
+        if (row.expires() || row.move() == null || record.length == 0) {
+            return index.isExpired(row);
+        }
+        ExpiryStamp stamp =
+                ExpiryStamp.parse(MessageProperties.get(MessageRecord.properties(record, 0), PropertyName.EXPIRY));
+        return stamp != null && stamp.expiresAt() <= index.expiryTime().nowMillis();
     }
 
     /** Returns the position of the oldest leased record, or {@link Long#MAX_VALUE} if there is none. */

@@ -66,7 +66,10 @@ public final class MessagePeeker {
             if (records.size() > 0 && records.size() + record.length > MAX_BYTES) {
                 return records.toByteArray();
             }
-            if (record.length > 0 && RedeliveryFilter.isWanted(validated, record)) {
+            if (row != null
+                    && record.length > 0
+                    && !HeldMessages.isExpired(index, row, record)
+                    && RedeliveryFilter.isWanted(validated, record)) {
                 MessageRecord.setReconsumeTimes(
                         record, 0, MessageRecord.reconsumeTimes(record, 0) + lease.deliveries());
                 records.writeBytes(record);

@@ -4,6 +4,7 @@ import io.triadmq.broker.service.messaging.consume.ReadListener;
 import io.triadmq.broker.service.messaging.pull.LogExtent;
 import io.triadmq.broker.service.messaging.pull.OrderBarriers;
 import io.triadmq.broker.service.messaging.pull.QueueReader;
+import io.triadmq.broker.service.messaging.stats.TrafficMeter;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
@@ -23,6 +24,7 @@ public final class NewMessageReader {
     private final OrderBarriers barriers;
     private final QueueReader reader;
     private final ReadListener reads;
+    private final TrafficMeter traffic;
 
     /**
      * @param barriers where an ordered pop must stop after a change of the topic's queues, until the older messages are
@@ -34,7 +36,9 @@ public final class NewMessageReader {
             MessageReader messages,
             PopStarts starts,
             OrderBarriers barriers,
-            ReadListener reads) {
+            ReadListener reads,
+            TrafficMeter traffic) {
+        this.traffic = traffic;
         this.reads = reads;
         this.index = index;
         this.shared = shared;
@@ -73,7 +77,7 @@ public final class NewMessageReader {
                         validated.wanted().takesAll());
             }
             return unmarked
-                    ? new QueueReader.Batch(new byte[0], 0, next, -1, 0, 0, /* complete= */ true, LogExtent.UNKNOWN)
+                    ? new QueueReader.Batch(new byte[0], 0, next, -1, 0, 0, 0, /* complete= */ true, LogExtent.UNKNOWN)
                     : null;
         }
         reads.read(
@@ -84,6 +88,10 @@ public final class NewMessageReader {
                 validated.wanted().takesAll());
         QueueReader.Batch batch =
                 reader.readThrough(validated.gate(), key.queue(), from, end, validated.wanted(), max, Offer.MAX_BYTES);
-        return batch == null || batch.nextOffset() <= next ? null : batch;
+        if (batch == null || batch.nextOffset() <= next) {
+            return null;
+        }
+        traffic.expired(validated.topic().name(), key.group(), batch.expired());
+        return batch;
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads leased messages for another delivery. It moves a message that has used up its attempts to the dead letters, and
- * finishes a message that the consumer group no longer wants. Thread-safe; reads from disk.
+ * finishes a message that is expired, or that the consumer group no longer wants. Thread-safe; reads from disk.
  *
  * <p>A lease is a consumer's time-limited hold on one POP message. The archive is the copy of the log in a bucket or a
  * shared directory.
@@ -65,7 +65,10 @@ public final class RedeliveryReader {
             if (record == null || (row != null && validated.gate().isReserved(key.queue(), row))) {
                 break;
             }
-            if (row == null
+            if (row != null && HeldMessages.isExpired(index, row, record)) {
+                traffic.expired(validated.topic().name(), key.group(), 1);
+                unwanted.add(id);
+            } else if (row == null
                     || record.length == 0
                     || !RedeliveryFilter.isWanted(validated, record)
                     || (lease.isWaiting() && !validated.wanted().takes(row, record))) {

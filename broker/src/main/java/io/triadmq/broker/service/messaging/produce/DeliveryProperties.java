@@ -23,7 +23,7 @@ final class DeliveryProperties {
 
     /** @param topic where the message is stored; in a retry or dead-letter topic it continues its earlier delivery */
     static String removed(String properties, String topic) {
-        String text = MessageProperties.remove(properties, POP_RECEIPT);
+        String text = MessageProperties.remove(MessageProperties.remove(properties, POP_RECEIPT), PropertyName.EXPIRY);
         if (!SystemTopic.isRetry(topic) && !SystemTopic.isDeadLetter(topic)) {
             for (String name : OF_RETRIES) {
                 text = MessageProperties.remove(text, name);

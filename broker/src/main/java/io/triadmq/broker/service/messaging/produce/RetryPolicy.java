@@ -7,6 +7,7 @@ import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.Retry;
 import io.triadmq.broker.store.model.Timer;
+import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.broker.store.state.MessageLookup;
 import io.triadmq.protocol.message.MessageRecord;
@@ -24,6 +25,7 @@ public final class RetryPolicy {
     private final DelayedSends delays;
     private final OldRecords old;
     private final Limit limits;
+    private final ConsumeQueueIndex index;
 
     /** Gives the retry limit that applies to a message now. */
     public interface Limit {
@@ -36,11 +38,18 @@ public final class RetryPolicy {
      *
      * @param queues the message goes to one of the topic's first {@code queues} queues
      * @param due as {@link Timer#due}; 0 means at once
+     * @param expiresAt the deadline that the message keeps; a dead letter has none
      */
-    record Redelivery(String topic, int queues, long due, IndexRow row, Retry retry) {}
+    record Redelivery(String topic, int queues, long due, IndexRow row, Retry retry, long expiresAt) {}
 
     public RetryPolicy(
-            GroupTable groups, Supplier<TopicPolicy> policy, DelayedSends delays, OldRecords old, Limit limits) {
+            GroupTable groups,
+            Supplier<TopicPolicy> policy,
+            DelayedSends delays,
+            OldRecords old,
+            Limit limits,
+            ConsumeQueueIndex index) {
+        this.index = index;
         this.groups = groups;
         this.policy = policy;
         this.delays = delays;
@@ -63,13 +72,24 @@ public final class RetryPolicy {
         // Above MAX_TIMES, apply could not tell a new failure from a duplicate report.
         int limit = Math.min(limits.of(request.group(), configured, failures), Retry.MAX_TIMES);
         int level = request.delayLevel();
-        if (level < 0 || failures >= limit) {
+        // An expired message is no dead letter. It enters the retry topic, where the next read passes and counts it.
+        if ((level < 0 || failures >= limit) && !index.isExpired(row)) {
             return new Redelivery(
-                    SystemTopic.deadLetterTopic(request.group()), 1, old.dueAtOnce(row.position()), row, retry);
+                    SystemTopic.deadLetterTopic(request.group()),
+                    1,
+                    old.dueAtOnce(row.position()),
+                    row,
+                    retry,
+                    IndexRow.NEVER);
         }
         long due = due(request, settings, failures);
         return new Redelivery(
-                SystemTopic.retryTopic(request.group()), Math.max(1, settings.retryQueueNums()), due, row, retry);
+                SystemTopic.retryTopic(request.group()),
+                Math.max(1, settings.retryQueueNums()),
+                due,
+                row,
+                retry,
+                index.deadlineOf(row));
     }
 
     /** The consumer's own choice comes first, then the consumer group's policy, then the delay levels. */

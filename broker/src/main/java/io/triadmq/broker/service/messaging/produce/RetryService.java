@@ -121,8 +121,7 @@ public final class RetryService {
         int queues = Math.max(1, Math.min(next.queues(), topic.writeQueues()));
         QueueId queue = new QueueId(topic.id(), Environment.current().random().nextInt(queues));
         IndexRow row = next.row();
-        Timer timer = new Timer(
-                next.due(), Timer.NONE, queue, row.position(), row.size(), row.tagHash(), next.retry(), Timer.NONE);
+        Timer timer = Timer.redelivering(row, queue, next.due(), next.retry(), next.expiresAt());
         proposer.propose(
                 notes.attach(List.of(new DelayCommand.SendBack(timer)), request.group(), row, request.failure()), done);
     }

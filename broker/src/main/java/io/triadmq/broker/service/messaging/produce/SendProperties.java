@@ -69,6 +69,14 @@ final class SendProperties {
     @Nullable
     String replyTo;
 
+    /** The value of {@link PropertyName#TIME_TO_LIVE}; null if not set. */
+    @Nullable
+    String timeToLive;
+
+    /** The value of {@link PropertyName#EXPIRY} from an earlier delivery; null if not set. */
+    @Nullable
+    String expiry;
+
     /** Whether it has one of the {@link DeliveryProperties}. */
     boolean wasDelivered;
 
@@ -155,6 +163,9 @@ final class SendProperties {
                     priority = natural(text.substring(middle + 1, end));
                 } else if (is(text, start, length, START_DELIVER_TIME)) {
                     startDeliverTime = text.substring(middle + 1, end);
+                } else if (is(text, start, length, PropertyName.EXPIRY)) {
+                    expiry = text.substring(middle + 1, end);
+                    wasDelivered = true;
                 }
             }
             default -> {}
@@ -166,6 +177,8 @@ final class SendProperties {
             tag = text.substring(middle + 1, end);
         } else if (is(text, start, length, PropertyName.TRANSACTION_PREPARED)) {
             transactional = text.substring(middle + 1, end).equalsIgnoreCase("true");
+        } else if (is(text, start, length, PropertyName.TIME_TO_LIVE)) {
+            timeToLive = text.substring(middle + 1, end);
         } else if (is(text, start, length, PropertyName.TIMER_DEL_UNIQKEY)) {
             deletes = text.substring(middle + 1, end);
         } else if (is(text, start, length, PropertyName.TIMER_DELIVER_MS)

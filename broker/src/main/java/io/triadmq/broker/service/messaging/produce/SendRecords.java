@@ -43,6 +43,7 @@ public final class SendRecords {
     private final int maxBodyBytes;
     private final HalfSends halves;
     private final DelayedSends delays;
+    private final ExpiringSends expiry;
 
     /** The encoded properties that the broker adds to every message. */
     private final byte[] always;
@@ -54,13 +55,15 @@ public final class SendRecords {
     record Envelope(SendHeader header, TopicSettings topic, int queueId, HostAddress bornHost) {}
 
     /** @param storeHost this node's address for clients */
-    public SendRecords(BrokerConfig config, HostAddress storeHost, DelayedSends delays, HalfSends halves) {
+    public SendRecords(
+            BrokerConfig config, HostAddress storeHost, DelayedSends delays, HalfSends halves, ExpiringSends expiry) {
         byte[] clusterProperty = MessageProperties.append(
                         "", PropertyName.CLUSTER, config.identity().cluster())
                 .getBytes(StandardCharsets.UTF_8);
         this.maxBodyBytes = config.sends().maxMessageBytes();
         this.halves = halves;
         this.delays = delays;
+        this.expiry = expiry;
         this.storeHost = storeHost;
         this.always = config.topics().traced() ? REGION.getBytes(StandardCharsets.UTF_8) : NOTHING;
         this.ofRequests = Arrays.copyOf(always, always.length + clusterProperty.length);
@@ -103,7 +106,7 @@ public final class SendRecords {
         // Consumers see a delayed half message only after its commit, through a timer or a copy that knows no
         // transaction.
         int transaction = half != null && later != null ? SysFlag.TRANSACTION_COMMIT : SysFlag.TRANSACTION_NONE;
-        List<SendRequest.Message> one = List.of(single(envelope, body, properties, text, transaction));
+        List<SendRequest.Message> one = List.of(single(envelope, body, properties, text, transaction, later));
         boolean keyOrder = half == null && later == null && halves.keepsKeyOrder(header, queue, List.of(properties));
         return new SendRequest(queue, one, header.stamp(), half, later, keyOrder);
     }
@@ -116,7 +119,12 @@ public final class SendRecords {
 
     /** @param text of the properties, as it is to be stored */
     private SendRequest.Message single(
-            Envelope envelope, byte[] body, SendProperties properties, String text, int transaction) {
+            Envelope envelope,
+            byte[] body,
+            SendProperties properties,
+            String text,
+            int transaction,
+            SendRequest.@Nullable Later later) {
         int sysFlag = envelope.header.sysFlag();
         if (SysFlag.isCompressed(sysFlag) && !BodyCompression.beginsRight(body, sysFlag)) {
             // A stock consumer that cannot decompress a message skips the rest of that pull response.
@@ -127,7 +135,7 @@ public final class SendRecords {
         MessageRecordBuilder record = begin(envelope, topicOf(envelope), transaction)
                 .flag(envelope.header.flag())
                 .body(body);
-        return message(envelope, record, properties, text);
+        return message(envelope, record, properties, text, later);
     }
 
     /**
@@ -172,7 +180,7 @@ public final class SendRecords {
                     .flag(inner.flag())
                     .body(inner.data(), inner.bodyAt(), inner.bodyLength());
             String text = half == null ? properties.text : HalfSends.text(properties.text, properties, half);
-            messages.add(message(envelope, record, properties, text));
+            messages.add(message(envelope, record, properties, text, null));
         }
         boolean keyOrder = halves.keepsKeyOrder(envelope.header, queue, all);
         return new SendRequest(queue, messages, envelope.header.stamp(), half, null, keyOrder);
@@ -238,7 +246,11 @@ public final class SendRecords {
     }
 
     private SendRequest.Message message(
-            Envelope envelope, MessageRecordBuilder record, SendProperties properties, String propertiesText) {
+            Envelope envelope,
+            MessageRecordBuilder record,
+            SendProperties properties,
+            String propertiesText,
+            SendRequest.@Nullable Later later) {
         String stored = properties.wasDelivered
                 ? DeliveryProperties.removed(propertiesText, envelope.topic.name())
                 : propertiesText;
@@ -252,6 +264,7 @@ public final class SendRecords {
         }
         record.properties(text);
         record.moreProperties(more);
-        return new SendRequest.Message(record, TagExpression.hash(properties.tag));
+        return new SendRequest.Message(
+                record, TagExpression.hash(properties.tag), expiry.timeToLive(envelope.topic, properties, later));
     }
 }

@@ -11,7 +11,9 @@ import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.MessageRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Reads the next messages of a queue whose properties pass a filter, for one answer. Properties are not in the index, so
@@ -34,6 +36,7 @@ final class FilteredReader {
     private final ConsumeQueueIndex index;
     private final MessageReader messages;
     private final QueueId queue;
+    private final Predicate<IndexRow> isExpired;
     private final TagFilter tags;
     private final MessageFilter filter;
     private final int maxMessages;
@@ -44,6 +47,7 @@ final class FilteredReader {
     private int count;
     private int rowsScanned;
     private int passedOver;
+    private int expired;
     private boolean full;
     private boolean complete = true;
     private long next;
@@ -53,6 +57,7 @@ final class FilteredReader {
             ConsumeQueueIndex index,
             MessageReader messages,
             QueueId queue,
+            Predicate<IndexRow> isExpired,
             TagFilter tags,
             MessageFilter filter,
             int maxMessages,
@@ -60,6 +65,7 @@ final class FilteredReader {
         this.index = index;
         this.messages = messages;
         this.queue = queue;
+        this.isExpired = isExpired;
         this.tags = tags;
         this.filter = filter;
         this.maxMessages = maxMessages;
@@ -98,7 +104,15 @@ final class FilteredReader {
             }
         }
         return new QueueReader.Batch(
-                taken.toByteArray(), count, next, firstPosition, passedOver, filterNanos, complete, LogExtent.UNKNOWN);
+                taken.toByteArray(),
+                count,
+                next,
+                firstPosition,
+                passedOver,
+                expired,
+                filterNanos,
+                complete,
+                LogExtent.UNKNOWN);
     }
 
     /**
@@ -135,9 +149,11 @@ final class FilteredReader {
      * offset to continue at.
      */
     private int lookAt(List<IndexRow> piece) throws IOException {
-        List<IndexRow> tagged = tags.takesAll()
-                ? piece
-                : piece.stream().filter(row -> tags.takes(row.tagHash())).toList();
+        List<IndexRow> tagged = new ArrayList<>(piece.size());
+        List<IndexRow> leftOut = new ArrayList<>();
+        for (IndexRow row : piece) {
+            (tags.takes(row.tagHash()) && !isExpired.test(row) ? tagged : leftOut).add(row);
+        }
         byte[] records = tagged.isEmpty() ? new byte[0] : messages.read(queue, tagged);
         complete &= QueueReader.areThere(tagged, index, messages);
         long begin = Environment.current().nanoTime();
@@ -149,10 +165,15 @@ final class FilteredReader {
             }
         }
         filterNanos += Environment.current().nanoTime() - begin;
-        if (tagged.size() < piece.size()) {
-            passedOver += (int) piece.stream()
-                    .filter(row -> !tags.takes(row.tagHash()) && (!full || row.queueOffset() < next))
-                    .count();
+        for (IndexRow row : leftOut) {
+            if (full && row.queueOffset() >= next) {
+                break;
+            }
+            if (isExpired.test(row)) {
+                expired++;
+            } else {
+                passedOver++;
+            }
         }
         return records.length;
     }

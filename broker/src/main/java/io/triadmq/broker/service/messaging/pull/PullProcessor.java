@@ -279,11 +279,12 @@ public final class PullProcessor {
         return true;
     }
 
-    /** A batch that is read ahead passes neither a filter nor the gate. */
-    private static boolean mayReadAhead(Pull pull) {
+    /** A batch that is read ahead passes neither a filter nor the gate, and nothing checks its deadlines again. */
+    private boolean mayReadAhead(Pull pull) {
         return pull.wanted().takesAll()
                 && !pull.gate().restricts()
-                && !pull.gate().counts();
+                && !pull.gate().counts()
+                && !reader.hasExpiring(pull.queue());
     }
 
     /** Responds that there is no new message. */

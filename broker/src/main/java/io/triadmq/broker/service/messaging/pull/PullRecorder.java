@@ -48,13 +48,14 @@ public final class PullRecorder {
         String group = pull.consumerGroup();
         traffic.delivered(
                 pull.topic(), group, batch.count(), batch.records().length, batch.passedOver(), batch.filterNanos());
+        traffic.expired(pull.topic(), group, batch.expired());
         notes.read(
                 group,
                 pull.queue(),
                 pull.offset(),
                 batch.nextOffset(),
                 pull.wanted().takesAll());
-        if (batch.passedOver() > 0) {
+        if (batch.passedOver() > 0 || batch.expired() > 0) {
             recordFiltered(pull, batch);
         }
         if (batch.count() > 0) {

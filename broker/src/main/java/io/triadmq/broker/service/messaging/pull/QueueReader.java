@@ -7,12 +7,14 @@ import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.MessageReader;
+import io.triadmq.broker.store.time.ExpiryTime;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the next messages of a queue that pass a filter. Thread-safe; reads from disk, so not for event loops. */
+/** Reads the next messages of a queue that pass a filter and are not expired. Thread-safe; reads from disk, so not for event loops. */
 public final class QueueReader {
     /** Rows read at once while the filter lets few of them through. */
     private static final int ROWS_PER_SCAN = 512;
@@ -31,7 +33,15 @@ public final class QueueReader {
     private final ConsumeQueueIndex index;
     private final MessageReader messages;
 
+    private final long graceMillis;
+
     public QueueReader(ConsumeQueueIndex index, MessageReader messages) {
+        this(index, messages, Duration.ZERO);
+    }
+
+    /** @param grace for how long after its deadline a message still counts as live */
+    public QueueReader(ConsumeQueueIndex index, MessageReader messages, Duration grace) {
+        this.graceMillis = grace.toMillis();
         this.index = index;
         this.messages = messages;
     }
@@ -44,6 +54,7 @@ public final class QueueReader {
      * @param nextOffset the offset for the next read
      * @param firstPosition the log position of the first scanned row; -1 if there was none
      * @param passedOver the messages before {@code nextOffset} that the filter rejected
+     * @param expired the expired messages before {@code nextOffset}
      * @param filterNanos the time spent on property filters
      * @param complete false if records that might match have been deleted from this node's log
      * @param extent where the messages lie in the log
@@ -54,9 +65,26 @@ public final class QueueReader {
             long nextOffset,
             long firstPosition,
             int passedOver,
+            long expired,
             long filterNanos,
             boolean complete,
-            LogExtent extent) {}
+            LogExtent extent) {
+        /** This batch, as read from before a run of expired messages. */
+        Batch after(long expiredBefore) {
+            return expiredBefore == 0
+                    ? this
+                    : new Batch(
+                            records,
+                            count,
+                            nextOffset,
+                            firstPosition,
+                            passedOver,
+                            expired + expiredBefore,
+                            filterNanos,
+                            complete,
+                            extent);
+        }
+    }
 
     ScanReader scanReader() {
         return new ScanReader(index, messages);
@@ -65,6 +93,24 @@ public final class QueueReader {
     /** Offsets of a queue that can be read now; from memory. */
     public QueueRange range(QueueId queue) {
         return index.range(queue);
+    }
+
+    /** Whether a batch of this queue may go stale, because its messages can expire. Never touches the disk. */
+    boolean hasExpiring(QueueId queue) {
+        return index.hasExpiring(queue);
+    }
+
+    private boolean isExpired(IndexRow row) {
+        if (!row.expires()) {
+            return false;
+        }
+        ExpiryTime time = index.expiryTime();
+        return time.deadlineOf(row) + graceMillis <= time.nowMillis();
+    }
+
+    /** Passes a backlog of expired messages without a limit on its length, because that reads only the index. */
+    private long pastExpired(QueueId queue, long fromOffset, long end) {
+        return graceMillis == 0 && fromOffset < end ? Math.min(end, index.pastExpired(queue, fromOffset)) : fromOffset;
     }
 
     /** The size of the first message at or after an offset; 0 if there is none. */
@@ -89,22 +135,29 @@ public final class QueueReader {
             ReadGate gate, QueueId queue, long fromOffset, long end, Selection wanted, int maxMessages, int maxBytes)
             throws IOException {
         // A waiting request repeats this several times a second, so it reads no whole batch.
-        if (gate.firstReserved(queue, fromOffset, fromOffset + 1) == fromOffset) {
+        long live = pastExpired(queue, fromOffset, end);
+        if (live == fromOffset && gate.firstReserved(queue, live, live + 1) == live) {
             return null;
         }
-        Batch batch = read(queue, fromOffset, end, wanted, maxMessages, maxBytes);
-        long reserved = gate.firstReserved(queue, fromOffset, batch.nextOffset());
+        Batch batch = readLive(queue, live, end, wanted, maxMessages, maxBytes);
+        long reserved = gate.firstReserved(queue, live, batch.nextOffset());
         if (reserved < batch.nextOffset()) {
-            batch = read(queue, fromOffset, reserved, wanted, maxMessages, maxBytes);
+            batch = readLive(queue, live, reserved, wanted, maxMessages, maxBytes);
         }
         if (batch.passedOver() > 0) {
-            gate.filteredOut(queue, fromOffset, batch.nextOffset(), wanted);
+            gate.filteredOut(queue, live, batch.nextOffset(), wanted);
         }
-        return batch;
+        return batch.after(live - fromOffset);
     }
 
     /** @param end the first offset that is neither read nor skipped */
     public Batch read(QueueId queue, long fromOffset, long end, Selection wanted, int maxMessages, int maxBytes)
+            throws IOException {
+        long live = pastExpired(queue, fromOffset, end);
+        return readLive(queue, live, end, wanted, maxMessages, maxBytes).after(live - fromOffset);
+    }
+
+    private Batch readLive(QueueId queue, long fromOffset, long end, Selection wanted, int maxMessages, int maxBytes)
             throws IOException {
         MessageFilter properties = wanted.properties();
         int room = maxBytes;
@@ -112,7 +165,15 @@ public final class QueueReader {
             try {
                 return properties == null
                         ? readByTags(queue, fromOffset, end, wanted.tags(), maxMessages, room)
-                        : new FilteredReader(index, messages, queue, wanted.tags(), properties, maxMessages, room)
+                        : new FilteredReader(
+                                        index,
+                                        messages,
+                                        queue,
+                                        this::isExpired,
+                                        wanted.tags(),
+                                        properties,
+                                        maxMessages,
+                                        room)
                                 .read(fromOffset, end);
             } catch (ArchiveReadException e) {
                 // Some records must first be downloaded from the archive, whose cache may be too small for all. Retry
@@ -140,7 +201,7 @@ public final class QueueReader {
         List<IndexRow> rows = index.recentRows(queue, fromOffset, (int) count);
         long bytes = 0;
         for (int i = 0; i < rows.size(); i++) {
-            if (!wanted.tags().takes(rows.get(i).tagHash())) {
+            if (!wanted.tags().takes(rows.get(i).tagHash()) || isExpired(rows.get(i))) {
                 return null;
             }
             bytes += rows.get(i).size();
@@ -158,6 +219,7 @@ public final class QueueReader {
                         rows.get(0).position(),
                         0,
                         0,
+                        0,
                         /* complete= */ true,
                         LogExtent.UNKNOWN);
     }
@@ -170,13 +232,16 @@ public final class QueueReader {
         long bytes = 0;
         int scanned = 0;
         int passedOver = 0;
+        int expired = 0;
         boolean full = false;
         while (!full && scanned < MAX_ROWS_SCANNED) {
-            int wanted = filter.takesAll() ? maxMessages - taken.size() : ROWS_PER_SCAN;
+            int wanted = filter.takesAll() && expired == 0 ? maxMessages - taken.size() : ROWS_PER_SCAN;
             List<IndexRow> rows = before(end, index.scan(queue, next, wanted));
             for (IndexRow row : rows) {
                 firstPosition = firstPosition < 0 ? row.position() : firstPosition;
-                if (filter.takes(row.tagHash())) {
+                if (isExpired(row)) {
+                    expired++;
+                } else if (filter.takes(row.tagHash())) {
                     if (!taken.isEmpty() && bytes + row.size() > maxBytes) {
                         full = true;
                         break;
@@ -205,6 +270,7 @@ public final class QueueReader {
                 next,
                 firstPosition,
                 passedOver,
+                expired,
                 0,
                 areThere(taken, index, messages),
                 LogExtent.of(taken));

@@ -90,6 +90,7 @@ final class ScanReader {
                 // The index continues at a later offset if retention has cut the queue.
                 if (row.queueOffset() != start.offset() + rows.size()
                         || row.visibleAt() >= endPosition
+                        || row.expires()
                         || bytes > room) {
                     return rows;
                 }
@@ -106,6 +107,7 @@ final class ScanReader {
                 rows.size(),
                 first.queueOffset() + rows.size(),
                 first.position(),
+                0,
                 0,
                 0,
                 /* complete= */ true,

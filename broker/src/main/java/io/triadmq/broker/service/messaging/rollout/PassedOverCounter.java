@@ -104,7 +104,7 @@ public final class PassedOverCounter {
     }
 
     private boolean takes(Selection selection, QueueId queue, IndexRow row) throws IOException {
-        if (!selection.tags().takes(row.tagHash())) {
+        if (!selection.tags().takes(row.tagHash()) || index.isExpired(row)) {
             return false;
         }
         if (selection.properties() == null) {

@@ -37,6 +37,8 @@ public final class NamedTraffic {
         GROUP_FILTERED,
         /** Those of them that another member of the group wanted; by topic and group. */
         GROUP_PASSED_OVER,
+        /** Expired messages that a consumer group has passed; by topic and group. */
+        GROUP_EXPIRED,
         /** Messages that could not be consumed and came back; by topic and group. */
         SEND_BACK,
         /** Those of them that came back for the first time; by topic and group. */

@@ -68,6 +68,13 @@ public final class TrafficMeter {
         named.count(NamedTraffic.Kind.GROUP_PASSED_OVER, NamedTraffic.groupKey(topic, group), messages, 0);
     }
 
+    /** A consumer group has passed messages whose time to live was over. */
+    public void expired(String topic, String group, long messages) {
+        if (messages > 0) {
+            named.count(NamedTraffic.Kind.GROUP_EXPIRED, NamedTraffic.groupKey(topic, group), messages, 0);
+        }
+    }
+
     /**
      * A pull was answered with messages.
      *

@@ -180,7 +180,7 @@ public final class TimerService {
         String name = timer.name();
         return new SendRequest(
                 queue,
-                List.of(new SendRequest.Message(record, timer.tagHash())),
+                List.of(new SendRequest.Message(record, timer.tagHash(), timer.timeToLive())),
                 null,
                 null,
                 new SendRequest.Later(

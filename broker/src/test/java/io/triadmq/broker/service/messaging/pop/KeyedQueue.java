@@ -72,6 +72,7 @@ final class KeyedQueue implements AutoCloseable {
                         new DeadLetters(
                                 whole.proposals(),
                                 new OldRecords(whole.log(), () -> Duration.ofDays(3), Clock.systemUTC()),
+                                state.index(),
                                 group -> null),
                         Runnable::run)
                 .chooser;

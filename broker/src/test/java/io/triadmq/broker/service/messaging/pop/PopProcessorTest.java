@@ -80,6 +80,7 @@ final class PopProcessorTest {
                 new DeadLetters(
                         whole.proposals(),
                         new OldRecords(whole.log(), () -> Duration.ofHours(72), Clock.systemUTC()),
+                        state.index(),
                         group -> null),
                 pool);
         LongSupplier logTime =

@@ -38,7 +38,8 @@ final class TestPops {
                         replica.reader(),
                         popStarts,
                         OrderBarriers.NONE,
-                        (group, queue, from, next, unfiltered) -> {}),
+                        (group, queue, from, next, unfiltered) -> {},
+                        new TrafficMeter()),
                 new RedeliveryReader(
                         state.index(), replica.reader(), leases, deadLetters, new TrafficMeter(), (group, row) -> {}),
                 retries,

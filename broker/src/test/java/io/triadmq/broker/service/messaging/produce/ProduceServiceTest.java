@@ -115,12 +115,17 @@ final class ProduceServiceTest {
                 proposer,
                 new RouteAnnouncer(() -> announced),
                 config,
-                new BrokerGroupLimits(retention));
+                new BrokerGroupLimits(retention, state.featureLevel()));
         produce = new ProduceService(
                 new TopicCreation(maker, outcomes, new RouteAnnouncer(() -> announced), TopicCreation.Cluster.NONE),
                 new ClientRegistry(Clock.systemUTC(), System::nanoTime),
                 new RetriedSends(state.groups(), state.locks(), node.logClock()::millis, traffic),
-                new SendRecords(config, HOST, delays, new HalfSends(config.transactions(), state.halves())),
+                new SendRecords(
+                        config,
+                        HOST,
+                        delays,
+                        new HalfSends(config.transactions(), state.halves()),
+                        new ExpiringSends(state.featureLevel(), node.logClock()::millis)),
                 new SendProposer(
                         node.proposals(),
                         outcomes,
@@ -150,7 +155,8 @@ final class ProduceServiceTest {
                         config::topics,
                         delays,
                         new OldRecords(node.log(), retention, Clock.systemUTC()),
-                        (group, configured, failures) -> configured),
+                        (group, configured, failures) -> configured,
+                        state.index()),
                 maker,
                 proposer,
                 new LeaderCheck(new CoalescedCall(() -> raftRead), pool, outcomes),
@@ -595,6 +601,7 @@ final class ProduceServiceTest {
                 orderKey,
                 HalfMessage.NOT_DELAYED,
                 false,
-                null);
+                null,
+                0);
     }
 }

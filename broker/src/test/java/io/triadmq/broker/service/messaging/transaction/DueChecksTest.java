@@ -29,7 +29,8 @@ final class DueChecksTest {
                 HalfMessage.UNORDERED,
                 HalfMessage.NOT_DELAYED,
                 false,
-                null);
+                null,
+                0);
     }
 
     @Test

@@ -1,0 +1,29 @@
+package io.triadmq.protocol.internal;
+
+import io.triadmq.protocol.message.PropertyName;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value of {@link PropertyName#EXPIRY}, which a broker adds to each message with a time to live when it reads the message. Both
+ * times are milliseconds since 1970 by the broker group's clock, so a client can tell the remaining time without trusting its own.
+ *
+ * @param expiresAt the first moment at which the message is expired
+ * @param readAt when the broker read the message
+ */
+public record ExpiryStamp(long expiresAt, long readAt) {
+    private static final Pattern FORMAT = Pattern.compile("([0-9]{1,18})/([0-9]{1,18})");
+
+    /** Returns null for a missing or malformed value. */
+    public static @Nullable ExpiryStamp parse(@Nullable String text) {
+        Matcher parts = text == null ? null : FORMAT.matcher(text);
+        return parts == null || !parts.matches()
+                ? null
+                : new ExpiryStamp(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));
+    }
+
+    public String text() {
+        return expiresAt + "/" + readAt;
+    }
+}
