@@ -1,12 +1,15 @@
 package io.triadmq.protocol.command;
 
-/** Header fields that TriadMQ's tools add to a pull. */
+/** Optional header fields of a pull. */
 public final class PullField {
     /**
      * A node id. Only that node serves the pull, from its own copy, and it echoes the field in the response. Brokers before
      * 0.3.0 ignore the field.
      */
     public static final String REPLICA = "replica";
+
+    /** The consumer's zone. RocketMQ's Java client sends its property {@code rocketmq.zone} under this name, with every request. */
+    public static final String ZONE = "__ZONE_NAME";
 
     private PullField() {}
 }

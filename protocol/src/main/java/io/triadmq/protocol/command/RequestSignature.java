@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.Set;
 import java.util.TreeMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -27,6 +28,12 @@ public final class RequestSignature {
     /** Protocol version of RocketMQ 4.9.3. Java clients up to it leave {@link #QUERY_FLAG} out of the signature. */
     private static final int LAST_WITH_UNSIGNED_QUERY_FLAG = 399;
 
+    /**
+     * RocketMQ's Java client adds these fields after signing, unless it repeats a request. They grant nothing: the zone only chooses the
+     * node that a pull's response suggests, and no server reads the mode.
+     */
+    private static final Set<String> ZONE_FIELDS = Set.of(PullField.ZONE, "__ZONE_MODE");
+
     private RequestSignature() {}
 
     /** The request as this client sends it: a copy, with its own signature instead of any other. */
@@ -48,8 +55,10 @@ public final class RequestSignature {
         if (given == null) {
             return false;
         }
-        return matches(given, request.fields(), request, secretKey)
-                || (mayOmitQueryFlag(request) && matches(given, withoutQueryFlag(request), request, secretKey));
+        return (hasZoneField(request) && matches(given, without(ZONE_FIELDS, request), request, secretKey))
+                || matches(given, request.fields(), request, secretKey)
+                || (mayOmitQueryFlag(request)
+                        && matches(given, without(Set.of(QUERY_FLAG), request), request, secretKey));
     }
 
     private static boolean matches(String signature, HeaderFields fields, Command request, String secretKey) {
@@ -63,10 +72,19 @@ public final class RequestSignature {
         return request.code() == RequestCode.QUERY_MESSAGE && request.version() <= LAST_WITH_UNSIGNED_QUERY_FLAG;
     }
 
-    private static HeaderFields withoutQueryFlag(Command request) {
+    private static boolean hasZoneField(Command request) {
+        for (String name : ZONE_FIELDS) {
+            if (request.fields().get(name) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static HeaderFields without(Set<String> names, Command request) {
         HeaderFields fields = new HeaderFields();
         request.fields().forEach((name, value) -> {
-            if (!name.equals(QUERY_FLAG)) {
+            if (!names.contains(name)) {
                 fields.append(name, value);
             }
         });

@@ -64,6 +64,29 @@ final class RequestSignatureTest {
         assertTrue(RequestSignature.isSignedWith(signed, "secret"));
     }
 
+    /** RocketMQ's Java client runs its zone hook after its signing hook. */
+    @Test
+    void zoneAddedAfterSigning_isAccepted_andAllElseStaysSigned() {
+        Command signed = RequestSignature.sign(Command.request(1).with("topic", "orders"), "alice", "secret");
+        Command withZone = signed.copy().with("__ZONE_NAME", "b").with("__ZONE_MODE", "true");
+
+        assertTrue(RequestSignature.isSignedWith(withZone, "secret"));
+        assertTrue(RequestSignature.isSignedWith(signed.copy().with("__ZONE_NAME", "b"), "secret"));
+        assertFalse(RequestSignature.isSignedWith(withZone, "other"));
+        assertFalse(RequestSignature.isSignedWith(withZone.copy().with("topic", "invoices"), "secret"));
+        assertFalse(RequestSignature.isSignedWith(withZone.copy().with("__ZONE_OTHER", "x"), "secret"));
+        assertFalse(RequestSignature.isSignedWith(withZone.copy().withBody(new byte[] {1}), "secret"));
+    }
+
+    @Test
+    void zoneThatWasSigned_cannotBeChangedOrRemoved() {
+        Command signed = RequestSignature.sign(Command.request(1).with("__ZONE_NAME", "b"), "alice", "secret");
+
+        assertTrue(RequestSignature.isSignedWith(signed, "secret"));
+        assertFalse(RequestSignature.isSignedWith(signed.copy().with("__ZONE_NAME", "c"), "secret"));
+        assertFalse(RequestSignature.isSignedWith(signed.copy().with("__ZONE_NAME", ""), "secret"));
+    }
+
     @Test
     void manyFields_areSignedInTimeThatGrowsWithTheirNumberOnly() {
         HeaderFields fields = new HeaderFields();
