@@ -53,6 +53,12 @@ public interface CommitLog<R> extends ReadableLog, AutoCloseable {
         return 0;
     }
 
+    /**
+     * Names the followers at which readers wait. This leader sends them each entry and each commit at once, at the cost of one small request
+     * per commit. Other followers learn of a commit with later entries or the next heartbeat. Repeat the call in each term. Never blocks.
+     */
+    default void setFollowersWithReaders(Set<String> nodeIds) {}
+
     /** Whether entries make progress here. Never blocks. */
     default LogHealth health() {
         return LogHealth.OK;

@@ -308,6 +308,11 @@ public final class JRaftCommitLog<R> implements CommitLog<R> {
     }
 
     @Override
+    public void setFollowersWithReaders(Set<String> nodeIds) {
+        replica.setFollowersWithReaders(nodeIds);
+    }
+
+    @Override
     public long roundTripNanos() {
         return replica.roundTripNanos();
     }

@@ -64,9 +64,12 @@ import io.triadmq.raftlog.jraft.transport.PeerNetwork;
 import io.triadmq.raftlog.segment.SegmentedLog;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -273,6 +276,7 @@ final class Replica<R> {
             client.installWindows();
             client.sendThrough(heartbeats);
             client.findInMemoryWith(storage::needsNoRead);
+            applier.onCommit(client::committed);
             proposals = new Proposals(node, client);
         }
         server.inlineEntriesWith(new InlineEntries(node, votes, storage)::tryRun);
@@ -424,6 +428,13 @@ final class Replica<R> {
     void dropConnections() {
         if (peerClient() instanceof PeerRpcClient client) {
             client.dropConnections();
+        }
+    }
+
+    void setFollowersWithReaders(Set<String> nodeIds) {
+        if (peerClient() instanceof PeerRpcClient client) {
+            client.setFollowersWithReaders(
+                    nodeIds.stream().map(peers::name).filter(Objects::nonNull).collect(Collectors.toSet()));
         }
     }
 

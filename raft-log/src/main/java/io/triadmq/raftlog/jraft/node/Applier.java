@@ -41,6 +41,11 @@ public final class Applier<R> extends StateMachineAdapter {
 
     private record Answer<R>(PendingAppend<R> append, Applied<R> outcome) {}
 
+    /** Learns of the last entry of each round on a leader, before the round is written. Must not block. */
+    public interface CommitListener {
+        void committed(long index, long term);
+    }
+
     private final StateMachine<R> machine;
     private final SegmentedLog log;
     private final MembershipHistory members;
@@ -54,6 +59,7 @@ public final class Applier<R> extends StateMachineAdapter {
     private volatile AppliedPoint applied;
     private volatile long leadingTerm;
     private volatile long lastLedTerm;
+    private volatile CommitListener commits = (index, term) -> {};
     private int roundEntries;
     private long roundBytes;
     private long lastIndex;
@@ -77,6 +83,10 @@ public final class Applier<R> extends StateMachineAdapter {
         this.snapshots = snapshots;
         this.fatalError = fatalError;
         this.logWait = new LogWait(log);
+    }
+
+    public void onCommit(CommitListener listener) {
+        commits = listener;
     }
 
     /** Up to where the state machine shows the log. */
@@ -148,6 +158,9 @@ public final class Applier<R> extends StateMachineAdapter {
     private void endRound() {
         if (roundEntries == 0) {
             return;
+        }
+        if (lastTerm == leadingTerm) {
+            commits.committed(lastIndex, lastTerm);
         }
         AppliedPoint point = new AppliedPoint(lastIndex, lastTerm, members.asOf(lastIndex));
         machine.endRound(point);

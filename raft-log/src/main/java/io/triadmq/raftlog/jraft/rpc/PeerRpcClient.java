@@ -18,6 +18,7 @@ import io.triadmq.raftlog.jraft.transport.PeerClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -85,6 +86,22 @@ public final class PeerRpcClient implements RpcClient {
         ReplicationWindows ofNode = windows;
         if (ofNode != null) {
             ofNode.findInMemoryWith(inMemory);
+        }
+    }
+
+    /** See {@link io.triadmq.raftlog.CommitLog#setFollowersWithReaders}. */
+    public void setFollowersWithReaders(Set<PeerId> followers) {
+        ReplicationWindows ofNode = windows;
+        if (ofNode != null) {
+            ofNode.setFollowersWithReaders(followers);
+        }
+    }
+
+    /** Tells the followers with readers that the entry with this index and term is committed. Never blocks. */
+    public void committed(long index, long term) {
+        ReplicationWindows ofNode = windows;
+        if (ofNode != null) {
+            ofNode.committed(index, term);
         }
     }
 

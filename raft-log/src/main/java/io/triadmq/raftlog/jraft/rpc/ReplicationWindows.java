@@ -14,6 +14,7 @@ import io.triadmq.raftlog.jraft.transport.PeerClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -46,6 +47,7 @@ final class ReplicationWindows {
     private final Map<PeerId, ReplicationWindow> windows = new ConcurrentHashMap<>();
     private final Map<PeerId, WindowedReplication> newest = new ConcurrentHashMap<>();
     private volatile LongPredicate inMemory = index -> false;
+    private volatile boolean anyHasReaders;
     private boolean installed;
 
     ReplicationWindows(ReplicatorGroup replicators, Supplier<PeerClient> client) {
@@ -82,6 +84,18 @@ final class ReplicationWindows {
             }
         }
         return idle;
+    }
+
+    /** Applies to the present replicators; those of a later term start without readers. */
+    void setFollowersWithReaders(Set<PeerId> followers) {
+        newest.forEach((follower, replication) -> replication.setHasReaders(followers.contains(follower)));
+        anyHasReaders = !followers.isEmpty();
+    }
+
+    void committed(long index, long term) {
+        if (anyHasReaders) {
+            newest.values().forEach(replication -> replication.committed(index, term));
+        }
     }
 
     /** Such an entry leaves from the replicator's thread, as an entry on disk does. */

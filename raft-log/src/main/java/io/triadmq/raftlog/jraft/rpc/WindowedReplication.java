@@ -78,6 +78,10 @@ final class WindowedReplication {
     private final LongPredicate inMemory;
     private final LongSupplier commitIndex;
     private final ScheduledExecutorService loop;
+    private final CommitNotices notices;
+
+    /** Whether readers wait at the follower. It then gets each entry and each commit at once. */
+    private volatile boolean hasReaders;
 
     /** Known from the replicator's first wait on. */
     private volatile @Nullable Lock replicatorLock;
@@ -97,6 +101,7 @@ final class WindowedReplication {
             ScheduledExecutorService loop) {
         this.commitIndex = commitIndex;
         this.loop = loop;
+        this.notices = new CommitNotices(sender, loop);
         this.inMemory = inMemory;
         this.sender = sender;
         this.mayBlock = mayBlock;
@@ -148,8 +153,23 @@ final class WindowedReplication {
         return linger.isSpare();
     }
 
+    void setHasReaders(boolean value) {
+        hasReaders = value;
+    }
+
+    /** The entry with this index and term is committed. Never blocks. */
+    void committed(long index, long term) {
+        if (hasReaders) {
+            notices.committed(index, term);
+        }
+    }
+
     private boolean lingers() {
-        return linger.remainingNanos(System.nanoTime()) > 0;
+        return lingerNanos() > 0;
+    }
+
+    private long lingerNanos() {
+        return hasReaders ? 0 : linger.remainingNanos(System.nanoTime());
     }
 
     /** Runs the step on this thread if it cannot block. */
@@ -237,7 +257,7 @@ final class WindowedReplication {
 
     /** @return false if there is no linger to wait for */
     private boolean resumeAfterLinger(Runnable resume) {
-        long nanos = linger.remainingNanos(System.nanoTime());
+        long nanos = lingerNanos();
         if (nanos == 0) {
             return false;
         }
@@ -265,10 +285,18 @@ final class WindowedReplication {
             AppendEntriesRequest.Builder whole = request.toBuilder();
             payloads.attach(whole);
             long now = System.nanoTime();
-            whole.setCommittedIndex(
-                    commits.tell(request.getCommittedIndex(), whole.getData().size(), now));
+            long paced =
+                    commits.tell(request.getCommittedIndex(), whole.getData().size(), now);
+            boolean atOnce = hasReaders;
+            if (!atOnce) {
+                whole.setCommittedIndex(paced);
+            }
             linger.sent(lastIndexOf(request) == log.getLastLogIndex(), now);
-            return sendCounted(follower, whole.build(), timeoutMillis, done);
+            Future<Message> response = sendCounted(follower, whole.build(), timeoutMillis, done);
+            if (atOnce) {
+                notices.sent(follower, request);
+            }
+            return response;
         }
         if (Lane.of(request) == Lane.DATA) {
             return sendCounted(follower, request, timeoutMillis, done);
