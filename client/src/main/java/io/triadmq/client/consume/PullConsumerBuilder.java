@@ -137,7 +137,18 @@ public final class PullConsumerBuilder extends MemberBuilder<PullConsumerBuilder
      * @throws IllegalArgumentException if either value is not positive
      */
     public PullConsumerBuilder pullBatch(int messages, int bytes) {
-        pull = new PullSettings(Settings.positive("messages", messages), Settings.positive("bytes", bytes));
+        pull = pull.withBatch(messages, bytes);
+        return this;
+    }
+
+    /**
+     * The zone that this consumer runs in, spelt as in the brokers' setting {@code zone}; default: none. If the consumer group has the
+     * attribute {@code read.in.zone}, the consumer reads from a node in that zone while one is up to date, and otherwise from the leader.
+     *
+     * @throws IllegalArgumentException if the name is null or blank
+     */
+    public PullConsumerBuilder zone(String name) {
+        pull = pull.withZone(name);
         return this;
     }
 

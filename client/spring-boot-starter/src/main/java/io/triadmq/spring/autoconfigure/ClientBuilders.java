@@ -115,6 +115,7 @@ final class ClientBuilders {
                 .memberTimeout(options.memberTimeout())
                 .suspendTime(options.suspendTime());
         Optional.ofNullable(options.maxPullPause()).ifPresent(builder::maxPullPause);
+        Optional.ofNullable(options.zone()).filter(StringUtils::hasText).ifPresent(builder::zone);
         totalBufferedBytes().ifPresent(bytes -> builder.maxTotalBufferedBytes(bytes));
         namespace.ifPresent(name -> builder.namespace(name));
         credentials.ifPresent(user -> builder.credentials(user));

@@ -132,6 +132,7 @@ public record TriadProperties(
      * @param reportErrors Whether consumers tell the brokers the last exception of a listener, for triad explain and the console.
      * @param maxTotalBufferedSize Size of the messages that all consumers of the JVM prefetch together. Defaults to an eighth of the
      *     maximum heap.
+     * @param zone Zone that the application runs in. Consumer groups with the attribute read.in.zone then read from a broker in that zone.
      * @param groups Settings by consumer group. They replace the attributes of TriadListener and the other listener properties.
      */
     public record ListenerOptions(
@@ -146,6 +147,7 @@ public record TriadProperties(
             @Nullable Duration maxPullPause,
             @DefaultValue("true") boolean reportErrors,
             @Nullable DataSize maxTotalBufferedSize,
+            @Nullable String zone,
             @Nullable Map<String, GroupProperties> groups) {
 
         public ListenerOptions {

@@ -11,6 +11,7 @@ import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.LastingWork;
 import io.triadmq.protocol.body.SubscriptionData;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.PullField;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.SerializeType;
@@ -44,11 +45,11 @@ import org.slf4j.LoggerFactory;
 public final class QueueFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(QueueFetcher.class);
 
-    /** How long a broker may hold a pull. */
-    private static final long HOLD_MILLIS = 15_000;
+    /** The timeout of a pull that the broker does not hold. */
+    private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Added to the long poll's duration to give the request timeout. */
-    private static final long SLACK_MILLIS = 5_000;
+    /** How long pulls name no zone after a follower has failed. The leader may still reach that follower, and would suggest it again. */
+    private static final long WITHOUT_ZONE_MILLIS = 30_000;
 
     /** An empty response within this time was no long poll, so the next pull is delayed. */
     private static final long HASTY_MILLIS = 50;
@@ -100,6 +101,11 @@ public final class QueueFetcher {
     private long suggestedNode;
     private @Nullable String target;
     private long sentAt;
+
+    /** Whether the pull in flight has named the consumer's zone to a suggested follower. */
+    private boolean pullsInZone;
+
+    private long withoutZoneUntil = Long.MIN_VALUE;
 
     public QueueFetcher(
             ClientRuntime runtime,
@@ -191,7 +197,7 @@ public final class QueueFetcher {
     public boolean rejectsAll(long from, long end) {
         int bytes = limits.longPollBytes(settings.batchBytes());
         Command answer = runtime.calls()
-                .callAndWait(group, () -> request(from, bytes, /* held= */ false), Duration.ofMillis(SLACK_MILLIS));
+                .callAndWait(group, () -> request(from, bytes, /* held= */ false, PullTiming.USUAL), QUESTION_TIMEOUT);
         boolean foundNothing =
                 answer.code() == ResponseCode.PULL_NOT_FOUND || answer.code() == ResponseCode.PULL_RETRY_IMMEDIATELY;
         return foundNothing && answer.fields().longOr("nextBeginOffset", -1) >= end;
@@ -243,6 +249,7 @@ public final class QueueFetcher {
         Command request;
         String to;
         long requestRound;
+        PullTiming timing;
         synchronized (this) {
             if (!running || full || wanted != round) {
                 return;
@@ -251,12 +258,17 @@ public final class QueueFetcher {
             nextOffset = sink.readFrom(nextOffset);
             boolean probes = failures.isFailing() && runtime.requests().isPaced(group, RequestCode.PULL_MESSAGE);
             int bytes = reservePull();
-            request = offsets.stamp(request(nextOffset, bytes, /* held= */ !probes && reservedBytes == 0), queue);
-            to = group.reader(suggestedNode == 0 ? null : group.member(suggestedNode));
+            String suggested = suggestedNode == 0 ? null : group.member(suggestedNode);
+            to = group.reader(suggested);
             target = to;
             sentAt = ClientRuntime.monotonicMillis();
+            String zone = sentAt < withoutZoneUntil ? null : settings.zone();
+            pullsInZone = zone != null && suggested != null && suggested.equals(to);
+            timing = pullsInZone ? PullTiming.IN_ZONE : PullTiming.USUAL;
+            boolean held = !probes && reservedBytes == 0;
+            request = offsets.stamp(request(nextOffset, bytes, held, timing).with(PullField.ZONE, zone), queue);
         }
-        Duration timeout = Duration.ofMillis(HOLD_MILLIS + SLACK_MILLIS);
+        Duration timeout = timing.timeout();
         if (to == null) {
             runtime.requests()
                     .toLeader(group, request, timeout, (answer, failure) -> answered(requestRound, answer, failure));
@@ -277,7 +289,7 @@ public final class QueueFetcher {
         return reservedBytes;
     }
 
-    private Command request(long offset, int bytes, boolean held) {
+    private Command request(long offset, int bytes, boolean held, PullTiming timing) {
         return Command.request(RequestCode.PULL_MESSAGE)
                 .withSerializeType(SerializeType.BINARY)
                 .with("consumerGroup", consumerGroup)
@@ -287,7 +299,7 @@ public final class QueueFetcher {
                 .with("maxMsgNums", settings.batchMessages())
                 .with("sysFlag", (held ? SYS_FLAG_HOLD : 0) | SYS_FLAG_SUBSCRIPTION)
                 .with("commitOffset", 0)
-                .with("suspendTimeoutMillis", HOLD_MILLIS)
+                .with("suspendTimeoutMillis", timing.holdMillis())
                 .with("subscription", filter.expression())
                 .with("subVersion", 0)
                 .with("expressionType", filter.isSql() ? SubscriptionData.SQL92 : SubscriptionData.TAG)
@@ -562,6 +574,10 @@ public final class QueueFetcher {
             return;
         }
         suggestedNode = 0;
+        if (pullsInZone) {
+            pullsInZone = false;
+            withoutZoneUntil = ClientRuntime.monotonicMillis() + WITHOUT_ZONE_MILLIS;
+        }
         int inARow = failures.failed(why, lasting);
         if (lasting) {
             later(LONG_PAUSE_MILLIS);

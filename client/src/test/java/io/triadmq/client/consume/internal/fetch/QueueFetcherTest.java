@@ -95,7 +95,7 @@ class QueueFetcherTest {
                 "g",
                 QUEUE,
                 Filter.all(),
-                new PullSettings(2, 1 << 20),
+                PullSettings.DEFAULT.withBatch(2, 1 << 20),
                 new FlowLimits(10, 1 << 20),
                 new PullPacer(runtime.timer(), Runnable::run, System::nanoTime, Duration.ZERO),
                 new OffsetCalls(runtime, "g", Duration.ofSeconds(20)),
