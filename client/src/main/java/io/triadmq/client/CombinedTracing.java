@@ -74,6 +74,11 @@ final class CombinedTracing implements Tracing {
         both(() -> first.refused(group, message, refusal), () -> second.refused(group, message, refusal));
     }
 
+    @Override
+    public void expired(String group, ReceivedMessage message) {
+        both(() -> first.expired(group, message), () -> second.expired(group, message));
+    }
+
     private static void both(Runnable one, Runnable other) {
         try {
             one.run();

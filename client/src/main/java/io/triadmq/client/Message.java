@@ -1,5 +1,6 @@
 package io.triadmq.client;
 
+import io.triadmq.protocol.internal.TimeToLive;
 import io.triadmq.protocol.message.MessageNames;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.NameRules;
@@ -186,6 +187,17 @@ public final class Message {
                 .withName(name)
                 .withDelay(Duration.ZERO)
                 .put(PropertyName.CANCELS_NAME, "true");
+    }
+
+    /**
+     * Lets the message expire. No listener gets an expired message, also not as a retry. The time counts from when the message becomes
+     * deliverable: when a broker stores it, when its delay ends, or when its transaction commits. It replaces the topic's time to live.
+     *
+     * @param timeToLive 1 ms to 365 days
+     * @throws IllegalArgumentException if the value is null or outside these limits
+     */
+    public Message withTimeToLive(Duration timeToLive) {
+        return put(PropertyName.TIME_TO_LIVE, TimeToLive.format(given("the time to live", timeToLive)));
     }
 
     private static long millis(Object time, LongSupplier inMillis) {

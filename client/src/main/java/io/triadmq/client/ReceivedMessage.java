@@ -1,10 +1,12 @@
 package io.triadmq.client;
 
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.message.SysFlag;
 import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +19,14 @@ public final class ReceivedMessage {
     /** Limits the size of a decompressed body. Brokers accept 4 MiB by default. */
     private static final int MAX_BODY_BYTES = 64 << 20;
 
+    private static final long NO_DEADLINE = Long.MAX_VALUE;
+
     private final StoredMessage stored;
     private final MessageQueue queue;
     private final int localAttempts;
+
+    /** By {@link Environment#nanoTime}. */
+    private final long deadlineNanos;
 
     /** The topic without its namespace; null to use the brokers' name. */
     private final @Nullable String topic;
@@ -39,10 +46,12 @@ public final class ReceivedMessage {
      * @param queue the queue that it was read from
      */
     public ReceivedMessage(StoredMessage stored, MessageQueue queue) {
-        this(stored, queue, 0, null);
+        this(stored, queue, 0, null, NO_DEADLINE);
     }
 
-    private ReceivedMessage(StoredMessage stored, MessageQueue queue, int localAttempts, @Nullable String topic) {
+    private ReceivedMessage(
+            StoredMessage stored, MessageQueue queue, int localAttempts, @Nullable String topic, long deadlineNanos) {
+        this.deadlineNanos = deadlineNanos;
         this.stored = stored;
         this.queue = queue;
         this.localAttempts = localAttempts;
@@ -51,7 +60,7 @@ public final class ReceivedMessage {
 
     /** The same message with the topic name that the application uses. */
     public ReceivedMessage sentTo(String name) {
-        return new ReceivedMessage(stored, queue, localAttempts, name);
+        return new ReceivedMessage(stored, queue, localAttempts, name, deadlineNanos);
     }
 
     /** The same message after one more attempt by the same consumer. */
@@ -61,7 +70,29 @@ public final class ReceivedMessage {
 
     /** The same message after this number of attempts by the same consumer. */
     public ReceivedMessage afterLocalAttempts(int attempts) {
-        return new ReceivedMessage(stored, queue, attempts, topic);
+        return new ReceivedMessage(stored, queue, attempts, topic, deadlineNanos);
+    }
+
+    /** The same message, which expires after this time. */
+    public ReceivedMessage expiringIn(Duration time) {
+        return new ReceivedMessage(
+                stored, queue, localAttempts, topic, Environment.current().nanoTime() + time.toNanos());
+    }
+
+    /**
+     * Whether the message's {@linkplain Message#withTimeToLive time to live} has passed. A consumer checks that before each call, so only a
+     * long call needs to ask. Always false for a message that no consumer has received.
+     */
+    public boolean isExpired() {
+        return deadlineNanos != NO_DEADLINE && Environment.current().nanoTime() - deadlineNanos >= 0;
+    }
+
+    /** The time until the message {@linkplain #isExpired expires}, at least zero; null if it never expires. */
+    public @Nullable Duration timeLeft() {
+        return deadlineNanos == NO_DEADLINE
+                ? null
+                : Duration.ofNanos(
+                        Math.max(0, deadlineNanos - Environment.current().nanoTime()));
     }
 
     /** The topic it was sent to, for a retried message too. */

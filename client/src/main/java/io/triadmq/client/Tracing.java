@@ -55,6 +55,13 @@ public interface Tracing {
     default void refused(String group, Message message, SendRefusedException refusal) {}
 
     /**
+     * A consumer has dropped a message whose time to live has passed since the broker delivered it. It must not block.
+     *
+     * @param group the consumer's
+     */
+    default void expired(String group, ReceivedMessage message) {}
+
+    /**
      * Whether one thread may have several listener calls open, as the calls of a batched {@code once} listener are until their
      * commit. Return true if this tracing keeps no context in the thread, or implements {@link Consuming#suspend} and {@link
      * Consuming#resume}. Otherwise such a listener commits each message alone, and its consumer logs a warning.

@@ -30,11 +30,13 @@ import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.model.FailureKind;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.GroupSettings;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.LeaseId;
 import io.triadmq.broker.store.model.NameChange;
 import io.triadmq.broker.store.model.OrderKey;
 import io.triadmq.broker.store.model.ProducerStamp;
 import io.triadmq.broker.store.model.QueueId;
+import io.triadmq.broker.store.model.Retry;
 import io.triadmq.broker.store.model.Timer;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.model.TrashEntry;
@@ -181,6 +183,32 @@ final class GoldenBytesTest {
         resends(log);
         log.commands(
                 "note a dropped retry", new ConsumerCommand.NoteFailure("starter", 99, 2, "", FailureKind.RESET, 0));
+        expiry(log);
+    }
+
+    private static void expiry(Transcript log) {
+        log.commands("topic for expiry", new MetadataCommand.PutTopic(Records.topic("Offers", 1), false));
+        QueueId queue = new QueueId(log.topicId("Offers"), 0);
+        byte[] record = Records.record("Offers", 0, new byte[] {1});
+        SendRequest.Message lasting = new SendRequest.Message(record, 0);
+        List<SendRequest.Message> one = List.of(new SendRequest.Message(record, 0, 30_000));
+        long first = log.sends(
+                "messages with and without a time to live",
+                new SendRequest(queue, List.of(lasting, one.get(0), lasting), null));
+        long due = log.now() + 1_500;
+        long timer = log.sends(
+                "delayed message that expires",
+                new SendRequest(queue, one, null, null, new SendRequest.Later(due, Timer.NONE, true)));
+        log.commands("timer with a deadline", new DelayCommand.FireTimer(due, timer, queue));
+        long half = log.sends(
+                "half message that expires", new SendRequest(queue, one, null, new SendRequest.Half("payers", 0)));
+        log.commands("commit that sets a deadline", new ProducerCommand.ResolveHalf(half, true, "payers"));
+        IndexRow failed = new IndexRow(0, first, record.length, 0, log.now());
+        QueueId retries = new QueueId(log.topicId("%RETRY%starter"), 0);
+        log.commands(
+                "retry that keeps its deadline",
+                new DelayCommand.SendBack(Timer.redelivering(
+                        failed, retries, log.now() + 10_000, new Retry(1, first), log.now() + 20_000)));
     }
 
     private static void resends(Transcript log) {

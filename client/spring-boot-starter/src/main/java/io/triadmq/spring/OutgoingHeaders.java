@@ -3,6 +3,7 @@ package io.triadmq.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.triadmq.client.Message;
+import io.triadmq.protocol.internal.TimeToLive;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
@@ -45,6 +46,7 @@ final class OutgoingHeaders {
                                 : List.of(text("key", value).strip().split(" +")));
             case TriadHeaders.SHARDING_KEY -> message.withShardingKey(text("key", value));
             case TriadHeaders.NAME -> message.withName(text("name", value));
+            case TriadHeaders.TIME_TO_LIVE -> message.withTimeToLive(timeToLive(value));
             case TriadHeaders.DELAY -> {
                 if (value instanceof Duration delay) {
                     message.withDelay(atLeastZero(delay));
@@ -56,6 +58,14 @@ final class OutgoingHeaders {
             default ->
                 message.putUserProperty(name, value instanceof byte[] bytes ? utf8(bytes) : text("value", value));
         }
+    }
+
+    private static Duration timeToLive(Object value) {
+        return value instanceof Duration duration
+                ? duration
+                : TimeToLive.parse(value.toString())
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("expected " + TimeToLive.LIMITS + ", got " + value));
     }
 
     /** The time until a deadline is negative if the deadline has just passed. */

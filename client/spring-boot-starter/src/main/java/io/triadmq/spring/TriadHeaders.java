@@ -4,8 +4,8 @@ package io.triadmq.spring;
  * The headers of a Spring {@code Message} that have a meaning for TriadMQ. Every other header is a user property. A send ignores the
  * headers that only listeners get, so a received message can be sent on.
  *
- * <p>A listener can read each of them with {@code @Header}. A received {@code Message} lacks {@link #DELAY} and {@link #NAME}, because
- * sending it on would otherwise schedule it again.
+ * <p>A listener can read each of them with {@code @Header}. A received {@code Message} lacks {@link #DELAY}, {@link #NAME} and
+ * {@link #TIME_TO_LIVE}, because sending it on would otherwise schedule it again, or let it expire.
  */
 public final class TriadHeaders {
     /** The tag. */
@@ -22,6 +22,9 @@ public final class TriadHeaders {
 
     /** With a {@link #DELAY}: the name by which a later send replaces the message, or a cancel removes it. */
     public static final String NAME = "triad_name";
+
+    /** A {@code Duration}, or a text such as {@code 30s}, after which no listener gets the message. */
+    public static final String TIME_TO_LIVE = "TRIAD_TTL";
 
     /** The start of the names of the headers that only listeners get. */
     static final String RECEIVED = "triad_received";

@@ -13,6 +13,7 @@ import io.triadmq.client.consume.internal.assignment.Rebalancer;
 import io.triadmq.client.consume.internal.assignment.Subscriptions;
 import io.triadmq.client.consume.internal.fetch.PullPacer;
 import io.triadmq.client.consume.internal.fetch.QueueFetcher;
+import io.triadmq.client.consume.internal.listener.ExpiredMessages;
 import io.triadmq.client.consume.internal.listener.TracedListeners;
 import io.triadmq.client.consume.internal.offset.GroupOffsets;
 import io.triadmq.client.consume.internal.offset.GroupStart;
@@ -80,6 +81,7 @@ public final class PullConsumer implements AutoCloseable {
     private final Heartbeats heartbeats;
     private final Admission admission;
     private final TracedListeners traced;
+    private final ExpiredMessages expired;
     private final PolledQueues queues;
     private final Closing closing = new Closing("triad-consumer-close");
 
@@ -109,6 +111,7 @@ public final class PullConsumer implements AutoCloseable {
                 config.memberTimeout.value());
         this.admission = new Admission(runtime, config.group, heartbeats, () -> topics, this::permittedChanged);
         this.traced = new TracedListeners(config.tracing, config.group, runtime.clientId());
+        this.expired = new ExpiredMessages(config.tracing, config.group);
         if (topics.isEmpty()) {
             this.queues = queues(assignedStarts(), null);
             this.rebalancer = null;
@@ -371,7 +374,7 @@ public final class PullConsumer implements AutoCloseable {
     }
 
     /**
-     * Waits for messages. An interrupted thread gets the available messages without waiting, and stays interrupted, so
+     * Waits for messages, and leaves out those that have expired in the buffer. An interrupted thread gets the available messages without waiting, and stays interrupted, so
      * a polling loop must check that flag.
      *
      * @return messages of one or more queues, in order for each queue; empty if none arrived in time
@@ -380,7 +383,12 @@ public final class PullConsumer implements AutoCloseable {
      */
     public List<ReceivedMessage> poll(Duration timeout) {
         long end = Environment.current().nanoTime() + Settings.bounded(timeout).toNanos();
-        List<ReceivedMessage> messages = queues.poll(config.maxPollMessages, end);
+        List<ReceivedMessage> buffered;
+        List<ReceivedMessage> messages;
+        do {
+            buffered = queues.poll(config.maxPollMessages, end);
+            messages = expired.dropFrom(buffered);
+        } while (messages.isEmpty() && !buffered.isEmpty());
         traced.polled(messages);
         return messages;
     }

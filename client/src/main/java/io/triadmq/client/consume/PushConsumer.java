@@ -28,6 +28,7 @@ import io.triadmq.client.consume.internal.fetch.PullPacer;
 import io.triadmq.client.consume.internal.fetch.QueueFetcher;
 import io.triadmq.client.consume.internal.listener.BatchWatch;
 import io.triadmq.client.consume.internal.listener.DropReports;
+import io.triadmq.client.consume.internal.listener.ExpiredMessages;
 import io.triadmq.client.consume.internal.listener.ListenerErrors;
 import io.triadmq.client.consume.internal.listener.SendBack;
 import io.triadmq.client.consume.internal.listener.TracedListeners;
@@ -260,6 +261,7 @@ public final class PushConsumer implements AutoCloseable {
                 pool,
                 runtime,
                 new SendBack(runtime, config.group, config.maxReconsumeTimes, errors),
+                new ExpiredMessages(config.tracing, config.group),
                 broadcasting ? new RetriesInPlace(config.maxReconsumeTimes, config.suspendTime) : null);
     }
 
@@ -297,6 +299,7 @@ public final class PushConsumer implements AutoCloseable {
                 pool,
                 runtime,
                 new SendBack(runtime, config.group, config.maxReconsumeTimes, errors),
+                new ExpiredMessages(config.tracing, config.group),
                 skips,
                 config.maxReconsumeTimes,
                 config.suspendTime.toMillis());

@@ -7,6 +7,7 @@ import io.triadmq.client.consume.internal.assignment.Admission;
 import io.triadmq.client.consume.internal.assignment.SkipOrders;
 import io.triadmq.client.consume.internal.assignment.Subscriptions;
 import io.triadmq.client.consume.internal.listener.DropReports;
+import io.triadmq.client.consume.internal.listener.ExpiredMessages;
 import io.triadmq.client.consume.internal.listener.ListenerErrors;
 import io.triadmq.client.consume.internal.listener.SendBack;
 import io.triadmq.client.consume.internal.listener.TracedListeners;
@@ -117,6 +118,7 @@ public final class SharedConsumer implements AutoCloseable {
                 new TracedListeners(config.tracing, config.group, runtime.clientId()).of(listener),
                 pool,
                 new SendBack(runtime, config.group, -1, errors),
+                new ExpiredMessages(config.tracing, config.group),
                 errors,
                 config.threads + config.takeBatch,
                 config.newBudgetShare(/* batchListener= */ false),

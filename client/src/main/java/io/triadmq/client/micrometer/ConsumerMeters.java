@@ -14,6 +14,7 @@ final class ConsumerMeters {
     private final MeterRegistry registry;
     private final Counter delivered;
     private final Counter retried;
+    private final Counter expired;
     private final Timer age;
     private final Timer successes;
     private final Timer failures;
@@ -26,6 +27,10 @@ final class ConsumerMeters {
                 .register(registry);
         this.retried = Counter.builder("triadmq.consumer.retries")
                 .description("Deliveries of messages that failed before")
+                .tags(tags)
+                .register(registry);
+        this.expired = Counter.builder("triadmq.consumer.expired")
+                .description("Messages that expired in the consumer, before a listener or a poll got them")
                 .tags(tags)
                 .register(registry);
         this.age = Timer.builder("triadmq.consumer.message.age")
@@ -41,6 +46,10 @@ final class ConsumerMeters {
                 .description("Duration of listener calls")
                 .tags(tags)
                 .register(registry);
+    }
+
+    void expired() {
+        expired.increment();
     }
 
     Tracing.Consuming begin(List<ReceivedMessage> messages) {

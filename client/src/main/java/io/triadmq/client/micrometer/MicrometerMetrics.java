@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.triadmq.client.Message;
+import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.Tracing;
 import io.triadmq.client.jdbc.OutboxStatus;
@@ -74,10 +75,12 @@ public final class MicrometerMetrics implements Tracing {
     /** Records the deliveries now, and the call's duration when the listener returns. */
     @Override
     public Consuming consuming(Consumption consumption) {
-        Key key = new Key(consumption.group(), consumption.messages().get(0).topic());
-        return consumers
-                .computeIfAbsent(key, absent -> new ConsumerMeters(registry, absent.tags()))
-                .begin(consumption.messages());
+        return consumer(consumption.group(), consumption.messages().get(0)).begin(consumption.messages());
+    }
+
+    @Override
+    public void expired(String group, ReceivedMessage message) {
+        consumer(group, message).expired();
     }
 
     /**
@@ -111,6 +114,11 @@ public final class MicrometerMetrics implements Tracing {
     private static double valueOf(@Nullable OutboxStatus status, ToLongFunction<OutboxStatus> figure) {
         long value = status == null ? OutboxStatus.UNKNOWN : figure.applyAsLong(status);
         return value == OutboxStatus.UNKNOWN ? Double.NaN : (double) value;
+    }
+
+    private ConsumerMeters consumer(String group, ReceivedMessage message) {
+        return consumers.computeIfAbsent(
+                new Key(group, message.topic()), absent -> new ConsumerMeters(registry, absent.tags()));
     }
 
     private ProducerMeters producer(String group, Message message) {

@@ -1,6 +1,7 @@
 package io.triadmq.client.route;
 
 import io.triadmq.client.Message;
+import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.SendRefusedException;
 import io.triadmq.client.Tracing;
 import io.triadmq.protocol.message.MessageProperties;
@@ -98,6 +99,11 @@ public final class GuardedTracing implements Tracing {
     @Override
     public void refused(String group, Message message, SendRefusedException refusal) {
         guard(() -> guarded.refused(group, message, refusal));
+    }
+
+    @Override
+    public void expired(String group, ReceivedMessage message) {
+        guard(() -> guarded.expired(group, message));
     }
 
     private void guard(Runnable event) {

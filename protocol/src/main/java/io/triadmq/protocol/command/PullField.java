@@ -11,5 +11,8 @@ public final class PullField {
     /** The consumer's zone. RocketMQ's Java client sends its property {@code rocketmq.zone} under this name, with every request. */
     public static final String ZONE = "__ZONE_NAME";
 
+    /** In the response to a pull or a pop with messages: for how many milliseconds the broker has had the request, if that was long. */
+    public static final String HELD_MILLIS = "heldMillis";
+
     private PullField() {}
 }

@@ -1,5 +1,6 @@
 package io.triadmq.protocol.internal;
 
+import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.PropertyName;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +22,20 @@ public record ExpiryStamp(long expiresAt, long readAt) {
         return parts == null || !parts.matches()
                 ? null
                 : new ExpiryStamp(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));
+    }
+
+    /**
+     * Whether a delivered record may have a stamp. A broker appends the stamp to the properties, which end the record, so this reads
+     * 2 or 3 bytes of most other records.
+     *
+     * @param end the index after the record's last byte
+     */
+    public static boolean mayEndWithStamp(byte[] data, int end) {
+        int at = data[end - 1] == MessageProperties.PAIR_SEPARATOR ? end - 2 : end - 1;
+        while (at > 0 && data[at] >= '0' && data[at] <= '9') {
+            at--;
+        }
+        return data[at] == '/';
     }
 
     public String text() {

@@ -68,7 +68,7 @@ final class TimerApplier {
 
     /** The {@link Timer#timeToLive} of a new timer. A due time in the past does not shorten the message's life. */
     static long lifeAfter(long due, long timeToLive, long logTime) {
-        return timeToLive == 0 ? 0 : timeToLive + Math.max(0, logTime - due);
+        return timeToLive <= IndexRow.NO_TIME_LEFT ? timeToLive : timeToLive + Math.max(0, logTime - due);
     }
 
     /** Ends the timer that a request's message is to replace, if any; false when that has ended already. */

@@ -23,6 +23,9 @@ public record IndexRow(
         long expiresAt) {
     public static final long NEVER = Long.MAX_VALUE;
 
+    /** The shortest time to live. Such a message is expired when it enters its queue, so not even a waiting long poll gets it. */
+    public static final long NO_TIME_LEFT = 1;
+
     /** A message that does not expire. */
     public IndexRow(long queueOffset, long position, int size, int tagHash, long storeTime, @Nullable Move move) {
         this(queueOffset, position, size, tagHash, storeTime, move, NEVER);
@@ -34,7 +37,10 @@ public record IndexRow(
      * @param timeToLive milliseconds; 0 for none
      */
     public static long deadline(long deliverableAt, long timeToLive) {
-        return timeToLive == 0 ? NEVER : deliverableAt + timeToLive;
+        if (timeToLive == 0) {
+            return NEVER;
+        }
+        return timeToLive == NO_TIME_LEFT ? deliverableAt : deliverableAt + timeToLive;
     }
 
     public boolean expires() {

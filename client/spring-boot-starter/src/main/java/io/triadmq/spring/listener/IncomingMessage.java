@@ -57,6 +57,7 @@ record IncomingMessage(ReceivedMessage message, PayloadConverter converter, Stri
     Map<String, Object> headers() {
         Map<String, Object> headers = new HashMap<>(message.properties());
         headers.keySet().removeIf(name -> PropertyName.RESERVED.contains(name) || name.startsWith("__"));
+        headers.remove(TriadHeaders.TIME_TO_LIVE);
         headers.compute(TriadHeaders.TAG, (name, old) -> message.tag());
         headers.compute(TriadHeaders.KEYS, (name, old) -> message.keys());
         headers.compute(TriadHeaders.SHARDING_KEY, (name, old) -> message.shardingKey());

@@ -85,7 +85,14 @@ record OnceCall(
     }
 
     private void inTransaction(Runnable transaction) throws Throwable {
-        checked(limitedByPool ? () -> once.whenPoolHasRoom(transaction) : transaction);
+        checked(limitedByPool ? () -> once.whenPoolHasRoom(() -> runUnlessExpired(transaction)) : transaction);
+    }
+
+    /** The wait for the pool comes after the consumer's own check. */
+    private void runUnlessExpired(Runnable transaction) {
+        if (!messages.stream().allMatch(ReceivedMessage::isExpired)) {
+            transaction.run();
+        }
     }
 
     /** Sets {@link AopContext#currentProxy}, which has no public setter, and returns its former value. */

@@ -6,6 +6,7 @@ import io.triadmq.client.consume.dedup.OnceListener.MessageEffect;
 import io.triadmq.client.internal.ErrorText;
 import io.triadmq.client.internal.batch.CallProgress;
 import io.triadmq.client.internal.batch.StallGuard;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -132,13 +133,21 @@ final class BatchedCall<T> {
     private List<DedupKey> sharedKeys(int from) {
         List<DedupKey> keys = new ArrayList<>();
         for (ReceivedMessage message : messages.subList(from, Math.min(messages.size(), from + limit.size()))) {
-            DedupKey mark = message.reconsumeTimes() == 0 && progress.owns(message) ? keyOrNull(message) : null;
+            boolean mayShare =
+                    message.reconsumeTimes() == 0 && progress.owns(message) && !mayExpireInTransaction(message);
+            DedupKey mark = mayShare ? keyOrNull(message) : null;
             if (mark == null) {
                 break;
             }
             keys.add(mark);
         }
         return keys;
+    }
+
+    /** Such a message runs alone, after a check of its own. */
+    private boolean mayExpireInTransaction(ReceivedMessage message) {
+        Duration left = message.timeLeft();
+        return left != null && left.toMillis() <= limit.abortMillis();
     }
 
     private @Nullable DedupKey keyOrNull(ReceivedMessage message) {

@@ -127,7 +127,11 @@ public final class CallProgress {
         }
         // An orderly consumer has just decided that the first message may begin.
         boolean mayEnd = index > 0 || order == Order.NONE;
-        ended = ended || (mayEnd && mustStop.getAsBoolean()) || (index > 0 && steps.isOutOfTime(index));
+        // The consumer drops an expired message when it begins the next call.
+        ended = ended
+                || (mayEnd && mustStop.getAsBoolean())
+                || (index > 0
+                        && (steps.isOutOfTime(index) || messages.get(index).isExpired()));
         if (ended || !advanceTo(index)) {
             return leave;
         }

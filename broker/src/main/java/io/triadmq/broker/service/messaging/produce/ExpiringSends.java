@@ -5,12 +5,14 @@ import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.protocol.internal.ExpiryStamp;
 import io.triadmq.protocol.internal.TimeToLive;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExpiringSends {
     private static final int MAX_QUOTED = 40;
+    private static final Pattern MILLIS = Pattern.compile("[0-9]{1,18}");
 
     private final FeatureLevel level;
     private final LongSupplier clock;
@@ -43,12 +46,27 @@ public final class ExpiringSends {
         ExpiryStamp earlier = SystemTopic.isRetry(topic.name()) ? ExpiryStamp.parse(properties.expiry) : null;
         if (earlier != null) {
             long deliverableAt = Math.max(clock.getAsLong(), later == null ? 0 : later.dueMillis());
-            return level.allows(Feature.MESSAGE_EXPIRY) ? Math.max(1, earlier.expiresAt() - deliverableAt) : 0;
+            return level.allows(Feature.MESSAGE_EXPIRY)
+                    ? Math.max(IndexRow.NO_TIME_LEFT, earlier.expiresAt() - deliverableAt)
+                    : 0;
         }
-        if (properties.timeToLive == null) {
-            return level.allows(Feature.MESSAGE_EXPIRY) ? topic.timeToLive() : 0;
+        long whole = properties.timeToLive == null ? inherited(topic) : own(properties.timeToLive);
+        return whole == 0 || properties.waited == null
+                ? whole
+                : Math.max(IndexRow.NO_TIME_LEFT, whole - waited(properties.waited));
+    }
+
+    private long inherited(TopicSettings topic) {
+        return level.allows(Feature.MESSAGE_EXPIRY) ? topic.timeToLive() : 0;
+    }
+
+    private static long waited(String text) {
+        if (!MILLIS.matcher(text).matches()) {
+            throw new RefusedException(
+                    Cause.ILLEGAL_MESSAGE,
+                    "property " + PropertyName.WAITED_MILLIS + " must be a number of milliseconds");
         }
-        return own(properties.timeToLive);
+        return Long.parseLong(text);
     }
 
     private long own(String text) {

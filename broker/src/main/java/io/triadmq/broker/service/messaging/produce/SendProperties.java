@@ -73,6 +73,10 @@ final class SendProperties {
     @Nullable
     String timeToLive;
 
+    /** The value of {@link PropertyName#WAITED_MILLIS}; null if not set. */
+    @Nullable
+    String waited;
+
     /** The value of {@link PropertyName#EXPIRY} from an earlier delivery; null if not set. */
     @Nullable
     String expiry;
@@ -179,6 +183,8 @@ final class SendProperties {
             transactional = text.substring(middle + 1, end).equalsIgnoreCase("true");
         } else if (is(text, start, length, PropertyName.TIME_TO_LIVE)) {
             timeToLive = text.substring(middle + 1, end);
+        } else if (is(text, start, length, PropertyName.WAITED_MILLIS)) {
+            waited = text.substring(middle + 1, end);
         } else if (is(text, start, length, PropertyName.TIMER_DEL_UNIQKEY)) {
             deletes = text.substring(middle + 1, end);
         } else if (is(text, start, length, PropertyName.TIMER_DELIVER_MS)

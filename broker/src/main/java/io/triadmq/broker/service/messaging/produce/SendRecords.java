@@ -254,6 +254,9 @@ public final class SendRecords {
         String stored = properties.wasDelivered
                 ? DeliveryProperties.removed(propertiesText, envelope.topic.name())
                 : propertiesText;
+        if (properties.waited != null) {
+            stored = MessageProperties.remove(stored, PropertyName.WAITED_MILLIS);
+        }
         byte[] text = stored.getBytes(StandardCharsets.UTF_8);
         byte[] more = properties.replyTo == null ? always : ofRequests;
         int separator = more.length == 0 ? 0 : 1;

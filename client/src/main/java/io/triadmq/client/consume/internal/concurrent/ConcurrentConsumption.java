@@ -6,6 +6,7 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.internal.assignment.AssignedQueue;
 import io.triadmq.client.consume.internal.concurrent.ConcurrentAssignedQueue.Slice;
 import io.triadmq.client.consume.internal.listener.BatchWatch;
+import io.triadmq.client.consume.internal.listener.ExpiredMessages;
 import io.triadmq.client.consume.internal.listener.SendBack;
 import io.triadmq.client.consume.internal.listener.WorkPool;
 import io.triadmq.client.internal.ListenerCall;
@@ -47,6 +48,7 @@ public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Cons
     private final WorkPool pool;
     private final ClientRuntime runtime;
     private final SendBack sendBack;
+    private final ExpiredMessages expired;
     private final @Nullable RetriesInPlace inPlace;
 
     /** @param inPlace null unless the consumer broadcasts, and so sends back only its dead letters */
@@ -56,12 +58,14 @@ public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Cons
             WorkPool pool,
             ClientRuntime runtime,
             SendBack sendBack,
+            ExpiredMessages expired,
             @Nullable RetriesInPlace inPlace) {
         this.listener = listener;
         this.watch = watch;
         this.pool = pool;
         this.runtime = runtime;
         this.sendBack = sendBack;
+        this.expired = expired;
         this.inPlace = inPlace;
     }
 
@@ -74,7 +78,12 @@ public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Cons
         pool.submitAll(tasks);
     }
 
-    private void attempt(Slice slice, List<ReceivedMessage> messages) {
+    private void attempt(Slice slice, List<ReceivedMessage> offered) {
+        List<ReceivedMessage> messages = expired.dropFrom(offered);
+        if (messages.isEmpty()) {
+            finishExpired(slice, offered);
+            return;
+        }
         if (!slice.begin(messages, ClientRuntime.monotonicMillis())) {
             return; // the queue was revoked or reset
         }
@@ -94,6 +103,14 @@ public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Cons
                         messages.stream().filter(result::isLeftForNextCall).toList());
             }
             settle(slice, slice.retained(messages), result);
+        }
+    }
+
+    /** The slice begins as for a call, because a revoked queue waits for each overtaken slice to do so. */
+    private static void finishExpired(Slice slice, List<ReceivedMessage> messages) {
+        if (slice.begin(messages, ClientRuntime.monotonicMillis()) && slice.returned(messages)) {
+            slice.finish();
+            slice.end();
         }
     }
 

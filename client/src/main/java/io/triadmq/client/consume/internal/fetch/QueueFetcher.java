@@ -16,6 +16,7 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.SerializeType;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
+import io.triadmq.protocol.internal.ExpiryStamp;
 import io.triadmq.protocol.message.BodyCompression;
 import io.triadmq.protocol.message.CodecUnavailableException;
 import io.triadmq.protocol.message.StoredMessage;
@@ -356,7 +357,10 @@ public final class QueueFetcher {
         List<ReceivedMessage> messages = new ArrayList<>();
         // Reading a tag decodes the message's properties. Only a filter without tags accepts a missing tag.
         boolean acceptsAllTags = filter.acceptsTag(null);
+        ResponseTime time = null;
+        int end = 0;
         for (StoredMessage record : body == null ? List.<StoredMessage>of() : StoredMessage.decodeAll(body)) {
+            end += record.recordSize();
             if (!acceptsAllTags && !filter.acceptsTag(record.tag())) {
                 continue;
             }
@@ -371,9 +375,18 @@ public final class QueueFetcher {
                 next = record.queueOffset();
                 break;
             }
-            messages.add(runtime.namespace().received(record, queue));
+            ReceivedMessage message = runtime.namespace().received(record, queue);
+            if (body != null && ExpiryStamp.mayEndWithStamp(body, end)) {
+                time = time == null ? timeOf(answer) : time;
+                message = time.withDeadline(message);
+            }
+            messages.add(message);
         }
         deliver(requestRound, answer, messages, next);
+    }
+
+    private synchronized ResponseTime timeOf(Command answer) {
+        return ResponseTime.of(answer, sentAt, 0);
     }
 
     private void deliver(long requestRound, Command answer, List<ReceivedMessage> messages, long next) {

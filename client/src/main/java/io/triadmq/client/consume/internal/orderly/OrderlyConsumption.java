@@ -5,6 +5,7 @@ import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.internal.assignment.SkipOrders;
 import io.triadmq.client.consume.internal.listener.BatchWatch;
+import io.triadmq.client.consume.internal.listener.ExpiredMessages;
 import io.triadmq.client.consume.internal.listener.SendBack;
 import io.triadmq.client.consume.internal.listener.WorkPool;
 import io.triadmq.client.internal.batch.CallProgress;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +45,7 @@ public final class OrderlyConsumption {
     private final WorkPool pool;
     private final ClientRuntime runtime;
     private final SendBack sendBack;
+    private final ExpiredMessages expired;
     private final SkipOrders skips;
     private final int maxReconsumeTimes;
     private final long suspendMillis;
@@ -61,6 +64,7 @@ public final class OrderlyConsumption {
             WorkPool pool,
             ClientRuntime runtime,
             SendBack sendBack,
+            ExpiredMessages expired,
             SkipOrders skips,
             int maxReconsumeTimes,
             long suspendMillis) {
@@ -70,6 +74,7 @@ public final class OrderlyConsumption {
         this.pool = pool;
         this.runtime = runtime;
         this.sendBack = sendBack;
+        this.expired = expired;
         this.skips = skips;
         this.maxReconsumeTimes = maxReconsumeTimes;
         this.suspendMillis = suspendMillis;
@@ -124,7 +129,7 @@ public final class OrderlyConsumption {
                 if (line == null) {
                     break;
                 }
-                List<ReceivedMessage> messages = line.nextBatch(room);
+                List<ReceivedMessage> messages = nextLive(line, room);
                 if (messages.isEmpty()) {
                     line.wake();
                 } else {
@@ -138,9 +143,29 @@ public final class OrderlyConsumption {
         return shares;
     }
 
+    /** As {@link OrderlyLine#nextBatch(int)}. Finishes the line's first messages if they are expired, and ends before a later expired one. */
+    private List<ReceivedMessage> nextLive(OrderlyLine line, int limit) {
+        while (true) {
+            List<ReceivedMessage> batch = line.nextBatch(limit);
+            int live = ExpiredMessages.liveAtStart(batch);
+            if (live == batch.size()) {
+                return batch;
+            }
+            if (live > 0) {
+                return batch.subList(0, live);
+            }
+            int dropped = 0;
+            while (dropped < batch.size() && expired.drop(batch.get(dropped))) {
+                dropped++;
+            }
+            line.settle(dropped);
+            line.endCall();
+        }
+    }
+
     private void work(OrderlyLine line) {
         for (int i = 0; i < BATCHES_PER_TURN; i++) {
-            List<ReceivedMessage> batch = line.nextBatch(callSize.getAsInt());
+            List<ReceivedMessage> batch = nextLive(line, callSize.getAsInt());
             if (batch.isEmpty()) {
                 line.wake(); // a message may have arrived since nextBatch()
                 return;
@@ -181,6 +206,7 @@ public final class OrderlyConsumption {
         int done = consumedCount(batch, result);
         line.settle(done);
         if (done == batch.size()) {
+            line.endCall(); // The line's batch is longer if it has an expired message.
             return true;
         }
         ReceivedMessage next = batch.get(done);
@@ -259,8 +285,11 @@ public final class OrderlyConsumption {
         if ((triedEnough || fate.kind() == Fate.Kind.DEAD_LETTER) && line.isHeld()) {
             var unused = deadLetter(line, failed, message -> sendBack.deadLetter(message, fate));
         } else {
-            Duration chosen = fate.delay();
-            suspend(line, failed.size(), chosen == null ? suspendMillis : chosen.toMillis());
+            Duration pause = Objects.requireNonNullElse(fate.delay(), Duration.ofMillis(suspendMillis));
+            suspend(
+                    line,
+                    failed.size(),
+                    ExpiredMessages.pauseWithinLife(pause, failed.get(0)).toMillis());
         }
     }
 

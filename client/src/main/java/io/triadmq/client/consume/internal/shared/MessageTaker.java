@@ -3,6 +3,7 @@ package io.triadmq.client.consume.internal.shared;
 import io.triadmq.client.Filter;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.consume.internal.fetch.FetchFailures;
+import io.triadmq.client.consume.internal.fetch.ResponseTime;
 import io.triadmq.client.route.BrokerGroup;
 import io.triadmq.client.route.ClientRuntime;
 import io.triadmq.client.route.Heartbeats;
@@ -213,12 +214,13 @@ public final class MessageTaker {
             Attempt attempt = Objects.requireNonNullElseGet(
                     failedAttempts.poll(),
                     () -> new Attempt(Environment.current().randomUuid().toString(), ClientRuntime.monotonicMillis()));
+            long sentAt = ClientRuntime.monotonicMillis();
             String asked = runtime.requests().toLeader(group, request(room, attempt), timeout, (answer, failure) -> {
                 if (answer == null
                         || (answer.code() != ResponseCode.SUCCESS && answer.code() != ResponseCode.POLLING_TIMEOUT)) {
                     failedAttempts.add(attempt);
                 }
-                answered(requestRound, attempt, answer, failure);
+                answered(requestRound, attempt, sentAt, answer, failure);
                 consumption.endRequest();
             });
             synchronized (this) {
@@ -250,7 +252,8 @@ public final class MessageTaker {
                 .with("order", "false");
     }
 
-    private void answered(long requestRound, Attempt attempt, @Nullable Command answer, @Nullable Throwable failure) {
+    private void answered(
+            long requestRound, Attempt attempt, long sentAt, @Nullable Command answer, @Nullable Throwable failure) {
         long pause;
         if (answer == null) {
             pause = failed(
@@ -259,7 +262,7 @@ public final class MessageTaker {
                     ResponseCode.SERVICE_NOT_AVAILABLE);
         } else {
             pause = switch (answer.code()) {
-                case ResponseCode.SUCCESS -> found(requestRound, attempt, answer);
+                case ResponseCode.SUCCESS -> found(requestRound, attempt, sentAt, answer);
                 case ResponseCode.POLLING_TIMEOUT, ResponseCode.PULL_NOT_FOUND -> worked(SHORT_PAUSE_MILLIS);
                 case ResponseCode.POLLING_FULL -> worked(LONG_PAUSE_MILLIS);
                 case ResponseCode.FLOW_CONTROL -> worked(THROTTLED_PAUSE_MILLIS);
@@ -282,14 +285,16 @@ public final class MessageTaker {
         }
     }
 
-    private long found(long requestRound, Attempt attempt, Command answer) {
+    private long found(long requestRound, Attempt attempt, long sentAt, Command answer) {
         byte[] body = answer.body();
         try {
+            long popTime = answer.fields().requiredLong("popTime");
             passOn(
                     body == null ? List.of() : StoredMessage.decodeAll(body),
-                    answer.fields().requiredLong("popTime"),
+                    popTime,
                     answer.fields().booleanOr(PopField.ORDERED, false),
-                    attempt.firstAskedAt());
+                    attempt.firstAskedAt(),
+                    ResponseTime.of(answer, sentAt, popTime));
             return worked(0);
         } catch (Throwable e) { // even an Error must not end the fetch loop
             LOG.error("cannot process messages of {} from {}", topic, group, e);
@@ -297,14 +302,14 @@ public final class MessageTaker {
         }
     }
 
-    private void passOn(List<StoredMessage> records, long popTime, boolean ordered, long askedAt) {
+    private void passOn(List<StoredMessage> records, long popTime, boolean ordered, long askedAt, ResponseTime time) {
         long now = ClientRuntime.monotonicMillis();
         List<LeasedMessage> wanted = new ArrayList<>(records.size());
         boolean blocked = false;
         for (StoredMessage record : records) {
             MessageQueue queue = new MessageQueue(topic, group.name(), record.queueId());
             LeasedMessage message = new LeasedMessage(
-                    runtime.namespace().received(record, queue),
+                    time.withDeadline(runtime.namespace().received(record, queue)),
                     popTime,
                     ordered,
                     calls,

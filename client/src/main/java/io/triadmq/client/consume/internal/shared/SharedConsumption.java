@@ -5,6 +5,7 @@ import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.SharedListener;
 import io.triadmq.client.consume.internal.fetch.ReadAheadBudget;
+import io.triadmq.client.consume.internal.listener.ExpiredMessages;
 import io.triadmq.client.consume.internal.listener.ListenerErrors;
 import io.triadmq.client.consume.internal.listener.SendBack;
 import io.triadmq.client.consume.internal.listener.WorkPool;
@@ -35,6 +36,7 @@ public final class SharedConsumption {
     private final SharedListener listener;
     private final WorkPool pool;
     private final SendBack sendBack;
+    private final ExpiredMessages expired;
     private final ListenerErrors errors;
     private final int limit;
     private final ReadAheadBudget.Share share;
@@ -69,6 +71,7 @@ public final class SharedConsumption {
             SharedListener listener,
             WorkPool pool,
             SendBack sendBack,
+            ExpiredMessages expired,
             ListenerErrors errors,
             int limit,
             ReadAheadBudget.Share share,
@@ -77,6 +80,7 @@ public final class SharedConsumption {
         this.listener = listener;
         this.pool = pool;
         this.sendBack = sendBack;
+        this.expired = expired;
         this.errors = errors;
         this.limit = limit;
         this.consumeTimeoutMillis = consumeTimeout.toMillis();
@@ -146,6 +150,10 @@ public final class SharedConsumption {
             ended(leased);
             return;
         }
+        if (expired.drop(message)) {
+            var unused = leased.acknowledge().whenComplete((done, failure) -> ended(leased));
+            return;
+        }
         pool.beginCall(message, 1);
         CompletableFuture<Void> reported;
         try (ListenerCall call =
@@ -174,7 +182,10 @@ public final class SharedConsumption {
     private CompletableFuture<Void> report(LeasedMessage leased, Fate fate) {
         return switch (fate.kind()) {
             case CONSUMED -> leased.acknowledge();
-            case AGAIN -> leased.retryAfter(delay(fate, leased.message()), errors.take(leased.message()));
+            case AGAIN ->
+                leased.retryAfter(
+                        ExpiredMessages.pauseWithinLife(delay(fate, leased.message()), leased.message()),
+                        errors.take(leased.message()));
             case DEAD_LETTER -> deadLetter(leased, fate);
         };
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.triadmq.client.Message;
 import io.triadmq.client.produce.HalfProducer;
 import io.triadmq.protocol.body.BodyCodec;
+import io.triadmq.protocol.internal.TimeToLive;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.PropertyName;
@@ -61,6 +62,9 @@ final class RowFormat {
     private static final int MAX_JSON_CHARS = 6 * MessageRecord.MAX_PROPERTIES_BYTES;
 
     private static final long MAX_DELAY_MILLIS = Duration.ofDays(366).toMillis();
+    /** A relay that keeps up adds no property. */
+    private static final long MIN_REPORTED_WAIT_MILLIS = 100;
+
     private static final Pattern MESSAGE_ID = Pattern.compile("[\\w.:-]{1,64}");
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
@@ -88,6 +92,10 @@ final class RowFormat {
         Map<String, String> properties = message.properties();
         if (MessageProperties.format(properties).getBytes(UTF_8).length > MAX_PROPERTY_BYTES) {
             return propertiesTooLarge();
+        }
+        String timeToLive = properties.get(PropertyName.TIME_TO_LIVE);
+        if (timeToLive != null && TimeToLive.parse(timeToLive).isEmpty()) {
+            return "property " + PropertyName.TIME_TO_LIVE + " must be " + TimeToLive.LIMITS;
         }
         String delay = properties.get(PropertyName.TIMER_DELAY_MS);
         String time = properties.get(PropertyName.TIMER_DELIVER_MS);
@@ -166,7 +174,7 @@ final class RowFormat {
                 + " priority, delay_millis, deliver_at, delay_level, cancels, created_at, octet_length(body) AS body_bytes,"
                 + " CASE WHEN octet_length(body) <= " + maxMessageBytes + " THEN body END AS small_body,"
                 + " " + texts.select("substr(properties, 1, " + (MAX_JSON_CHARS + 1) + ")") + " AS properties,"
-                + " CASE WHEN delay_millis IS NOT NULL THEN " + nowMillis + " END AS now_millis";
+                + " " + nowMillis + " AS now_millis";
     }
 
     /** Returns the select list for {@link #orderKeyOf}, and the held key. */
@@ -265,7 +273,20 @@ final class RowFormat {
             message.withPriority(priority.intValue());
         }
         properties.forEach(message::putUserProperty);
+        long waited = waitedMillis(row);
+        if (waited >= MIN_REPORTED_WAIT_MILLIS && !message.isCancellation()) {
+            message.putUserProperty(PropertyName.WAITED_MILLIS, Long.toString(waited));
+        }
         return message;
+    }
+
+    /**
+     * For how long the row has been due. The brokers subtract that from the time to live, because only they know the topic's. A delay
+     * level has not begun yet.
+     */
+    private static long waitedMillis(ResultSet row) throws SQLException {
+        long due = Math.max(row.getLong("created_at") + row.getLong("delay_millis"), row.getLong("deliver_at"));
+        return number(row, "delay_level") == null ? row.getLong("now_millis") - due : 0;
     }
 
     /** A delay counts from the insert. The database's clock alone measures the elapsed part, so no two clocks need to agree. */

@@ -9,6 +9,7 @@ import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.consume.internal.fetch.FlowLimits;
+import io.triadmq.client.consume.internal.listener.ExpiredMessages;
 import io.triadmq.client.consume.internal.listener.ListenerErrors;
 import io.triadmq.client.consume.internal.listener.SendBack;
 import io.triadmq.client.consume.internal.listener.WorkPool;
@@ -233,7 +234,16 @@ class AssignedQueuesTest {
         // No broker runs, so an attempt to send a dead letter would block the message.
         SendBack sendBack = new SendBack(runtime, "g", -1, new ListenerErrors(true, null));
         OrderlyConsumption consumption = new OrderlyConsumption(
-                listener, null, () -> Integer.MAX_VALUE, pool, runtime, sendBack, new SkipOrders(runtime), -1, 1);
+                listener,
+                null,
+                () -> Integer.MAX_VALUE,
+                pool,
+                runtime,
+                sendBack,
+                new ExpiredMessages(null, "g"),
+                new SkipOrders(runtime),
+                -1,
+                1);
         OrderlyAssignedQueue queue = new OrderlyAssignedQueue(
                 QUEUE,
                 1,
