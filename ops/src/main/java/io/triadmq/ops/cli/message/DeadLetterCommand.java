@@ -15,6 +15,7 @@ import io.triadmq.ops.cli.output.Details;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.FileErrors;
 import io.triadmq.ops.cli.output.Listing;
+import io.triadmq.ops.cli.output.ListingStream;
 import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.cli.output.WaitProgress;
@@ -92,17 +93,18 @@ public final class DeadLetterCommand {
                 return ExitCode.OK;
             }
             KnownGroup.require(admin, group);
-            Listing listing = MessageCommand.messages(output, "state");
             LetterStates states = new LetterStates(admin, group);
             // Reading the states would block without a leader. A scan that stops at once detects a missing leader
             // quickly.
             boolean stale = scan(admin, group, letter -> false).isStale();
-            TopicScan scan = scan(admin, group, letter -> {
-                MessageCommand.add(letter, listing, output, stale ? null : states.labelOf(letter));
-                return true;
-            });
-            output.show(listing);
-            scan.finish(command.commandLine().getErr());
+            try (ListingStream listing = MessageCommand.messages(output, "state")) {
+                TopicScan scan = scan(admin, group, letter -> {
+                    MessageCommand.add(letter, listing, output, stale ? null : states.labelOf(letter));
+                    return true;
+                });
+                listing.finish();
+                scan.finish(command.commandLine().getErr());
+            }
         }
         return ExitCode.OK;
     }

@@ -20,6 +20,7 @@ import io.triadmq.ops.cli.output.Details;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.FileErrors;
 import io.triadmq.ops.cli.output.Listing;
+import io.triadmq.ops.cli.output.ListingStream;
 import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.cli.output.WaitProgress;
@@ -140,16 +141,16 @@ public final class MessageCommand {
             @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.") String topic,
             @Parameters(index = "1", paramLabel = "KEY", description = "Message key, as set by the producer.")
                     String key) {
-        try (Admin admin = nameServers.admin()) {
-            Listing listing = messages(output);
+        try (Admin admin = nameServers.admin();
+                ListingStream listing = messages(output)) {
             // One more than the limit shows whether the limit has cut the list.
             int max = Math.max(0, Math.min(window.max, Integer.MAX_VALUE - 1));
             List<ReceivedMessage> found = admin.messages().byKey(topic, key, window.from(), window.to(), max + 1);
             found.stream().limit(max).forEach(message -> add(message, listing, output));
-            if (listing.isEmpty() && admin.topic(topic).isEmpty()) {
+            if (found.isEmpty() && admin.topic(topic).isEmpty()) {
                 throw new CommandFailure(admin.catalog().whyNoRoute(topic));
             }
-            output.show(listing);
+            listing.finish();
             nameServers.warnOfMissingRows(admin.messages().unroutedGroups(topic));
             if (found.size() > max) {
                 Terminal.inform(
@@ -192,8 +193,8 @@ public final class MessageCommand {
                             description = "List only messages with one of these tags.")
                     String tags) {
         TagExpression wantedTags = TagExpression.parse(tags);
-        try (Admin admin = nameServers.admin()) {
-            Listing listing = messages(output);
+        try (Admin admin = nameServers.admin();
+                ListingStream listing = messages(output)) {
             int[] left = {window.max}; // below 0: there are more
             TopicScan scan = new TopicScan(admin, topic, message -> {
                 if (wantedTags.matches(message.tag()) && --left[0] >= 0) {
@@ -202,7 +203,7 @@ public final class MessageCommand {
                 return left[0] >= 0;
             });
             scan.run(window.from(), window.endExclusive(), only);
-            output.show(listing);
+            listing.finish();
             PrintWriter err = command.commandLine().getErr();
             if (left[0] < 0) {
                 err.println("There are more than these " + window.max + " message(s); --max N shows N of them.");
@@ -471,7 +472,7 @@ public final class MessageCommand {
                         .with("flag", message.flag());
     }
 
-    static Listing messages(OutputOption output, String... beforeBody) {
+    static ListingStream messages(OutputOption output, String... beforeBody) {
         List<String> columns =
                 new ArrayList<>(List.of("broker", "queue", "offset", "waiting", "stored", "id", "tag", "keys"));
         Collections.addAll(columns, beforeBody);
@@ -479,11 +480,12 @@ public final class MessageCommand {
         if (!output.isTable()) {
             Collections.addAll(columns, "bodyBase64", "topic", "flag", "properties");
         }
-        return new Listing(columns.toArray(String[]::new));
+        return output.stream(new Listing(columns.toArray(String[]::new)));
     }
 
     /** Adds a row for the message. A table truncates a long body; JSON and YAML have all of it. */
-    static void add(ReceivedMessage message, Listing listing, OutputOption output, @Nullable Object... beforeBody) {
+    static void add(
+            ReceivedMessage message, ListingStream listing, OutputOption output, @Nullable Object... beforeBody) {
         List<@Nullable Object> row = new ArrayList<>();
         Collections.<@Nullable Object>addAll(
                 row,

@@ -1,7 +1,6 @@
 package io.triadmq.ops.cli.output;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +15,11 @@ public final class Listing {
     private final List<String> hidden = new ArrayList<>();
     private final List<Map<String, @Nullable Object>> rows = new ArrayList<>();
 
+    /** The widths of the table's columns, in the parts that {@link #takePart} has returned. */
+    private final int[] partWidths;
+
     public Listing(String... columns) {
+        this.partWidths = new int[columns.length];
         this.columns = List.of(columns);
         this.keys = this.columns.stream().map(StructuredOutput::key).toList();
     }
@@ -59,7 +62,7 @@ public final class Listing {
         return switch (format) {
             case JSON -> StructuredOutput.json(rows);
             case YAML -> StructuredOutput.yaml(rows);
-            case TABLE -> table();
+            case TABLE -> table(/* withHeader= */ true, new int[columns.size()]);
         };
     }
 
@@ -70,26 +73,41 @@ public final class Listing {
                 : render(format);
     }
 
-    private String table() {
+    /** Renders the rows as the next part of a longer listing, and removes them. Only a listing's sole part may have no rows. */
+    String takePart(OutputFormat format, boolean first, boolean last) {
+        String text = switch (format) {
+            case JSON -> StructuredOutput.jsonPart(rows, first, last);
+            case YAML -> (first ? "" : "\n") + StructuredOutput.yaml(rows);
+            case TABLE -> (first ? "" : "\n") + table(first, partWidths);
+        };
+        rows.clear();
+        return text;
+    }
+
+    /** @param widths the smallest width of each shown column; raised to the widths that are used */
+    private String table(boolean withHeader, int[] widths) {
         List<List<String>> lines = new ArrayList<>();
         List<String> shown =
                 columns.stream().filter(name -> !hidden.contains(name)).toList();
         List<String> shownKeys = shown.stream().map(StructuredOutput::key).toList();
-        lines.add(shown.stream()
-                .map(name -> name.startsWith("#") ? name : name.toUpperCase(Locale.ROOT)) // keeps mqadmin's headers
-                .toList());
+        if (withHeader) {
+            lines.add(shown.stream()
+                    .map(name -> name.startsWith("#") ? name : name.toUpperCase(Locale.ROOT)) // keeps mqadmin's headers
+                    .toList());
+        }
         rows.forEach(row ->
                 lines.add(shownKeys.stream().map(key -> cell(row.get(key))).toList()));
-        int[] widths = new int[shown.size()];
         for (List<String> line : lines) {
-            Arrays.setAll(widths, i -> Math.max(widths[i], line.get(i).length()));
+            for (int i = 0; i < line.size(); i++) {
+                widths[i] = Math.max(widths[i], line.get(i).length());
+            }
         }
         return lines.stream().map(line -> aligned(line, widths)).collect(Collectors.joining("\n"));
     }
 
     private static String aligned(List<String> cells, int[] widths) {
         StringBuilder text = new StringBuilder();
-        for (int i = 0; i < widths.length; i++) {
+        for (int i = 0; i < cells.size(); i++) {
             text.append(cells.get(i)).append(" ".repeat(widths[i] - cells.get(i).length() + 2));
         }
         return text.toString().stripTrailing();

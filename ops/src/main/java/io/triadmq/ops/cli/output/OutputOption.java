@@ -3,6 +3,7 @@ package io.triadmq.ops.cli.output;
 import io.triadmq.protocol.internal.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -132,22 +133,52 @@ public final class OutputOption {
         show(isTable() ? Terminal.escapedLines(sentence) : details.render(format));
     }
 
-    private void show(String lines) {
-        String text = lines + System.lineSeparator();
-        if (file != null) {
-            write(file, text);
-            return;
-        }
-        PrintWriter out = command.commandLine().getOut();
-        out.print(text);
-        StandardOutput.requireWritten(out);
+    /** Starts to print a listing that can be as large as a topic. */
+    public ListingStream stream(Listing empty) {
+        return new ListingStream(empty, format, new Destination());
     }
 
-    private static void write(Path file, String text) {
-        try {
-            Files.writeString(PrivateFiles.prepare(file), text);
-        } catch (IOException e) {
-            throw new CommandFailure("cannot write " + file + ": " + FileErrors.of(e));
+    private void show(String lines) {
+        try (Destination target = new Destination()) {
+            target.accept(lines + System.lineSeparator());
+        }
+    }
+
+    /** The standard output, or the file, which is replaced at the first write. */
+    private final class Destination implements ListingStream.Target {
+        private @Nullable OutputStream opened;
+
+        @Override
+        public void accept(String text) {
+            if (file == null) {
+                PrintWriter out = command.commandLine().getOut();
+                out.print(text);
+                StandardOutput.requireWritten(out);
+                return;
+            }
+            try {
+                if (opened == null) {
+                    opened = Files.newOutputStream(PrivateFiles.prepare(file));
+                }
+                opened.write(text.getBytes(StandardCharsets.UTF_8));
+            } catch (IOException e) {
+                throw cannotWrite(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            try {
+                if (opened != null) {
+                    opened.close();
+                }
+            } catch (IOException e) {
+                throw cannotWrite(e);
+            }
+        }
+
+        private CommandFailure cannotWrite(IOException cause) {
+            return new CommandFailure("cannot write " + file + ": " + FileErrors.of(cause));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.triadmq.ops.cli.output;
 
 import io.triadmq.protocol.json.JsonMappers;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
@@ -24,6 +25,12 @@ final class StructuredOutput {
 
     static String json(Object value) {
         return write(JsonMappers.plain().writerWithDefaultPrettyPrinter(), value);
+    }
+
+    /** Returns some elements of an array. The parts of an array, joined, equal {@link #json} of the whole array. */
+    static String jsonPart(List<?> elements, boolean first, boolean last) {
+        String array = json(elements);
+        return (first ? "[" : ",") + array.substring(1, array.length() - " ]".length()) + (last ? " ]" : "");
     }
 
     static String jsonLine(Object value) {

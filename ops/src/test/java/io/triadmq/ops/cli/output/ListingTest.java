@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.yaml.snakeyaml.Yaml;
 
 final class ListingTest {
@@ -76,6 +78,25 @@ final class ListingTest {
         }
         String yaml = new Listing("properties").row(properties).render(OutputFormat.YAML);
         assertEquals(List.of(Map.of("properties", properties)), new Yaml().load(yaml));
+    }
+
+    @ParameterizedTest
+    @EnumSource(OutputFormat.class)
+    void partsOfAListing_joinToTheTextOfTheWhole(OutputFormat format) {
+        Listing whole = new Listing("node", "properties");
+        Listing inParts = new Listing("node", "properties");
+        assertEquals(whole.render(format), new Listing("node", "properties").takePart(format, true, true));
+        StringBuilder text = new StringBuilder();
+
+        for (int i = 0; i < 6; i++) {
+            whole.row("a\n" + i, Map.of("key", " ]\n"));
+            inParts.row("a\n" + i, Map.of("key", " ]\n"));
+            if (i % 2 == 1) {
+                text.append(inParts.takePart(format, i == 1, i == 5));
+            }
+        }
+
+        assertEquals(whole.render(format), text.toString());
     }
 
     @Test
