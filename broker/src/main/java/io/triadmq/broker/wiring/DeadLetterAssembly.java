@@ -88,6 +88,6 @@ final class DeadLetterAssembly {
                         logTime,
                         pool)::current);
         shared.metrics().add(new DeadLetterReadings(tracker, state.leadership())::read);
-        handlers = new DeadLetterHandlers(skips, stalls, tracker);
+        handlers = new DeadLetterHandlers(skips, stalls, tracker, state.featureLevel());
     }
 }

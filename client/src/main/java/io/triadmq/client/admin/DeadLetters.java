@@ -3,9 +3,7 @@ package io.triadmq.client.admin;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
-import io.triadmq.client.copy.MessageContent;
 import io.triadmq.client.internal.SendStamps;
-import io.triadmq.protocol.audit.AuditCode;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ClientConnection;
 import io.triadmq.protocol.body.ConsumerConnection;
@@ -30,11 +28,8 @@ import java.util.function.Predicate;
  * deleted or they are purged. Every call blocks and throws {@link RequestFailedException} when it fails. Thread-safe.
  */
 public final class DeadLetters {
-    private static final String SENDER = "triad-admin";
     /** How far a broker's clock may be ahead of this client's. */
     private static final long CLOCK_SLACK_MILLIS = 3_600_000;
-
-    private static final int PERM_WRITE = 2;
 
     private final Admin admin;
     private final AdminCalls calls;
@@ -72,13 +67,22 @@ public final class DeadLetters {
         return new DeadLetterQueue(content, states.orElse(DeadLetterStates.ALL_OPEN), states.isPresent());
     }
 
-    /** Empty if the broker group stores no states. */
-    Optional<DeadLetterStates> statesOf(MessageQueue queue) {
-        Command answer = calls.ask(
+    /** Whether the queue's broker group takes several dead letters in one request, and closes each as it stores the message. */
+    boolean takesBatches(MessageQueue queue) {
+        return askStates(queue).fields().booleanOr(DeadLetterCode.TAKES_BATCHES, false);
+    }
+
+    private Command askStates(MessageQueue queue) {
+        return calls.ask(
                 queue.brokerName(),
                 () -> Command.request(DeadLetterCode.GET_DEAD_LETTER_STATES)
                         .with("topic", queue.topic())
                         .with("queueId", queue.queueId()));
+    }
+
+    /** Empty if the broker group stores no states. */
+    Optional<DeadLetterStates> statesOf(MessageQueue queue) {
+        Command answer = askStates(queue);
         if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
             return Optional.empty();
         }
@@ -184,14 +188,12 @@ public final class DeadLetters {
         return new ResendRun(this, group, dryRun);
     }
 
-    /** RocketMQ's brokers store no states, but still take resends. */
-    void markResent(String group, ReceivedMessage letter) {
-        if (!isLetterOf(group, letter)) {
-            return;
-        }
-        Command answer = mark(letter.queue(), letter.queueOffset(), letter.queueOffset() + 1, DeadLetterState.RESENT);
+    /** Marks the dead letters from one to another of the same queue. RocketMQ's brokers store no states, but still take resends. */
+    void markResent(ReceivedMessage first, ReceivedMessage last) {
+        Command answer = mark(first.queue(), first.queueOffset(), last.queueOffset() + 1, DeadLetterState.RESENT);
         if (answer.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            AdminCalls.require(answer, letter.msgId() + " was resent, but may not be marked as resent");
+            String ids = first.msgId() + (first.queueOffset() == last.queueOffset() ? "" : " to " + last.msgId());
+            AdminCalls.require(answer, ids + " was resent, but may not be marked as resent");
         }
     }
 
@@ -200,43 +202,8 @@ public final class DeadLetters {
         return letter.queue().topic().equals(SystemTopic.deadLetterTopic(group));
     }
 
-    /** Returns false if {@code onlyIfOpen} is set, and the broker has found the dead letter resent or discarded. */
-    boolean send(String group, ReceivedMessage letter, boolean onlyIfOpen) {
-        String topic = SystemTopic.retryTopic(group);
-        MessageQueue queue = retryQueue(topic, letter.queue().brokerName());
-        MessageContent content = MessageContent.of(letter).asRedelivery(letter.topic());
-        Command request = Command.request(RequestCode.SEND_MESSAGE)
-                .with("producerGroup", SENDER)
-                .with("topic", topic)
-                .with("defaultTopic", SystemTopic.TEMPLATE)
-                .with("defaultTopicQueueNums", 1)
-                .with("queueId", queue.queueId())
-                .with("sysFlag", content.sysFlag())
-                .with("bornTimestamp", letter.bornTimestamp())
-                .with("flag", content.flag())
-                .with("properties", content.propertiesText())
-                .with("reconsumeTimes", 0)
-                .with(
-                        AuditCode.DEAD_LETTER,
-                        letter.queue().brokerName() + ":" + letter.queue().queueId() + ":" + letter.queueOffset())
-                .with("unitMode", "false")
-                .withBody(content.body());
-        if (onlyIfOpen) {
-            request.with(DeadLetterCode.LETTER_QUEUE, letter.queue().queueId())
-                    .with(DeadLetterCode.LETTER_OFFSET, letter.queueOffset())
-                    .with(DeadLetterCode.LETTER_POSITION, letter.commitLogOffset());
-        }
-        SendStamps.Stamp stamp = stamps.acquire();
-        try {
-            Command answer = calls.ask(queue.brokerName(), () -> stamp.addTo(request.copy()));
-            if (onlyIfOpen && answer.code() == ResponseCode.ILLEGAL_OPERATION) {
-                return false;
-            }
-            AdminCalls.require(answer, "resending " + letter.msgId());
-            return true;
-        } finally {
-            stamps.release(stamp);
-        }
+    LetterSender sender(String group, MessageQueue source, boolean onlyIfOpen) {
+        return new LetterSender(calls, stamps, group, source, onlyIfOpen);
     }
 
     /**
@@ -262,26 +229,6 @@ public final class DeadLetters {
                             + " (readRetries() for TriadMQ's PullConsumer), or save the messages with triad dlq export "
                             + ShellWords.quote(group));
         }
-    }
-
-    /**
-     * Does not rely on the route. A broker group that is being drained has no write queues there, and still takes retries. A group of
-     * gRPC consumers may have no retry topic until this send creates it.
-     */
-    private MessageQueue retryQueue(String topic, String brokerName) {
-        boolean routed = calls.route(topic).stream()
-                .flatMap(route -> route.writeQueues().stream())
-                .anyMatch(queue -> queue.brokerName().equals(brokerName));
-        boolean writable = routed
-                || new TopicSettings(calls)
-                        .get(topic, brokerName)
-                        .map(config -> (config.perm() & PERM_WRITE) != 0 && config.writeQueueNums() > 0)
-                        .orElse(true);
-        if (!writable) {
-            throw new RequestFailedException(
-                    ResponseCode.TOPIC_NOT_EXIST, brokerName + " has no topic " + topic + " that takes messages");
-        }
-        return new MessageQueue(topic, brokerName, 0);
     }
 
     /** Deletes all dead letters of a group. */

@@ -2,17 +2,24 @@ package io.triadmq.client.admin;
 
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.copy.MessageContent;
 import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.deadletter.DeadLetterStates;
+import io.triadmq.protocol.deadletter.ResendBatch;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.LateResend;
 import io.triadmq.protocol.message.PropertyName;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Resends several dead letters of a consumer group, and each message only once. A message that failed again after an earlier resend
@@ -34,6 +41,9 @@ public final class ResendRun {
         }
     }
 
+    /** Bounds a request and the dead letters in memory. A larger message has a request of its own. */
+    private static final int MAX_BATCH_BYTES = 2 << 20;
+
     private final DeadLetters deadLetters;
     private final String group;
     private final boolean dryRun;
@@ -41,6 +51,8 @@ public final class ResendRun {
 
     /** Read once per queue. A closed dead letter never opens again, and the broker refuses one that has been closed since. */
     private final Map<MessageQueue, DeadLetterStates> states = new HashMap<>();
+
+    private final Map<MessageQueue, Boolean> takesBatches = new HashMap<>();
 
     private int late;
     private int leftOut;
@@ -56,33 +68,173 @@ public final class ResendRun {
      * a dead letter that is not open. See {@link DeadLetters#resend}.
      */
     public void resend(ReceivedMessage letter) {
-        if (stateOf(letter) != DeadLetterState.OPEN || !send(letter, DeadLetters.isLetterOf(group, letter))) {
-            leftOut++;
-        }
+        resendNow(letter, /* again= */ false);
     }
 
     /** As {@link #resend}, but also for a dead letter that is already resent or discarded. Each run delivers the message once more. */
     public void resendAgain(ReceivedMessage letter) {
-        send(letter, /* onlyIfOpen= */ false);
+        resendNow(letter, /* again= */ true);
     }
 
-    /** Returns false if the broker has found the dead letter closed. */
-    private boolean send(ReceivedMessage letter, boolean onlyIfOpen) {
-        if (!hasSent(letter)) {
-            deadLetters.checkResend(group, letter);
-            if (!dryRun && !deadLetters.send(group, letter, onlyIfOpen)) {
-                return false;
+    private void resendNow(ReceivedMessage letter, boolean again) {
+        Batch batch = batch(again, _ -> {});
+        batch.add(letter);
+        batch.flush();
+    }
+
+    /**
+     * Starts to resend many dead letters with few requests.
+     *
+     * @param again as {@link #resendAgain}, instead of {@link #resend}
+     * @param finished gets each added dead letter, in order, once it is resent or left out
+     */
+    public Batch batch(boolean again, Consumer<ReceivedMessage> finished) {
+        return new Batch(again, finished);
+    }
+
+    /** A dead letter in a batch. */
+    private static final class Item {
+        final ReceivedMessage letter;
+        final Identity identity;
+        boolean leftOut;
+
+        /** Whether the broker has closed the dead letter together with the send, so that it needs no mark. */
+        boolean closedBySend;
+
+        Item(ReceivedMessage letter) {
+            this.letter = letter;
+            this.identity = Identity.of(letter);
+        }
+    }
+
+    /**
+     * Collects dead letters, and resends up to 500 with one request, in the order of {@link #add}. Call {@link #flush} after the last.
+     * The run counts a dead letter only when it is finished. After a failure, the batch drops its unfinished dead letters.
+     */
+    public final class Batch {
+        private final boolean again;
+        private final Consumer<ReceivedMessage> finished;
+
+        /** All of one queue. */
+        private final Deque<Item> waiting = new ArrayDeque<>();
+
+        private final Set<Identity> toSend = new HashSet<>();
+        private long bytes;
+
+        private Batch(boolean again, Consumer<ReceivedMessage> finished) {
+            this.again = again;
+            this.finished = finished;
+        }
+
+        /** Adds a dead letter. If the batch is full, this call first resends the earlier ones. */
+        public void add(ReceivedMessage letter) {
+            long size = letter.storedBody().length
+                    + MessageContent.of(letter).propertiesText().length();
+            if (toSend.size() == ResendBatch.MAX_LETTERS
+                    || bytes + size > MAX_BATCH_BYTES
+                    || (!waiting.isEmpty() && !waiting.getFirst().letter.queue().equals(letter.queue()))) {
+                flush();
             }
-            sent.add(Identity.of(letter));
-            late += LateResend.isLate(
-                            letter.bornTimestamp(), Environment.current().currentTimeMillis())
-                    ? 1
-                    : 0;
+            Item item = new Item(letter);
+            item.leftOut = !again && stateOf(letter) != DeadLetterState.OPEN;
+            waiting.add(item);
+            bytes += size;
+            if (needsSend(item)) {
+                toSend.add(item.identity);
+            }
         }
-        if (!dryRun) {
-            deadLetters.markResent(group, letter);
+
+        /** Whether the run has sent the letter's message, or this batch is about to. */
+        public boolean covers(ReceivedMessage letter) {
+            return hasSent(letter) || toSend.contains(Identity.of(letter));
         }
-        return true;
+
+        /** Resends the dead letters that have been added. */
+        public void flush() {
+            if (waiting.isEmpty()) {
+                return;
+            }
+            ReceivedMessage first = waiting.getFirst().letter;
+            boolean own = DeadLetters.isLetterOf(group, first);
+            try (LetterSender sender = deadLetters.sender(group, first.queue(), own && !again)) {
+                // An older broker does not close a dead letter with its send. One at a time keeps the gap to the mark
+                // small.
+                boolean together = dryRun
+                        || (own
+                                && toSend.size() > 1
+                                && takesBatches.computeIfAbsent(first.queue(), deadLetters::takesBatches));
+                while (!waiting.isEmpty()) {
+                    send(sender, nextToSend(together ? ResendBatch.MAX_LETTERS : 1), together && !again);
+                    finishFirstOnes(own && !dryRun);
+                }
+            } finally {
+                waiting.clear();
+                toSend.clear();
+                bytes = 0;
+            }
+        }
+
+        private boolean needsSend(Item item) {
+            return !item.leftOut && !sent.contains(item.identity);
+        }
+
+        private List<Item> nextToSend(int max) {
+            Set<Identity> chosen = new HashSet<>();
+            return waiting.stream()
+                    .filter(item -> needsSend(item) && chosen.add(item.identity))
+                    .limit(max)
+                    .toList();
+        }
+
+        private void send(LetterSender sender, List<Item> items, boolean closes) {
+            if (items.isEmpty()) {
+                return;
+            }
+            deadLetters.checkResend(group, items.getFirst().letter);
+            int stored = dryRun
+                    ? items.size()
+                    : sender.send(items.stream().map(item -> item.letter).toList());
+            long now = Environment.current().currentTimeMillis();
+            for (Item item : items.subList(0, stored)) {
+                item.closedBySend = closes;
+                sent.add(item.identity);
+                late += LateResend.isLate(item.letter.bornTimestamp(), now) ? 1 : 0;
+            }
+            if (stored == 0) {
+                items.getFirst().leftOut = true;
+                if (items.size() > 1) {
+                    leaveOutClosed(items.getFirst().letter.queue());
+                }
+            }
+        }
+
+        /** Another operator is at work. Without the new states, each closed dead letter would cost a request. */
+        private void leaveOutClosed(MessageQueue queue) {
+            DeadLetterStates now = deadLetters.statesOf(queue).orElse(DeadLetterStates.ALL_OPEN);
+            waiting.forEach(item -> item.leftOut |= now.of(item.letter.queueOffset()) != DeadLetterState.OPEN);
+        }
+
+        /** Finishes the dead letters before the first one that still needs a send. Neighbours share a mark. */
+        private void finishFirstOnes(boolean marks) {
+            while (!waiting.isEmpty() && !needsSend(waiting.getFirst())) {
+                List<Item> neighbours = new ArrayList<>(List.of(waiting.removeFirst()));
+                if (neighbours.getFirst().leftOut) {
+                    leftOut++;
+                } else {
+                    while (!waiting.isEmpty() && isResentAfter(neighbours.getLast(), waiting.getFirst())) {
+                        neighbours.add(waiting.removeFirst());
+                    }
+                    if (marks && !neighbours.stream().allMatch(item -> item.closedBySend)) {
+                        deadLetters.markResent(neighbours.getFirst().letter, neighbours.getLast().letter);
+                    }
+                }
+                neighbours.forEach(item -> finished.accept(item.letter));
+            }
+        }
+
+        private boolean isResentAfter(Item previous, Item next) {
+            return !next.leftOut && !needsSend(next) && next.letter.queueOffset() == previous.letter.queueOffset() + 1;
+        }
     }
 
     /** The dead letter's state when this run first read its queue. It is open if the broker group stores no states. */

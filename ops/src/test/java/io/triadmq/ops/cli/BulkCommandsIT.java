@@ -4,11 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
+import io.triadmq.client.ReceivedMessage;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.protocol.audit.AuditQuery;
+import io.triadmq.protocol.audit.AuditRecord;
+import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.json.JsonMappers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +34,23 @@ final class BulkCommandsIT extends OneBrokerFixture {
         done("group", "create", group);
         String topic = "%DLQ%" + group;
         return fill(topic, count, i -> message(topic, "m" + i));
+    }
+
+    private long logIndex() {
+        return admin.nodeStatus(Objects.requireNonNull(admin.groups().getFirst().leader()))
+                .committedIndex();
+    }
+
+    private void assertAtMostEntries(long limit, String... command) {
+        long before = logIndex();
+        done(command);
+        long entries = logIndex() - before;
+        assertTrue(entries <= limit, entries + " log entries, expected at most " + limit);
+    }
+
+    private List<String> resent(String group) throws Exception {
+        cluster.runUntilDone("topic", "route", "%RETRY%" + group);
+        return browse("%RETRY%" + group).stream().map(ReceivedMessage::msgId).toList();
     }
 
     @Test
@@ -53,5 +76,35 @@ final class BulkCommandsIT extends OneBrokerFixture {
             assertEquals(12, JsonMappers.plain().readTree(out.toString()).size());
             assertTrue(longestPart[0] < 6 << 20, line + " printed " + longestPart[0] + " characters at once");
         }
+    }
+
+    @Test
+    void resend_sharesLogEntriesAndAuditRecords_andKeepsTheOrder() throws Exception {
+        List<String> ids = deadLetters("many", 1_000);
+
+        assertAtMostEntries(50, "dlq", "resend", "many", "--open");
+
+        assertSaid("resent 1000 message(s)");
+        assertEquals(ids, resent("many"));
+        AuditQuery query = new AuditQuery(0, Long.MAX_VALUE, "", "Group:many", "", AuditRecord.MESSAGING, 100);
+        assertEquals(2, admin.audit().search(query).records().size());
+        done("dlq", "resend", "many", "--all");
+        assertSaid("resent 0 message(s)");
+        assertAtMostEntries(50, "dlq", "resend", "many", "--all", "--again");
+        assertEquals(ids, resent("many").subList(1_000, 2_000));
+    }
+
+    @Test
+    void scatteredLetters_areDiscardedAndResentTogether() throws Exception {
+        List<String> ids = deadLetters("scattered", 800);
+        List<String> discard = new ArrayList<>(List.of("dlq", "discard", "scattered"));
+        discard.addAll(ids.subList(0, 200));
+        IntStream.range(0, 10).forEach(i -> discard.add(ids.get(300 + 2 * i)));
+
+        assertAtMostEntries(40, discard.toArray(String[]::new));
+        assertAtMostEntries(29, "dlq", "resend", "scattered", "--all");
+
+        assertEquals(ids.stream().filter(id -> !discard.contains(id)).toList(), resent("scattered"));
+        assertEquals(210, admin.deadLetters().queues("scattered").getFirst().count(DeadLetterState.DISCARDED));
     }
 }

@@ -14,7 +14,7 @@ public final class AuditCode {
     /** A field of any request: the person for whom a tool sends it. */
     public static final String ON_BEHALF_OF = "onBehalfOf";
 
-    /** A field of a resend: the dead letter, as {@code broker group:queue:offset}. */
+    /** A field of a resend: the dead letter, as {@code broker group:queue:offset}. A resend of several has no offset here. */
     public static final String DEAD_LETTER = "deadLetter";
 
     /** The action of a resend. */

@@ -40,6 +40,18 @@ public final class DeadLetterCode {
     /** The dead letter's position in the log. */
     public static final String LETTER_POSITION = "letterPosition";
 
+    /**
+     * A field of a send to a retry topic: the number of dead letters in the body, which is a {@link ResendBatch}. With {@link
+     * #LETTER_QUEUE}, each is stored only if it is open. The answer has the field {@link #STORED}, or is the failure of the first.
+     */
+    public static final String LETTERS = "letters";
+
+    /** How many of the first dead letters of a batch are stored. */
+    public static final String STORED = "stored";
+
+    /** In the answer to {@link #GET_DEAD_LETTER_STATES}: every node understands {@link #LETTERS} and {@link #LETTER_OFFSET}. */
+    public static final String TAKES_BATCHES = "takesBatches";
+
     /** Always true. Clients of 0.8.0 need it. */
     public static final String TRACKED = "tracked";
 

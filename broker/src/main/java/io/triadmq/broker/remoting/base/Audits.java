@@ -7,6 +7,7 @@ import io.triadmq.protocol.audit.Audit;
 import io.triadmq.protocol.audit.AuditCode;
 import io.triadmq.protocol.audit.AuditRecord;
 import io.triadmq.protocol.audit.AuditValues;
+import io.triadmq.protocol.audit.ResendRecords;
 import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BodyCodec;
@@ -22,8 +23,6 @@ import io.triadmq.protocol.command.HeaderFields;
 import io.triadmq.protocol.command.PopModes;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode;
-import io.triadmq.protocol.message.MessageProperties;
-import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -101,16 +100,8 @@ public final class Audits {
             Audit.of(AuditRecord.MESSAGING, "message.deliver", named("Group", "consumerGroup", "Message", "msgId"));
 
     /** Every release of {@code triad} resends under this producer group. The message's body and properties stay out of the record. */
-    public static final Audit RESEND = Audit.of(
-                    AuditRecord.MESSAGING,
-                    AuditCode.RESEND,
-                    request -> List.of(
-                            "Group:" + request.fields().required("topic").replace(SystemTopic.RETRY_PREFIX, ""),
-                            "Message:"
-                                    + MessageProperties.parse(request.fields().required("properties"))
-                                            .get(PropertyName.UNIQ_KEY)))
-            .withParameters(
-                    request -> Map.of(AuditCode.DEAD_LETTER, request.fields().required(AuditCode.DEAD_LETTER)))
+    public static final Audit RESEND = Audit.of(AuditRecord.MESSAGING, AuditCode.RESEND, ResendRecords::objectsOf)
+            .withParameters(ResendRecords::parametersOf)
             .when(request -> SystemTopic.ADMIN_GROUP.equals(request.fields().get("producerGroup"))
                     && SystemTopic.isRetry(String.valueOf(request.fields().get("topic"))));
 
@@ -140,12 +131,14 @@ public final class Audits {
                 .reading(RequestCode.AUTH_GET_ACL, "subject", "subject")
                 .withValues((request, answer) -> {
                     Map<String, String> rules = new TreeMap<>();
-                    BodyCodec.decode(answer.body(), AclInfo.class).policies().forEach(policy -> policy.entries()
-                            .forEach(rule -> rules.merge(
-                                    rule.resource(),
-                                    rule.decision() + " " + rule.actions()
-                                            + (rule.sourceIps().isEmpty() ? "" : " from " + rule.sourceIps()),
-                                    (one, other) -> one + "; " + other)));
+                    BodyCodec.decode(answer.body(), AclInfo.class)
+                            .policies()
+                            .forEach(policy -> policy.entries()
+                                    .forEach(rule -> rules.merge(
+                                            rule.resource(),
+                                            rule.decision() + " " + rule.actions()
+                                                    + (rule.sourceIps().isEmpty() ? "" : " from " + rule.sourceIps()),
+                                            (one, other) -> one + "; " + other)));
                     return rules;
                 });
     }
@@ -162,12 +155,17 @@ public final class Audits {
     }
 
     public static Audit trash(String action) {
-        return change(action, request -> Stream.of("name", "as")
-                        .flatMap(field -> Stream.ofNullable(request.fields().get(field)))
-                        .map(name -> object(
-                                Objects.requireNonNullElse(request.fields().get("kind"), "topic"), name))
-                        .distinct()
-                        .toList())
+        return change(
+                        action,
+                        request -> Stream.of("name", "as")
+                                .flatMap(field ->
+                                        Stream.ofNullable(request.fields().get(field)))
+                                .map(name -> object(
+                                        Objects.requireNonNullElse(
+                                                request.fields().get("kind"), "topic"),
+                                        name))
+                                .distinct()
+                                .toList())
                 .reading(ClusterCode.LIST_TRASH, "kind", "kind", "name", "name")
                 .keeping("parts.*[.](id|messages|restoredAs)");
     }

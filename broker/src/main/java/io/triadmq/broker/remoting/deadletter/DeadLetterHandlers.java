@@ -19,6 +19,8 @@ import io.triadmq.broker.service.access.Resources;
 import io.triadmq.broker.service.messaging.deadletter.DeadLetterTracker;
 import io.triadmq.broker.service.messaging.deadletter.SkipService;
 import io.triadmq.broker.service.messaging.offset.StalledListeners;
+import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.protocol.audit.Audit;
 import io.triadmq.protocol.audit.AuditRecord;
 import io.triadmq.protocol.command.BadRequestException;
@@ -77,8 +79,11 @@ public final class DeadLetterHandlers {
     private final SkipService skips;
     private final StalledListeners stalls;
     private final DeadLetterTracker tracker;
+    private final FeatureLevel level;
 
-    public DeadLetterHandlers(SkipService skips, StalledListeners stalls, DeadLetterTracker tracker) {
+    public DeadLetterHandlers(
+            SkipService skips, StalledListeners stalls, DeadLetterTracker tracker, FeatureLevel level) {
+        this.level = level;
         this.skips = skips;
         this.stalls = stalls;
         this.tracker = tracker;
@@ -121,7 +126,10 @@ public final class DeadLetterHandlers {
         responder.respond(Responses.of(
                 request,
                 tracker.states(fields.required("topic"), fields.requiredInt("queueId")),
-                states -> success(request).with(DeadLetterCode.TRACKED, "true").withBody(states.toJson())));
+                states -> success(request)
+                        .with(DeadLetterCode.TRACKED, "true")
+                        .with(DeadLetterCode.TAKES_BATCHES, Boolean.toString(level.allows(Feature.CONDITIONAL_RESENDS)))
+                        .withBody(states.toJson())));
     }
 
     private void mark(Connection connection, Command request, Responder responder) {

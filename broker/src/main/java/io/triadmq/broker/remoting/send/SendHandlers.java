@@ -108,7 +108,7 @@ public final class SendHandlers {
     }
 
     RequestHandler newSendHandler() {
-        return new ClusterGate(clusterId, new SendHandler(produce));
+        return new ClusterGate(clusterId, new ResendBatchHandler(new SendHandler(produce)));
     }
 
     RequestHandler notingHalfSenders(RequestHandler next) {

@@ -29,6 +29,10 @@ public final class StopSignal implements AutoCloseable {
         return new StopSignal(Thread.currentThread()::interrupt);
     }
 
+    public boolean hasArrived() {
+        return requested.getCount() == 0;
+    }
+
     /** Returns whether the signal has arrived within the time. */
     public boolean await(Duration time) throws InterruptedException {
         return requested.await(time.toMillis(), TimeUnit.MILLISECONDS);

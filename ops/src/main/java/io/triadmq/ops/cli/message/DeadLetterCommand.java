@@ -10,6 +10,7 @@ import io.triadmq.ops.cli.group.KnownGroup;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.Moments;
 import io.triadmq.ops.cli.input.NameServerOption;
+import io.triadmq.ops.cli.input.StopSignal;
 import io.triadmq.ops.cli.output.CommandFailure;
 import io.triadmq.ops.cli.output.Details;
 import io.triadmq.ops.cli.output.ExitCode;
@@ -33,14 +34,12 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -273,28 +272,31 @@ public final class DeadLetterCommand {
         long fromMillis = from == null ? 0 : Moments.parse(from);
         ResendRun run = null;
         String trouble;
-        try (Admin admin = nameServers.admin();
-                WaitProgress unused = WaitProgress.start(command, "resending dead letters")) {
-            KnownGroup.require(admin, group);
-            DeadLetterReaders.of(admin, group)
-                    .forEach(reader -> output.warn("Warning: consumer group " + reader
-                            + " reads these dead letters, and may have handled them already."));
-            run = admin.deadLetters().startResend(group, dryRun.isGiven());
-            Consumer<ReceivedMessage> send = again ? run::resendAgain : run::resend;
-            trouble = null;
-            if (open) {
-                resendOpen(admin, group, run);
-            } else if (byId) {
-                trouble = resendById(admin, group, missing, run, send);
-            } else {
-                admin.deadLetters().browse(group, fromMillis, letter -> {
-                    send.accept(letter);
-                    return true;
-                });
+        // After Ctrl-C, the JVM lives only until the signal is closed. So a thrown failure might not be printed.
+        try (StopSignal stop = new StopSignal()) {
+            try (Admin admin = nameServers.admin()) {
+                KnownGroup.require(admin, group);
+                DeadLetterReaders.of(admin, group)
+                        .forEach(reader -> output.warn("Warning: consumer group " + reader
+                                + " reads these dead letters, and may have handled them already."));
+                run = admin.deadLetters().startResend(group, dryRun.isGiven());
+                LetterResend resend = new LetterResend(command, admin, group, run, again, stop);
+                trouble = open ? resend.open() : byId ? resend.byId(missing) : resend.since(fromMillis);
+            } catch (TriadClientException e) {
+                trouble = "then: " + e.getMessage();
             }
-        } catch (TriadClientException e) {
-            trouble = "then: " + e.getMessage();
+            return report(output, dryRun, group, run, missing, trouble);
         }
+    }
+
+    /** @param trouble why the command has not resent all that it should; null if it has */
+    private int report(
+            OutputOption output,
+            DryRunOption dryRun,
+            String group,
+            @Nullable ResendRun run,
+            Set<String> missing,
+            @Nullable String trouble) {
         int sent = run == null ? 0 : run.sent();
         if (run != null && run.late() > 0) {
             output.warn("Warning: " + run.late() + " of the messages " + (run.late() == 1 ? "is " : "are ")
@@ -318,52 +320,10 @@ public final class DeadLetterCommand {
                             .with("dryRun", dryRun.isGiven()));
         }
         if (trouble != null) {
-            throw new CommandFailure(done + ", " + trouble);
+            Terminal.fail(command.commandLine().getErr(), done + ", " + trouble);
+            return ExitCode.FAILED;
         }
         return ExitCode.OK;
-    }
-
-    /** The queues' ends are fixed before the first resend, so a message that fails again meanwhile stays open. */
-    private static void resendOpen(Admin admin, String group, ResendRun run) {
-        for (DeadLetterQueue queue : trackedQueues(admin, group)) {
-            admin.messages().browse(queue.queue(), queue.firstOpenOffset(), queue.endOffset(), letter -> {
-                if (queue.stateAt(letter.queueOffset()) == DeadLetterState.OPEN) {
-                    run.resend(letter);
-                }
-                return true;
-            });
-        }
-    }
-
-    /**
-     * Reads to the end, because the later dead letters of a resent message count as resent too. A message that was resent earlier
-     * is no failure, so that a script can retry the command.
-     *
-     * @param left the wanted ids; keeps those whose messages are not resent
-     * @return why those are not resent; null if none is left
-     */
-    private static @Nullable String resendById(
-            Admin admin, String group, Set<String> left, ResendRun run, Consumer<ReceivedMessage> send) {
-        Set<String> wanted = Set.copyOf(left);
-        Set<String> found = new HashSet<>();
-        admin.deadLetters().browse(group, letter -> {
-            String id = letter.msgId();
-            if (wanted.contains(id) || run.hasSent(letter)) {
-                found.add(id);
-                send.accept(letter);
-                if (run.hasSent(letter) || run.stateOf(letter) != DeadLetterState.DISCARDED) {
-                    left.remove(id);
-                } else if (wanted.contains(id)) {
-                    left.add(id); // an earlier dead letter of the message may be resent
-                }
-            }
-            return true;
-        });
-        List<String> unknown = left.stream().filter(id -> !found.contains(id)).toList();
-        if (!unknown.isEmpty()) {
-            return "which has no dead letter " + String.join(", ", unknown);
-        }
-        return left.isEmpty() ? null : "but not the discarded " + String.join(", ", left);
     }
 
     /**

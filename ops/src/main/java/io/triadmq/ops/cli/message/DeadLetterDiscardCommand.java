@@ -107,6 +107,15 @@ final class DeadLetterDiscardCommand implements Callable<Integer> {
         return ranges;
     }
 
+    /** Neighbours share a range, because each range costs a request. */
+    private static void append(List<Range> ranges, MessageQueue queue, long offset) {
+        boolean continues = !ranges.isEmpty()
+                && ranges.getLast().queue().equals(queue)
+                && ranges.getLast().end() == offset;
+        long begin = continues ? ranges.removeLast().begin() : offset;
+        ranges.add(new Range(queue, begin, offset + 1, offset + 1 - begin));
+    }
+
     /** A message that failed again after a resend has several dead letters with one id. */
     private List<Range> rangesOfIds(Admin admin, List<DeadLetterQueue> queues) {
         Set<String> wanted = Set.copyOf(ids);
@@ -117,7 +126,7 @@ final class DeadLetterDiscardCommand implements Callable<Integer> {
                 long offset = letter.queueOffset();
                 missing.remove(letter.msgId());
                 if (wanted.contains(letter.msgId()) && queue.stateAt(offset) == DeadLetterState.OPEN) {
-                    ranges.add(new Range(queue.queue(), offset, offset + 1, 1));
+                    append(ranges, queue.queue(), offset);
                 }
                 return true;
             });

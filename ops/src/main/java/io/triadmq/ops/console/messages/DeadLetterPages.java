@@ -21,6 +21,7 @@ import io.triadmq.ops.console.web.Templates;
 import io.triadmq.protocol.audit.AuditCode;
 import io.triadmq.protocol.audit.AuditQuery;
 import io.triadmq.protocol.audit.AuditRecord;
+import io.triadmq.protocol.audit.ResendRecords;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.env.Environment;
@@ -29,12 +30,11 @@ import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.text.internal.Plurals;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the dead letters of consumer groups, and lets the user resend or discard them. */
 public final class DeadLetterPages implements Page {
@@ -103,7 +103,7 @@ public final class DeadLetterPages implements Page {
         request.cluster().requireGetOnTopic(SystemTopic.deadLetterTopic(group));
         int page = request.number("page");
         boolean more = false;
-        Map<String, AuditRecord> resends = resends(request.admin(), group);
+        List<AuditRecord> resends = resends(request.admin(), group);
         FailureLookup failures = new FailureLookup(request.admin(), group);
         List<Letter> rows = new ArrayList<>();
         List<DeadLetterQueue> queues = request.admin().deadLetters().queues(group);
@@ -114,13 +114,13 @@ public final class DeadLetterPages implements Page {
             List<Letter> ofQueue = new ArrayList<>();
             request.admin().messages().browse(queue.queue(), begin, end, letter -> {
                 MessageRow row = MessageRow.of(queue.queue(), letter);
-                AuditRecord resend = resends.get(row.place() + " Message:" + row.id());
+                DeadLetterState state = queue.stateAt(letter.queueOffset());
+                AuditRecord resend = lastResendOf(letter, state, resends);
                 String resent = resend == null
                         ? ""
                         : request.say(
                                 resend.result().equals(AuditRecord.DONE) ? "resentAt" : "perhapsResentAt",
                                 Formats.minute(Instant.ofEpochMilli(resend.timeMillis())));
-                DeadLetterState state = queue.stateAt(letter.queueOffset());
                 ofQueue.add(
                         0,
                         new Letter(
@@ -155,20 +155,27 @@ public final class DeadLetterPages implements Page {
         return groups;
     }
 
-    /**
-     * The audit records of resends, by queue offset and message id, because offsets restart after a purge. Empty if the user may not read the audit trail.
-     */
-    private static Map<String, AuditRecord> resends(Admin admin, String group) {
-        Map<String, AuditRecord> found = new HashMap<>();
+    /** A request for several dead letters can succeed for only the first ones, and the others then keep their states. */
+    private static @Nullable AuditRecord lastResendOf(
+            ReceivedMessage letter, DeadLetterState state, List<AuditRecord> resends) {
+        String queue = letter.queue().brokerName() + ":" + letter.queue().queueId();
+        return resends.reversed().stream()
+                .filter(resend -> state == DeadLetterState.RESENT || !ResendRecords.isBatch(resend))
+                .filter(resend -> ResendRecords.names(
+                        resend, queue, letter.queueOffset(), letter.commitLogOffset(), letter.msgId()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The audit records of resends, oldest first. Empty if the user may not read the audit trail. */
+    private static List<AuditRecord> resends(Admin admin, String group) {
+        List<AuditRecord> found = new ArrayList<>();
         AuditQuery query = new AuditQuery(
                 0, Long.MAX_VALUE, "", "Group:" + group, AuditCode.RESEND, AuditRecord.MESSAGING, AuditQuery.MAX_LIMIT);
         try {
             for (AuditRecord resend : admin.audit().search(query).records()) {
                 if (!List.of(AuditRecord.FAILED, AuditRecord.DENIED).contains(resend.result())) {
-                    found.put(
-                            resend.request().get(AuditCode.DEAD_LETTER) + " "
-                                    + resend.objects().get(resend.objects().size() - 1),
-                            resend);
+                    found.add(resend);
                 }
             }
         } catch (RequestFailedException e) {
@@ -298,24 +305,22 @@ public final class DeadLetterPages implements Page {
     /** A failure reports how many dead letters were already sent. */
     private static ResendRun resend(Admin admin, String group, List<Chosen> letters, boolean again) {
         ResendRun run = admin.deadLetters().startResend(group, /* dryRun= */ false);
-        for (Chosen chosen : letters) {
+        ResendRun.Batch batch = run.batch(again, _ -> {});
+        try {
             try {
-                if (again) {
-                    run.resendAgain(chosen.read(admin, group));
-                } else {
-                    run.resend(chosen.read(admin, group));
-                }
-            } catch (TriadClientException e) {
-                boolean refused = e instanceof RequestFailedException request
-                        && (request.code() == ResponseCode.NO_PERMISSION
-                                || request.code() == ResponseCode.ILLEGAL_OPERATION);
-                if (refused && run.sent() == 0) {
-                    throw e;
-                }
-                throw new TriadClientException(
-                        "resent " + Plurals.count(run.sent(), "message") + " to " + group + ", then: " + e.getMessage(),
-                        e);
+                letters.forEach(chosen -> batch.add(chosen.read(admin, group)));
+            } finally {
+                batch.flush(); // also the dead letters before an unreadable one
             }
+        } catch (TriadClientException e) {
+            boolean refused = e instanceof RequestFailedException request
+                    && (request.code() == ResponseCode.NO_PERMISSION
+                            || request.code() == ResponseCode.ILLEGAL_OPERATION);
+            if (refused && run.sent() == 0) {
+                throw e;
+            }
+            throw new TriadClientException(
+                    "resent " + Plurals.count(run.sent(), "message") + " to " + group + ", then: " + e.getMessage(), e);
         }
         return run;
     }

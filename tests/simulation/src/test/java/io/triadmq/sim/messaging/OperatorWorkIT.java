@@ -237,6 +237,53 @@ final class OperatorWorkIT extends MessagingFixture {
     }
 
     @Test
+    void batch_leavesOutTheLettersThatAnotherOperatorHasClosedMeanwhile() {
+        run(1, () -> {
+            List<ReceivedMessage> letters = giveUp(6, 6);
+            try (Admin admin = admin()) {
+                ResendRun run = admin.deadLetters().startResend("billing", /* dryRun= */ false);
+                List<ReceivedMessage> finished = new ArrayList<>();
+                ResendRun.Batch batch = run.batch(/* again= */ false, finished::add);
+                letters.forEach(batch::add);
+                admin.deadLetters().discard(letters.getFirst().queue(), 1, 2);
+                admin.deadLetters().resend("billing", letters.get(3));
+
+                batch.flush();
+
+                assertEquals(List.of(4, 2), List.of(run.sent(), run.leftOut()));
+                assertEquals(letters, finished);
+            }
+            assertEquals(5, resentMessages());
+        });
+    }
+
+    /** The leader crashes at another step of the request each time. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 4, 6, 8, 10, 14, 20})
+    void batch_isStoredOnceThroughAFailover(int crashAfterMillis) {
+        run(3, () -> {
+            List<ReceivedMessage> letters = giveUp(6, 6);
+            try (Admin admin = admin()) {
+                for (boolean again : List.of(false, true)) {
+                    ResendRun run = admin.deadLetters().startResend("billing", /* dryRun= */ false);
+                    ResendRun.Batch batch = run.batch(again, _ -> {});
+                    letters.forEach(batch::add);
+
+                    var sending = inBackground(batch::flush);
+                    if (again == (crashAfterMillis % 4 == 0)) {
+                        sim.sleep(Duration.ofMillis(crashAfterMillis));
+                        crashLeader();
+                    }
+                    sim.join(sending);
+
+                    assertEquals(List.of(6, 0), List.of(run.sent(), run.leftOut()));
+                }
+            }
+            assertEquals(12, resentMessages());
+        });
+    }
+
+    @Test
     void purgedLetter_isNotResent_andClosesNoLaterLetterAtItsOffset() {
         run(1, () -> {
             ReceivedMessage purged = giveUp(1, 1).getFirst();
