@@ -13,6 +13,7 @@ import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.produce.Producer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,38 @@ final class OwnBatchIT {
                     }
                 }
                 assertStored(address, queue, 1 + BATCHES * SIZE);
+            }
+        }
+    }
+
+    @Test
+    void leaderDiesUnderDelayedSends_eachIsDeliveredOnceAndInOrder(@TempDir Path root) throws Exception {
+        try (TestNameServer nameServer = new TestNameServer()) {
+            String address = nameServer.address();
+            try (TestGroup brokers = TestGroup.found(root, 3, Map.of("namesrvAddr", address));
+                    Producer producer = Producer.builder("shop")
+                            .nameServers(address)
+                            .sendTimeout(Waits.TIMEOUT)
+                            .build()) {
+                brokers.settled();
+                MessageQueue queue = producer.send(message(0)).messageQueue();
+                List<CompletableFuture<SendResult>> sends = new ArrayList<>();
+                for (int i = 1; i <= BATCHES; i++) {
+                    sends.add(producer.sendAsync(message(i).withDelay(Duration.ofMillis(500))));
+                }
+                sends.get(BATCHES / 10).get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                brokers.node(brokers.leader()).crash();
+
+                for (CompletableFuture<SendResult> send : sends) {
+                    send.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                }
+                // This message is due last, so a duplicate would come before it.
+                producer.send(message(BATCHES + 1).withDelay(Duration.ofMillis(500)));
+                try (PullConsumer consumer =
+                        PullConsumer.builder("audit").nameServers(address).build()) {
+                    Waits.until("all are due", () -> consumer.endOffset(queue) >= BATCHES + 2);
+                }
+                assertStored(address, queue, BATCHES + 2);
             }
         }
     }

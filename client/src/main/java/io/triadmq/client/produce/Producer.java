@@ -18,6 +18,7 @@ import io.triadmq.client.produce.internal.dispatch.QueueChooser;
 import io.triadmq.client.produce.internal.dispatch.Recall;
 import io.triadmq.client.produce.internal.dispatch.SendDispatcher;
 import io.triadmq.client.produce.internal.dispatch.SendDispatcher.Address;
+import io.triadmq.client.produce.internal.pipeline.PipelineLimits;
 import io.triadmq.client.produce.internal.pipeline.PipelineRunner;
 import io.triadmq.client.produce.internal.pipeline.PipelineSet;
 import io.triadmq.client.produce.internal.pipeline.PlainSender;
@@ -106,8 +107,8 @@ public final class Producer implements AutoCloseable {
                 chooser,
                 budget,
                 callbacks,
-                sink(new SendCommands(config.group(), config.transactional(), requiredCluster)),
-                sink(new SendCommands(config.group(), /* apart= */ true, requiredCluster)));
+                sink(new SendCommands(config.group(), config.transactional(), requiredCluster), config.limits()),
+                sink(new SendCommands(config.group(), /* apart= */ true, requiredCluster), PipelineLimits.ALONE));
         this.batches = new BatchSender(dispatcher, config);
         this.requests = new Requests(
                 runtime,
@@ -132,9 +133,11 @@ public final class Producer implements AutoCloseable {
                 runtime.clientId(), List.of(new ProducerData(group, !config.transactional())), List.of());
     }
 
-    private MessageSink sink(SendCommands commands) {
+    private MessageSink sink(SendCommands commands, PipelineLimits limits) {
         return new KeyRouter(
-                config.idempotent() ? pipelines(commands) : new PlainSender(runtime, commands, budget, callbacks),
+                config.idempotent()
+                        ? pipelines(commands, limits)
+                        : new PlainSender(runtime, commands, budget, callbacks),
                 runtime.routes()::cached,
                 task -> {
                     var unused = runtime.timer().schedule(task, 5, TimeUnit.MILLISECONDS);
@@ -143,7 +146,7 @@ public final class Producer implements AutoCloseable {
                 message -> callbacks.publish(message, budget));
     }
 
-    private MessageSink pipelines(SendCommands commands) {
+    private MessageSink pipelines(SendCommands commands, PipelineLimits limits) {
         PipelineRunner.Shared shared = new PipelineRunner.Shared(
                 runtime.requests(),
                 commands,
@@ -151,7 +154,7 @@ public final class Producer implements AutoCloseable {
                 budget,
                 callbacks,
                 ClientRuntime::monotonicMillis);
-        PipelineSet pipelines = new PipelineSet(config.limits(), shared, runtime.timer(), runtime.rpc()::coalesce);
+        PipelineSet pipelines = new PipelineSet(limits, shared, runtime.timer(), runtime.rpc()::coalesce);
         runtime.routes().addListener(pipelines);
         routeListeners.add(pipelines);
         return pipelines;

@@ -193,7 +193,7 @@ public final class ProducerBuilder {
 
     /**
      * The requests in flight for each queue, 1 to 8; default 5. Meanwhile further messages are batched for the next
-     * request.
+     * request. A delayed message shares no request, so up to 256 of those are in flight.
      */
     public ProducerBuilder maxRequestsInFlight(int requests) {
         maxRequestsInFlight = requests;

@@ -9,6 +9,8 @@ import io.triadmq.client.MessageQueue;
 import io.triadmq.client.SendException;
 import io.triadmq.client.SendResult;
 import io.triadmq.client.testing.FakeCluster;
+import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.testing.Waiter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +53,23 @@ final class GatheredSendsTest extends ProducerFixture {
                     .map(message -> new String(message.body(100), StandardCharsets.UTF_8))
                     .toList();
             assertEquals(expected, stored);
+        }
+    }
+
+    @Test
+    void delayedSends_whichShareNoRequest_areInFlightByTheHundred() {
+
+        try (Producer producer = builder().closeTimeout(Duration.ofMillis(1)).build()) {
+            cluster.leaderNode().ignore(RequestCode.SEND_MESSAGE_V2);
+            for (int i = 0; i < 200; i++) {
+                Message delayed = new Message(TOPIC, bytes("later")).withDelay(Duration.ofMinutes(1));
+                var unused = producer.sendAsync(delayed, new MessageQueue(TOPIC, FakeCluster.GROUP, 0));
+            }
+
+            Waiter.within(Duration.ofSeconds(10))
+                    .until(
+                            "200 requests without a response",
+                            () -> cluster.leaderNode().seen(RequestCode.SEND_MESSAGE_V2) >= 200);
         }
     }
 

@@ -18,7 +18,7 @@ public record PipelineLimits(
      */
     public static final PipelineLimits DEFAULT = new PipelineLimits(5, 2 << 20, 128 << 10, 512);
 
-    /** For half messages, until the broker group says that it takes batches of them. */
+    /** For messages that share no request: delayed messages, and half messages until the broker group says that it takes batches. */
     public static final PipelineLimits ALONE = new PipelineLimits(256, 2 << 20, 128 << 10, 1);
 
     public PipelineLimits {

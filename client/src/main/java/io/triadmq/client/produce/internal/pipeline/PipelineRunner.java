@@ -244,7 +244,9 @@ public final class PipelineRunner implements PipelineOutlet {
             post((Event) (l, now) -> {
                 openAttempts--;
                 adaptiveTimeout.ended(given, now - sent, answer != null);
-                if (answer != null && answer.fields().get(TriadCode.TransactionField.BATCHES) != null) {
+                if (answer != null
+                        && answer.fields().get(TriadCode.TransactionField.BATCHES) != null
+                        && !request.messages().getFirst().isAlone()) {
                     l.useLimits(PipelineLimits.DEFAULT);
                 }
                 l.answered(request, attempt, read, now);
