@@ -37,6 +37,7 @@ static_checks() {
     step "shellcheck" check_scripts
     step "actionlint" actionlint .github/workflows/*.yml
     step "lint of Go, Python, Rust and the inbox recipes" .ci/sdks lint
+    step "lint of C" gcc -std=c23 -Wall -Wextra -Wpedantic -Werror -fanalyzer -c -o /dev/null bench/slow-disk.c
     step "lint of Clojure" joker --lint --working-dir chaos-tests/jepsen/src
     step "the documentation site" ops/site/build
     step "tests of the scripts" test_scripts

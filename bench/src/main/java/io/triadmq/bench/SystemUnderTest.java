@@ -56,7 +56,9 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
     /** The other rows need a feature or a protocol of RocketMQ, or a single leader. */
     private static final Set<Row> KAFKA_ROWS = Set.of(
             Row.SYNC_1_1K,
+            Row.SYNC_2_1K,
             Row.SYNC_32_1K,
+            Row.SYNC_64_1K,
             Row.SYNC_32_128B,
             Row.SYNC_128_1K,
             Row.SYNC_128_128B,

@@ -13,7 +13,9 @@ import java.util.stream.Collectors;
 /** What is measured, in the order in which a session measures it. */
 public enum Row {
     SYNC_128_1K("sync-128-1k", "sync, 128 threads, 1 KiB", 1024),
+    SYNC_64_1K("sync-64-1k", "sync, 64 threads, 1 KiB", 1024),
     SYNC_32_1K("sync-32-1k", "sync, 32 threads, 1 KiB", 1024),
+    SYNC_2_1K("sync-2-1k", "sync, 2 threads, 1 KiB", 1024),
     SYNC_1_1K("sync-1-1k", "sync, 1 thread, 1 KiB", 1024),
     SYNC_128_128B("sync-128-128b", "sync, 128 threads, 128 B", 128),
     SYNC_32_128B("sync-32-128b", "sync, 32 threads, 128 B", 128),
@@ -80,7 +82,16 @@ public enum Row {
     public static final List<Row> QUICK = List.of(SYNC_128_1K, ASYNC_1K, FAILOVER);
     /** Rows for which forcing to disk before the acknowledgement makes a difference that is worth a figure. */
     public static final List<Row> SYNC_FLUSH = List.of(
-            SYNC_128_1K, SYNC_32_1K, SYNC_1_1K, SYNC_128_128B, SYNC_32_128B, ASYNC_1K, ASYNC_128B, FIXED_RATE_1K);
+            SYNC_128_1K,
+            SYNC_64_1K,
+            SYNC_32_1K,
+            SYNC_2_1K,
+            SYNC_1_1K,
+            SYNC_128_128B,
+            SYNC_32_128B,
+            ASYNC_1K,
+            ASYNC_128B,
+            FIXED_RATE_1K);
 
     private final String key;
     private final String words;
@@ -284,6 +295,8 @@ public enum Row {
             case SYNC_128_1K, SYNC_128_128B, IDLE, GRPC_SEND_1K ->
                 start.with("workload", "sync").with("threads", 128);
             case SYNC_32_1K, SYNC_32_128B -> start.with("workload", "sync").with("threads", 32);
+            case SYNC_64_1K -> start.with("workload", "sync").with("threads", 64);
+            case SYNC_2_1K -> start.with("workload", "sync").with("threads", 2);
             case SYNC_1_1K, ORDERED_SYNC_1K -> start.with("workload", "sync").with("threads", 1);
             case ASYNC_1K, ASYNC_128B, DEDUP_128B, QUEUES_128B -> async(start, 0);
             case KEYED_QUEUES_128B -> start.with("workload", "keys").with("inFlight", 1024);
