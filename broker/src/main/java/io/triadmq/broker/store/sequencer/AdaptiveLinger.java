@@ -97,6 +97,11 @@ final class AdaptiveLinger {
         return spaced ? Math.max(entry - linkNanos, entry / ENTRIES_PER_ROUND_TRIP) : 0;
     }
 
+    /** Whether entries follow each other at a distance, so that none waits for senders. */
+    boolean isSpaced() {
+        return spaced;
+    }
+
     int wanted() {
         if (spaced) {
             return 0;

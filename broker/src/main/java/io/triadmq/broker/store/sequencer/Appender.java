@@ -1,10 +1,12 @@
 package io.triadmq.broker.store.sequencer;
 
 import io.triadmq.broker.store.entry.EntryAnswer;
+import io.triadmq.protocol.env.Environment;
 import io.triadmq.raftlog.AppendOutcome;
 import io.triadmq.raftlog.CommitLog;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,13 +22,26 @@ final class Appender {
     private final LogClock clock;
     private final Window window;
     private final AdaptiveLinger linger;
+    private final ReturningSenders returning;
+    private final IntSupplier waiting;
     private final Runnable roomMade;
     private volatile Consumer<Runnable> together = Runnable::run;
     private @Nullable CommitLog<EntryAnswer> log;
     private long logTime;
 
-    /** @param roomMade called when an entry left the window and others wait to get in; any thread */
-    Appender(LogClock clock, Window window, AdaptiveLinger linger, Runnable roomMade) {
+    /**
+     * @param waiting the number of queued requests; any thread
+     * @param roomMade called when an entry left the window and others wait to get in; any thread
+     */
+    Appender(
+            LogClock clock,
+            Window window,
+            AdaptiveLinger linger,
+            ReturningSenders returning,
+            IntSupplier waiting,
+            Runnable roomMade) {
+        this.returning = returning;
+        this.waiting = waiting;
         this.clock = clock;
         this.window = window;
         this.linger = linger;
@@ -67,8 +82,8 @@ final class Appender {
     /** @param entry counted in the window */
     void append(long term, BatchBuilder.Entry entry) {
         byte[] payload = entry.payload();
-        InFlight inFlight =
-                new InFlight(entry, nanos -> ended(payload.length, nanos), answers -> together.accept(answers));
+        returning.left();
+        InFlight inFlight = new InFlight(entry, nanos -> ended(entry, nanos), answers -> together.accept(answers));
         try {
             CommitLog<EntryAnswer> to = Objects.requireNonNull(log);
             window.spaceNext(linger.spacingNanos(to.roundTripNanos()));
@@ -83,9 +98,14 @@ final class Appender {
      * Runs on any thread, usually the apply thread, and before the callbacks, so that the sequencer works in parallel
      * with them.
      */
-    private void ended(int bytes, long nanos) {
+    private void ended(BatchBuilder.Entry entry, long nanos) {
+        returning.answered(
+                entry.sends().size(),
+                waiting.getAsInt(),
+                nanos,
+                Environment.current().nanoTime());
         linger.answered(nanos);
-        window.ended(bytes);
+        window.ended(entry.payload().length);
         if (window.anyWaiting()) {
             roomMade.run();
         }

@@ -59,6 +59,7 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
     private final InFlightSends inFlightSends = new InFlightSends();
     private final Window window;
     private final AdaptiveLinger linger;
+    private final ReturningSenders returning = new ReturningSenders();
     private final Thread thread;
     private final Doze doze = new Doze();
 
@@ -66,7 +67,7 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
     private volatile CompletableFuture<Boolean> ended = CompletableFuture.completedFuture(true);
 
     /**
-     * Guards {@link #batchBuilder}, {@link #appender}, {@link #linger} and the {@link LeaderTerm}. The sequencer thread holds it from
+     * Guards {@link #batchBuilder}, {@link #appender}, {@link #linger}, {@link #returning} and the {@link LeaderTerm}. The sequencer thread holds it from
      * the start, and for good once it ends. Callers never wait for it. It is not reentrant, so a completion that proposes
      * again goes into the queue.
      */
@@ -127,7 +128,7 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
         this.linger = new AdaptiveLinger(limits.maxGatherNanos(), cpuIsScarce);
         this.batchBuilder =
                 new BatchBuilder(waiting, window, limits.maxEntryBytes(), () -> level.current(), this::refuse);
-        this.appender = new Appender(clock, window, linger, this::wakeIfUseful);
+        this.appender = new Appender(clock, window, linger, returning, waiting::size, this::wakeIfUseful);
         this.thread = Environment.current().newThread("sequencer-" + name, this::run);
     }
 
@@ -240,7 +241,13 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
 
     /** An earlier request of any caller is in the log by now, or {@link #batchBuilder} has it: so order is kept. */
     private boolean isIdle() {
-        return batchBuilder.isEmpty() && window.isClear() && linger.wanted() <= 1;
+        return batchBuilder.isEmpty() && window.isClear() && linger.wanted() <= 1 && awaitedSenders() == null;
+    }
+
+    private ReturningSenders.@Nullable Expected awaitedSenders() {
+        return linger.isSpaced()
+                ? null
+                : returning.awaited(Environment.current().nanoTime());
     }
 
     /**
@@ -359,21 +366,30 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
 
     /** Lingers briefly if recent batch sizes suggest that more requests will arrive. */
     private void lingerForMore(LeaderTerm now) {
-        int wanted = linger.wanted();
-        if (wanted <= 1 || waiting.size() >= wanted) {
+        ReturningSenders.Expected senders = awaitedSenders();
+        if (senders != null && waiting.size() < senders.requests()) {
+            awaitRequests(now, senders.requests(), senders.untilNanos());
+            returning.waited(senders, waiting.size());
             return;
         }
+        int wanted = linger.wanted();
+        if (wanted > 1
+                && waiting.size() < wanted
+                && !awaitRequests(now, wanted, Environment.current().nanoTime() + linger.lingerNanos())) {
+            linger.timedOut();
+        }
+    }
+
+    /** Returns false if the deadline has passed. */
+    private boolean awaitRequests(LeaderTerm now, int wanted, long deadline) {
         awaited = wanted;
-        long deadline = Environment.current().nanoTime() + linger.lingerNanos();
         long left = deadline - Environment.current().nanoTime();
         while (left > 0 && waiting.size() < wanted && !window.isFull() && leaderTerm == now && !closed) {
             doze.sleep(() -> waiting.size() < wanted, left);
             left = deadline - Environment.current().nanoTime();
         }
         awaited = 0;
-        if (left <= 0) {
-            linger.timedOut();
-        }
+        return left > 0;
     }
 
     private void appendNext(LeaderTerm now) {
