@@ -276,6 +276,25 @@ groups:
           description: "Read its consumers' logs, and take a thread dump. triad group show {{ $labels.consumer_group }} --clients names them."
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/consumer-states.md#stuck"
 
+      # Expired messages are no lag, so TriadConsumerLag stays silent for a consumer group that is too slow for them.
+      - alert: TriadConsumerExpiring
+        expr: |
+          sum by (namespace, cluster, consumer_group, team) (
+            (
+              rate(triad_consumer_expired_total[5m]) * on (job, instance, consumer_group) group_left (team)
+                topk by (job, instance, consumer_group) (1, timestamp(triad_consumer_group_team)) ^ 0
+              or on (job, instance, consumer_group) rate(triad_consumer_expired_total[5m])
+            ) * on (job, instance) group_left (cluster) group by (job, instance, cluster) (triad_node_info)
+          ) > 0
+        for: 15m
+        labels:
+          severity: warning
+          scope: application
+        annotations:
+          summary: "Messages keep expiring before {{ $labels.consumer_group }} handles them"
+          description: "Its consumers are too slow, or fail until the time to live is over. triad group show {{ $labels.consumer_group }} shows their state."
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/develop/expiry.md#see-what-has-expired"
+
       - alert: TriadDeadLetters
         expr: |
           sum by (namespace, cluster, consumer_group, team) (

@@ -144,6 +144,21 @@ tests:
               description: Resend or discard them before retention deletes them. triad dlq list billing shows them.
               runbook_url: docs/operate/bad-messages.md#work-through-dead-letters
 
+  - interval: 1m
+    input_series:
+      - {series: 'triad_node_info{instance="a0", cluster="c", broker="a"}', values: 1x30}
+      - {series: 'triad_consumer_expired_total{instance="a0", topic="Offers", consumer_group="slow"}', values: 0+10x30}
+      - {series: 'triad_consumer_expired_total{instance="a0", topic="Offers", consumer_group="restarted"}', values: 0x17 500x12}
+    alert_rule_test:
+      - alertname: TriadConsumerExpiring
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: application, cluster: c, consumer_group: slow}
+            exp_annotations:
+              summary: Messages keep expiring before slow handles them
+              description: Its consumers are too slow, or fail until the time to live is over. triad group show slow shows their state.
+              runbook_url: docs/develop/expiry.md#see-what-has-expired
+
   # The link to the learner "bad" is cut, so only the leaders report it. The leader changes a minute before the end.
   - interval: 1m
     input_series:

@@ -140,6 +140,23 @@ final class GrpcConsumeIT {
     }
 
     @Test
+    void expiredMessage_isLeftOut_andALiveOneHasNoStamp() throws Exception {
+        for (String timeToLive : List.of("1ms", "1h")) {
+            RootClient.execute(
+                    cluster.group(0), WireClient.send(topic, 0, timeToLive, property("TRIAD_TTL", timeToLive)));
+        }
+
+        List<Message> found = new ArrayList<>();
+        Waits.until(
+                "a message",
+                () -> found.addAll(consumer.receive(consumer.simple()).messages()));
+
+        assertEquals(
+                List.of(Map.of("TRIAD_TTL", "1h")),
+                found.stream().map(Message::getUserPropertiesMap).toList());
+    }
+
+    @Test
     void remotingMessage_arrivesWithIdKeysPropertiesAndBody() throws Exception {
         String properties = property("UNIQ_KEY", "ID-1")
                 + property("TAGS", "paid")

@@ -179,6 +179,7 @@ final class ExamplesIT {
         "ordering.md, Ordering",
         "consuming.md, Consuming",
         "retries.md, Retries",
+        "expiry.md, Offers",
         "shared-consumers.md, Workers",
         "request-reply.md, Quotes"
     })

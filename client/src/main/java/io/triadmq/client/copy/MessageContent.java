@@ -1,6 +1,8 @@
 package io.triadmq.client.copy;
 
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.protocol.internal.ExpiryStamp;
+import io.triadmq.protocol.internal.TimeToLive;
 import io.triadmq.protocol.message.BodyCompression;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.MessageRecord;
@@ -88,7 +90,10 @@ public record MessageContent(byte[] body, int sysFlag, int flag, Map<String, Str
                 || properties.containsKey(PropertyName.DLQ_ORIGIN_TOPIC);
     }
 
-    /** The content of a copy in a topic. In a retry or dead-letter topic, the copy still names its original topic. */
+    /**
+     * The content of a copy in a topic. In a retry or dead-letter topic, the copy still names its original topic. The copy lives for the
+     * time that the original had left when it was read.
+     */
     public MessageContent asCopyIn(String topic) {
         Map<String, String> kept = new LinkedHashMap<>(properties);
         boolean namesOrigin = SystemTopic.isRetry(topic) || SystemTopic.isDeadLetter(topic);
@@ -96,6 +101,10 @@ public record MessageContent(byte[] body, int sysFlag, int flag, Map<String, Str
                 .removeIf(name -> !isSendersProperty(name) && !(namesOrigin && name.equals(PropertyName.RETRY_TOPIC)));
         if (hasFailedBefore()) {
             kept.remove(PropertyName.DLQ_REASON);
+        }
+        ExpiryStamp expiry = ExpiryStamp.parse(properties.get(PropertyName.EXPIRY));
+        if (expiry != null && expiry.readAt() > 0) { // The copy of an expired message is expired too.
+            kept.put(PropertyName.TIME_TO_LIVE, TimeToLive.formatRest(expiry.expiresAt() - expiry.readAt()));
         }
         return new MessageContent(body, sysFlag & ~SysFlag.UNIQUE_ID, flag, kept);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * times are milliseconds since 1970 by the broker group's clock, so a client can tell the remaining time without trusting its own.
  *
  * @param expiresAt the first moment at which the message is expired
- * @param readAt when the broker read the message
+ * @param readAt when the broker read the message; 0 if the node did not know the time
  */
 public record ExpiryStamp(long expiresAt, long readAt) {
     private static final Pattern FORMAT = Pattern.compile("([0-9]{1,18})/([0-9]{1,18})");
@@ -36,6 +36,11 @@ public record ExpiryStamp(long expiresAt, long readAt) {
             at--;
         }
         return data[at] == '/';
+    }
+
+    /** Whether the message was expired when the broker read it. Only tools get such a message. */
+    public boolean wasExpired() {
+        return expiresAt <= readAt;
     }
 
     public String text() {

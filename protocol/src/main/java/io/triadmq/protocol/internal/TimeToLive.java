@@ -41,6 +41,11 @@ public final class TimeToLive {
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
+    /** The time to live that is closest to a remaining time, which may be negative. */
+    public static String formatRest(long millis) {
+        return format(Duration.ofMillis(Math.clamp(millis, 1, LONGEST.toMillis())));
+    }
+
     private static boolean isAllowed(Duration duration) {
         return duration.compareTo(Duration.ofMillis(1)) >= 0 && duration.compareTo(LONGEST) <= 0;
     }

@@ -4,20 +4,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.internal.sql.Statements;
 import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
+import io.triadmq.protocol.internal.ExpiryStamp;
+import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
@@ -54,6 +61,37 @@ abstract class OutboxContract extends OutboxFixture {
             assertArrayEquals(message.body(), received.body());
             message.properties().forEach((name, value) -> assertEquals(value, received.property(name), name));
         }
+    }
+
+    @Test
+    void rowThatHasWaitedPastItsTimeToLive_isStoredAsExpired() throws Exception {
+        cluster.admin()
+                .putTopic(TopicSpec.permission(topic, TopicSpec.READ_WRITE).withAttribute("message.ttl", "10m"));
+        long old = System.currentTimeMillis() - Duration.ofMinutes(20).toMillis();
+        try (JdbcProducer relay = relay()) {
+            insert("key", "own", "created_at", old, "properties", "{\"TRIAD_TTL\": \"30s\"}");
+            insert("key", "topic's", "created_at", old);
+            insert("key", "longer", "created_at", old, "properties", "{\"TRIAD_TTL\": \"1h\"}");
+            insert(
+                    "key",
+                    "delayed",
+                    "created_at",
+                    old,
+                    "delay_millis",
+                    Duration.ofMinutes(15).toMillis());
+            insert("bad", "bad", "properties", "{\"TRIAD_TTL\": \"30\"}");
+            await("four messages", () -> messages(topic).size() == 4);
+            awaitError("bad", "TRIAD_TTL must be a duration");
+        }
+
+        Map<String, Long> minutesLeft = new HashMap<>();
+        for (ReceivedMessage message : messages(topic)) {
+            ExpiryStamp stamp = Objects.requireNonNull(ExpiryStamp.parse(message.property(PropertyName.EXPIRY)));
+            long left = stamp.wasExpired() ? 0 : Math.ceilDiv(stamp.expiresAt() - stamp.readAt(), 300_000) * 5;
+            minutesLeft.put(new String(message.body(), UTF_8), left);
+            assertNull(message.property(PropertyName.WAITED_MILLIS));
+        }
+        assertEquals(Map.of("own", 0L, "topic's", 0L, "longer", 40L, "delayed", 5L), minutesLeft);
     }
 
     /** These inserts are format 1. Every later release must send them alike. */

@@ -38,6 +38,10 @@ record Violation(Kind kind, String text, long at, Oracle.@Nullable Sent message)
         /** A transaction is parked too early or too late, or stays open although its producer knows the outcome. */
         WRONG_CHECKS,
         NEVER_EXPIRES,
+        /** A listener gets a message after its time to live. */
+        DELIVERED_LATE,
+        /** A consumer group passes a message whose time to live is not over. */
+        EXPIRED_EARLY,
         BATCH_TORN,
         STRICT_ORDER_BROKEN,
         RECALL_BROKEN,

@@ -25,7 +25,10 @@ import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.cli.output.WaitProgress;
 import io.triadmq.ops.console.messages.BodyText;
+import io.triadmq.protocol.internal.ExpiryStamp;
 import io.triadmq.protocol.internal.ShellWords;
+import io.triadmq.protocol.internal.TimeToLive;
+import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.TagExpression;
 import java.io.IOException;
 import java.io.InputStream;
@@ -254,6 +257,12 @@ public final class MessageCommand {
                     @Nullable
                     String delay,
             @Option(
+                            names = "--ttl",
+                            paramLabel = "TIME",
+                            description = "Let the message expire after this time, such as 30s or 10m.")
+                    @Nullable
+                    String timeToLive,
+            @Option(
                             names = "--name",
                             paramLabel = "NAME",
                             description = "Name of a delayed message; it replaces the pending message of that name.")
@@ -275,6 +284,11 @@ public final class MessageCommand {
         }
         if (delay != null) {
             message.withDelay(Moments.duration(delay));
+        }
+        if (timeToLive != null) {
+            message.withTimeToLive(TimeToLive.parse(timeToLive)
+                    .orElseThrow(() -> new CommandFailure(
+                            ExitCode.USAGE, "--ttl is '" + timeToLive + "', expected " + TimeToLive.LIMITS)));
         }
         nameServers.refuseHiddenNames();
         try (Producer producer = Producer.builder("triad-admin")
@@ -464,6 +478,10 @@ public final class MessageCommand {
                 .with("stored", Moments.text(message.storeTimestamp()))
                 .with("sender", message.bornHost().toString().substring(1))
                 .with("failed to consume", failures);
+        ExpiryStamp expiry = ExpiryStamp.parse(message.property(PropertyName.EXPIRY));
+        if (expiry != null) {
+            details.with("time to live ends", Moments.text(expiry.expiresAt())).with("expired", expiry.wasExpired());
+        }
         details.withEach("property", "properties", message.properties());
         return output.isTable()
                 ? details.with("body", BodyText.line(message, Integer.MAX_VALUE))

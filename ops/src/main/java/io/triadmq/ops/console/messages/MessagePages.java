@@ -16,6 +16,8 @@ import io.triadmq.ops.console.web.Page;
 import io.triadmq.ops.console.web.Problem;
 import io.triadmq.ops.console.web.Reply;
 import io.triadmq.ops.console.web.Templates;
+import io.triadmq.protocol.internal.ExpiryStamp;
+import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.SystemTopic;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -154,10 +156,21 @@ public final class MessagePages implements Page {
                 Instant.ofEpochMilli(message.bornTimestamp()),
                 message.bornHost().toString().substring(1),
                 message.offsetMsgId(),
-                new TreeMap<>(message.properties()),
+                readableProperties(message),
                 body(message, request),
                 steps(request.admin(), message.msgId()),
                 states(message, request));
+    }
+
+    private static TreeMap<String, String> readableProperties(ReceivedMessage message) {
+        TreeMap<String, String> properties = new TreeMap<>(message.properties());
+        ExpiryStamp expiry = ExpiryStamp.parse(properties.get(PropertyName.EXPIRY));
+        if (expiry != null) {
+            properties.put(
+                    PropertyName.EXPIRY,
+                    Instant.ofEpochMilli(expiry.expiresAt()).toString());
+        }
+        return properties;
     }
 
     private static Body body(ReceivedMessage message, ConsoleRequest request) {

@@ -59,6 +59,18 @@ public final class DeadLetters {
                 outcome -> done.accept(outcome instanceof AppendOutcome.Applied<CommandResult>));
     }
 
+    /** Proposes the end of a lease whose message is expired, and returns true; else does nothing. */
+    public boolean finishIfExpired(HeldMessages.Held held, byte[] record, Consumer<Boolean> done) {
+        boolean expired = HeldMessages.isExpired(index, held.row(), record);
+        if (expired) {
+            proposals.propose(
+                    new LeaseCommand.FinishMessages(
+                            held.group(), List.of(held.lease().idIn(held.queue()))),
+                    outcome -> done.accept(outcome instanceof AppendOutcome.Applied<CommandResult>));
+        }
+        return expired;
+    }
+
     /** The command that ends the lease and appends its message to {@code topic}; it does neither if the lease has ended. */
     GroupCommand command(String group, TopicSettings topic, LeaseId lease, IndexRow row, int deliveries) {
         GroupCommand finish = new LeaseCommand.FinishMessages(group, List.of(lease));

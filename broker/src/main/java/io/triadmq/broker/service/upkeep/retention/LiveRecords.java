@@ -297,6 +297,10 @@ public final class LiveRecords {
                 row.size() + OVERHEAD_BYTES + one.group().length(),
                 "unacknowledged messages of consumer group " + one.group(),
                 done -> {
+                    byte[] record = messages.read(one.queue(), List.of(row));
+                    if (deadLetters.finishIfExpired(one, record, done)) {
+                        return;
+                    }
                     if (!unread.keepsUnfinished()
                             && one.unusedSince() + keep.get().toMillis() < logTime.getAsLong()) {
                         deadLetters.bury(
@@ -306,14 +310,7 @@ public final class LiveRecords {
                                 one.lease().deliveries(),
                                 done);
                     } else {
-                        propose(
-                                new LeaseCommand.KeepMessage(
-                                        one.group(),
-                                        one.queue(),
-                                        row,
-                                        forLog(messages.read(one.queue(), List.of(row))),
-                                        0),
-                                done);
+                        propose(new LeaseCommand.KeepMessage(one.group(), one.queue(), row, forLog(record), 0), done);
                     }
                 });
     }
