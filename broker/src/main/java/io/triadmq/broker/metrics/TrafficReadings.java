@@ -59,6 +59,12 @@ public final class TrafficReadings {
             "consumer_group");
     private static final Metric MESSAGES_OUT = Metric.counter(
             Area.CONSUMERS, "triad_messages_out_total", "Messages delivered to consumers.", "topic", "consumer_group");
+    private static final Metric MESSAGES_OUT_CROSS_ZONE_BYTES = Metric.counter(
+            Area.CONSUMERS,
+            "triad_messages_out_cross_zone_bytes_total",
+            "Bytes of pulls from another zone, or from a consumer that names none. Only for consumer groups that read in their zone.",
+            "topic",
+            "consumer_group");
     private static final Metric CONSUMER_FILTERED = Metric.counter(
             Area.CONSUMERS,
             "triad_consumer_filtered_total",
@@ -154,6 +160,8 @@ public final class TrafficReadings {
             add(messages, key, count);
             add(bytes, key, size);
         });
+        Family crossZone = readings.family(MESSAGES_OUT_CROSS_ZONE_BYTES);
+        traffic.named().read(Kind.GROUP_GET_CROSS_ZONE, groupTopics, (key, count, size) -> add(crossZone, key, size));
         Family filtered = readings.family(CONSUMER_FILTERED);
         traffic.named().read(Kind.GROUP_FILTERED, groupTopics, (key, count, size) -> add(filtered, key, count));
         Family passedOver = readings.family(CONSUMER_PASSED_OVER);

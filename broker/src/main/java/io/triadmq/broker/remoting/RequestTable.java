@@ -116,7 +116,9 @@ public final class RequestTable {
 
     /** Classifies a request's sender as a node, client or tool, for the connection budget. */
     public static ConnectionBudget.Role roleOf(Command request) {
-        if (request.code() == TriadCode.MEMBERSHIP_REPORT || request.fields().get(SendField.FORWARDED_FOR) != null) {
+        if (request.code() == TriadCode.MEMBERSHIP_REPORT
+                || request.code() == TriadCode.ZONE_REPORT
+                || request.fields().get(SendField.FORWARDED_FOR) != null) {
             return ConnectionBudget.Role.NODE;
         }
         return OF_CLIENTS.contains(request.code()) ? ConnectionBudget.Role.CLIENT : ConnectionBudget.Role.TOOL;

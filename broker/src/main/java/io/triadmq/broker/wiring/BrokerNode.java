@@ -567,12 +567,13 @@ public final class BrokerNode implements AutoCloseable {
         }
         LOG.info("stopping");
         handOverAndWait();
+        RequestDrain drain = new RequestDrain(server, oneWays, services, cluster);
+        drain.sendZoneReadersBack();
         GrpcLayer front = grpc;
         if (front != null) {
             front.beginStop();
         }
         gate.close();
-        RequestDrain drain = new RequestDrain(server, oneWays, services, cluster);
         drain.answerClients();
         if (front != null) {
             front.awaitCalls();

@@ -1,6 +1,7 @@
 package io.triadmq.broker.wiring;
 
 import io.triadmq.broker.cluster.peer.LearnerLag;
+import io.triadmq.broker.cluster.peer.ZoneReporter;
 import io.triadmq.broker.config.AccessConfig;
 import io.triadmq.broker.service.catalog.setting.SharedSettings;
 import io.triadmq.broker.service.messaging.deadletter.StallDetector;
@@ -12,6 +13,7 @@ import io.triadmq.broker.service.messaging.rollout.RolloutTracker;
 import io.triadmq.broker.service.messaging.rollout.StartSaver;
 import io.triadmq.broker.service.messaging.stale.CommonForks;
 import io.triadmq.broker.service.messaging.start.StartRecorder;
+import io.triadmq.broker.service.messaging.zone.ZoneFollower;
 import io.triadmq.broker.service.upkeep.condition.NodeConditions;
 import io.triadmq.broker.service.upkeep.time.ClockService;
 import io.triadmq.broker.service.upkeep.upgrade.FoundingLevel;
@@ -101,6 +103,13 @@ final class PeriodicTasks {
             waiters.sweep();
             services.consuming.popServices.popProcessor.sweep();
             wakeResetConsumers();
+        });
+        ZoneServices zones = services.consuming.readServices.zones;
+        ZoneReporter zoneReporter = new ZoneReporter(
+                zones.follower, node.leadership(), cluster.toLeader(), Environment.current()::nanoTime);
+        every(ZoneFollower.REPORT_MILLIS, () -> {
+            zoneReporter.tick();
+            zones.followers.forgetSilent();
         });
         every(SurvivorMode.CHECK_MILLIS, services.survivor::check);
         every(StallDetector.LOOK_MILLIS, services.consuming.badMessages.stallDetector::look);

@@ -89,6 +89,7 @@ final class PullServices {
                 offsetServices.guard,
                 offsetServices.starts,
                 shared.limiter(),
+                reading.zones.reads,
                 unordered::pulled,
                 config);
     }

@@ -38,6 +38,7 @@ final class ReadServices {
     final BarrierGate barriers;
     final ReadConfirmation confirmation;
     final ReadNotes notes;
+    final ZoneServices zones;
     final GroupProgress progress;
     final PullRecorder recorder;
     final GroupMaker groups;
@@ -70,6 +71,7 @@ final class ReadServices {
                 directory,
                 shared.proposer(),
                 Environment.current()::nanoTime);
+        zones = new ZoneServices(node, shared, notes, waiters);
         recorder = new PullRecorder(shared.traffic(), notes, groupReads, crashLoops);
         LoggedFirstRead firstRead = new LoggedFirstRead(
                 state.offsets(), replica.readHistories(), state.leadership(), notes, shared.survivor()::isActive);

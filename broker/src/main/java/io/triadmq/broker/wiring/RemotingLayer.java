@@ -331,6 +331,7 @@ final class RemotingLayer implements ConnectionListener {
                         out.clients,
                         consumers.timeouts(),
                         cluster.arrival,
+                        out.readServices.zones.reported,
                         on));
     }
 

@@ -2,6 +2,7 @@ package io.triadmq.broker.wiring;
 
 import io.triadmq.broker.lifecycle.OneWayRequests;
 import io.triadmq.broker.service.messaging.offset.OffsetBuffer;
+import io.triadmq.broker.service.messaging.zone.ZoneFollower;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.transport.RpcServer;
 import java.time.Duration;
@@ -32,6 +33,9 @@ final class RequestDrain {
     /** Long enough to replace a frozen leader, with the default election timeout. */
     private static final Duration ONE_WAY_TIMEOUT = Duration.ofSeconds(5);
 
+    /** Covers the report that tells the leader, and one more pull of each consumer. */
+    private static final Duration ZONE_READERS_PAUSE = Duration.ofMillis(4 * ZoneFollower.REPORT_MILLIS);
+
     private static final long POLL_MILLIS = 5;
 
     private final RpcServer server;
@@ -44,6 +48,19 @@ final class RequestDrain {
         this.oneWays = oneWays;
         this.services = services;
         this.cluster = cluster;
+    }
+
+    /**
+     * Sends the consumers of this follower's zone back to the leader. RocketMQ's clients would retry a stopped follower until their next
+     * route refresh. Unlike the other steps, this one needs the open gate.
+     */
+    void sendZoneReadersBack() {
+        ZoneFollower follower = services.consuming.readServices.zones.follower;
+        boolean serves = follower.isCurrent() && follower.hasReaders();
+        follower.beginStop();
+        if (serves) {
+            await(() -> false, ZONE_READERS_PAUSE);
+        }
     }
 
     /** Answers the waiting pulls, and waits for the sends in flight. */

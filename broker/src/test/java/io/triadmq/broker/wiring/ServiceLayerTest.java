@@ -188,6 +188,7 @@ final class ServiceLayerTest {
                 false,
                 false,
                 null,
+                null,
                 null);
         return call(done -> consuming.pullServices.pulls.pull(session, request, done));
     }

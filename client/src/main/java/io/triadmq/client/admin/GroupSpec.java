@@ -161,6 +161,8 @@ public record GroupSpec(
                 changed.put(attribute, value);
             } else if (attribute.equals(GroupAttributes.TEAM.name())) {
                 changed.replace(attribute, ""); // Brokers keep a team that the request leaves out.
+            } else if (attribute.equals(GroupAttributes.READ_IN_ZONE.name())) {
+                changed.replace(attribute, "false"); // Brokers keep it if the request has no attributes.
             } else {
                 changed.remove(attribute);
             }

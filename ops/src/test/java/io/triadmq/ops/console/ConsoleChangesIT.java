@@ -307,6 +307,13 @@ final class ConsoleChangesIT {
                 Optional.of(new GroupSpec("audit", false, true, 3, true)), GroupChanges.settingsOf(admin, "audit"));
         operator.follow("Edit").fill("orderPerKey", "on").reviewAndConfirm().shows("Order per key");
         assertTrue(GroupChanges.settingsOf(admin, "audit").orElseThrow().orderPerKey());
+        operator.follow("Edit").fill("readInZone", "on").reviewAndConfirm().shows("Read in zone");
+        assertEquals(
+                "true",
+                GroupChanges.settingsOf(admin, "audit")
+                        .orElseThrow()
+                        .attributes()
+                        .get("read.in.zone"));
         operator.follow("Delete").fill("typed", "audit").press("confirm");
         assertEquals(Optional.empty(), GroupChanges.settingsOf(admin, "audit"));
     }

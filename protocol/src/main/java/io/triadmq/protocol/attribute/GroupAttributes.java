@@ -31,8 +31,18 @@ public final class GroupAttributes {
             .checkedOnlyWhenSet()
             .build();
 
+    public static final Attribute<Boolean> READ_IN_ZONE = Attribute.of(
+                    "read.in.zone",
+                    AttributeType.BOOLEAN,
+                    false,
+                    "Push and pull consumers that name their zone [read from a node in that zone](../operate/sites.md#read-in-the-consumers-zone),"
+                            + " instead of the leader.")
+            .flag("--read-in-zone")
+            .checkedOnlyWhenSet()
+            .build();
+
     /** Every constant of this class. */
-    public static final List<Attribute<?>> ALL = List.of(ORDER_PER_KEY, TEAM);
+    public static final List<Attribute<?>> ALL = List.of(ORDER_PER_KEY, READ_IN_ZONE, TEAM);
 
     private GroupAttributes() {}
 }

@@ -87,6 +87,12 @@ public final class TriadCode {
     public static final int MEMBERSHIP_REPORT = 21022;
 
     /**
+     * Follower to leader: the follower's zone, whether it is current, and the reads that it has served for consumer groups that read in
+     * their zone. Body: JSON of a zone report. Answer: {@code appliedIndex}. Only between the nodes of a broker group.
+     */
+    public static final int ZONE_REPORT = 21410;
+
+    /**
      * Tool to any node: takes a snapshot of that node once it has applied everything that was committed before. Answer:
      * {@code BackupSnapshot}. The backup requests are for super users only.
      */

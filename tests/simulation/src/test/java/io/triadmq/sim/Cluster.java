@@ -113,6 +113,11 @@ public final class Cluster {
         }
     }
 
+    /** The zone of each broker group's node with this number. */
+    static String zone(int node) {
+        return "z" + node;
+    }
+
     /** Does not start the broker group. */
     public Group addGroup(String name, int size) {
         Group group = new Group(name, groups.size() + 1, size, addresses());
@@ -388,6 +393,9 @@ public final class Cluster {
             Map<String, String> settings = new TreeMap<>(moreSettings);
             settings.put("brokerName", group.name);
             settings.put("brokerIP1", host);
+            if (setup.hasZones()) {
+                settings.put("zone", zone(group.nodes.indexOf(this)));
+            }
             settings.put("namesrvAddr", group.nameServers);
             settings.put("storePathRootDir", store.toString());
             settings.put("mappedFileSizeCommitLog", Integer.toString(SEGMENT_BYTES));

@@ -293,6 +293,11 @@ final class Consumers implements StepMenu.Source {
             return;
         }
         reader.filters = sim.random("filter of " + reader).nextInt(3) == 0;
+        if (cluster.setup.hasZones()
+                && reader.style != Style.SHARED
+                && sim.random("zone of " + reader).nextBoolean()) {
+            create("triad group create " + reader + " --read-in-zone");
+        }
         if (reader.style == Style.BROADCASTING) {
             return;
         }
@@ -305,8 +310,11 @@ final class Consumers implements StepMenu.Source {
         if (reader.style == Style.ORDERLY || (reader.maxRetries < 0 && !reader.hasOrderPerKey)) {
             return;
         }
-        String command = "triad group create " + reader
-                + (reader.hasOrderPerKey ? " --order-per-key" : " --retries " + reader.maxRetries);
+        create("triad group create " + reader
+                + (reader.hasOrderPerKey ? " --order-per-key" : " --retries " + reader.maxRetries));
+    }
+
+    private void create(String command) {
         if (!Run.await(sim, TAKEOVER, () -> cluster.triad(command).ok())) {
             oracle.report(Violation.Kind.STALLED, command + " fails");
         }
@@ -314,8 +322,10 @@ final class Consumers implements StepMenu.Source {
 
     private void startMember(Reader reader) {
         SimProcess process = sim.newProcess(reader.name, Cluster.CONSUMER_HOST);
-        changeMembers(reader, () -> members.get(reader)
-                .add(new Member(process, process.call(() -> new Listener(cluster, oracle, reader).start()))));
+        changeMembers(
+                reader,
+                () -> members.get(reader)
+                        .add(new Member(process, process.call(() -> new Listener(cluster, oracle, reader).start()))));
         reader.members = members.get(reader).size();
         reader.owedFrom = Math.min(reader.owedFrom, sim.nanos());
         reader.owedFromIn.replaceAll((brokerGroup, from) -> Math.min(from, sim.nanos()));

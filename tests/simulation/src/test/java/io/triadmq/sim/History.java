@@ -98,6 +98,11 @@ record History(long seed, Setup setup, List<String> steps) {
             return everyday != null;
         }
 
+        /** Whether each of a broker group's three nodes has a zone of its own. */
+        boolean hasZones() {
+            return isEveryday() && sizes.stream().allMatch(size -> size == 3);
+        }
+
         Limits limits() {
             return everyday == null ? Limits.DEFAULT : everyday;
         }

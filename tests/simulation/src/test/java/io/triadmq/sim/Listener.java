@@ -60,6 +60,7 @@ final class Listener {
                     .start(this::consumeShared);
         }
         PushConsumerBuilder builder = PushConsumer.builder(reader.name)
+                .zone(zone())
                 .nameServers(cluster.addresses())
                 .subscribe(reader.topic, reader.subscription())
                 .startPosition(position);
@@ -95,9 +96,16 @@ final class Listener {
         });
     }
 
+    /** Each member has one of the three zones. It has no effect unless the consumer group reads in its zone. */
+    private String zone() {
+        return Cluster.zone(sim.random("zone of the member of " + reader + " at " + sim.nanos())
+                .nextInt(3));
+    }
+
     /** The application commits after each poll, also if it has failed on a message. */
     private PullConsumer startPulling(StartPosition position) {
         PullConsumer consumer = PullConsumer.builder(reader.name)
+                .zone(zone())
                 .nameServers(cluster.addresses())
                 .subscribe(reader.topic, reader.subscription())
                 .startPosition(position)

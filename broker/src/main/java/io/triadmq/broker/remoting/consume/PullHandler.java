@@ -23,6 +23,7 @@ import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** PULL_MESSAGE and LITE_PULL_MESSAGE, on every node. Forwards a pull to the leader when this node cannot serve it. */
 final class PullHandler implements RequestHandler {
@@ -112,7 +113,13 @@ final class PullHandler implements RequestHandler {
                 forwarded,
                 fields.get(PullField.REPLICA) != null,
                 fields.get(OffsetField.SAVED_BY),
+                zoneOf(fields),
                 RequestUser.of(fields, forwarded));
+    }
+
+    private static @Nullable String zoneOf(HeaderFields fields) {
+        String zone = fields.get(PullField.ZONE);
+        return zone == null || zone.isBlank() ? null : zone.strip();
     }
 
     /** Other clients also claim to be Java, but omit the subscription's version or the expression's type. */

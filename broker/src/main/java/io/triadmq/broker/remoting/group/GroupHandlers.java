@@ -23,6 +23,7 @@ import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.group.MemberTimeouts;
 import io.triadmq.broker.service.messaging.pull.PullSelections;
+import io.triadmq.broker.service.messaging.zone.ReportedReads;
 import io.triadmq.broker.service.upkeep.migration.MemberArrival;
 import io.triadmq.broker.state.Leadership;
 import io.triadmq.broker.store.state.ConsumerOffsets;
@@ -69,6 +70,11 @@ public final class GroupHandlers {
                     .retry(IDEMPOTENT)
                     .runs(EVENT_LOOP)
                     .handledBy(it -> new MembershipReportHandler(it.leadership, it.membership)),
+            traffic(TriadCode.ZONE_REPORT)
+                    .requires(AccessRule.of(Senders.NODES, Rights.cluster(UPDATE)))
+                    .retry(IDEMPOTENT)
+                    .runs(EVENT_LOOP)
+                    .handledBy(it -> new ZoneReportHandler(it.leadership, it.reported)),
             read(RequestCode.GET_CONSUMER_CONNECTION_LIST)
                     .requires(Rights.group("consumerGroup", GET))
                     .retry(IDEMPOTENT)
@@ -95,6 +101,7 @@ public final class GroupHandlers {
     private final ClientService service;
     private final MemberTimeouts timeouts;
     private final ConsumerListHandler consumerList;
+    private final ReportedReads reported;
     private final Dispatcher on;
 
     public GroupHandlers(
@@ -108,7 +115,9 @@ public final class GroupHandlers {
             ClientService service,
             MemberTimeouts timeouts,
             MemberArrival arrival,
+            ReportedReads reported,
             Dispatcher on) {
+        this.reported = reported;
         this.on = on;
         this.consumerList = new ConsumerListHandler(leadership, membership, arrival);
         this.topics = topics;

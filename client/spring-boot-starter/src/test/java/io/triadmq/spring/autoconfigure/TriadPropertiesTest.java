@@ -2,13 +2,17 @@ package io.triadmq.spring.autoconfigure;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Tls;
+import io.triadmq.client.consume.internal.fetch.PullSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +20,7 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.test.util.ReflectionTestUtils;
 
 final class TriadPropertiesTest {
     @ParameterizedTest
@@ -41,6 +46,18 @@ final class TriadPropertiesTest {
         TriadProperties properties = bind(Map.of("triadmq.listener.max-pull-pause", "0"));
 
         assertEquals(Duration.ZERO, properties.listener().maxPullPause());
+    }
+
+    @Test
+    void zone_reachesTheBuilder_andAnEmptyOneIsNone() {
+        assertEquals("b", zoneOfConsumers("b"));
+        assertNull(zoneOfConsumers(""));
+    }
+
+    private static @Nullable String zoneOfConsumers(String property) {
+        ClientBuilders builders =
+                new ClientBuilders(bind(Map.of("triadmq.listener.zone", property)), "shop", List.of());
+        return ((PullSettings) ReflectionTestUtils.getField(builders.pushConsumer("billing"), "pull")).zone();
     }
 
     @Test

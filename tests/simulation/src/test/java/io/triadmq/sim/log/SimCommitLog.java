@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -146,6 +147,11 @@ final class SimCommitLog<R> implements CommitLog<R> {
                 clocks.get(node).heard(peer.config.selfId(), clocks.get(peer).read(), 0);
             }
         }
+    }
+
+    @Override
+    public void setFollowersWithReaders(Set<String> nodeIds) {
+        node.withReaders = nodeIds;
     }
 
     @Override

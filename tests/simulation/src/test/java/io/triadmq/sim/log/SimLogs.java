@@ -52,6 +52,8 @@ public final class SimLogs {
     final Map<SimRaftNode<?>, ClockExchange> clocks = new HashMap<>();
     private final Map<String, Duration> lags = new HashMap<>();
 
+    boolean pacesCommits;
+
     public SimLogs(Simulation sim) {
         this.sim = sim;
         this.random = sim.random("log");
@@ -114,6 +116,11 @@ public final class SimLogs {
     /** Delays the entries that leaders send to this host. */
     public void setLag(String host, Duration lag) {
         lags.put(host, lag);
+    }
+
+    /** From now on only followers with readers learn of a commit at once, as with the real log. Others wait for entries or a heartbeat. */
+    public void paceCommits() {
+        pacesCommits = true;
     }
 
     /** Lets the replica on this host wait between applying a round and writing it. */

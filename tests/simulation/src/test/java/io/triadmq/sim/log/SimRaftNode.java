@@ -18,8 +18,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,9 @@ final class SimRaftNode<R> {
 
     /** Whether {@link #applied} includes entries that the state machine has not written yet. */
     boolean stalled;
+
+    /** While this node leads: the node ids of the followers at which readers wait. */
+    Set<String> withReaders = Set.of();
 
     private long appliedData;
     private long deadlineNanos;
@@ -235,13 +240,17 @@ final class SimRaftNode<R> {
     }
 
     private void replicate() {
+        replicateTo(peer -> true);
+    }
+
+    private void replicateTo(Predicate<SimRaftNode<?>> chosen) {
         long term = disk.term;
         long last = disk.lastIndex();
         long commit = committed;
         if (config.peers().size() == 1 && committed < last) {
             process.after(logs.latency(), () -> confirm(config.selfId(), term, last));
         }
-        for (SimRaftNode<?> peer : peers()) {
+        for (SimRaftNode<?> peer : peers().stream().filter(chosen).toList()) {
             if (peer.leader == this && peer.committed == last && peer.disk.term == term) {
                 peer.restartTimer(); // an idle heartbeat needs no task
             } else {
@@ -308,7 +317,7 @@ final class SimRaftNode<R> {
                 .orElse(0L);
         if (held > committed && disk.entry(held).term() == term) {
             commit(held);
-            replicate();
+            replicateTo(peer -> !logs.pacesCommits || withReaders.contains(peer.config.selfId()));
         }
     }
 

@@ -148,6 +148,9 @@ final class SampleRequests {
                 Command.request(TriadCode.NODE_STATUS),
                 Command.request(TriadCode.TRANSFER_LEADER).with("target", "n7"),
                 Command.request(TriadCode.PREPARE_STOP).with("seconds", 0),
+                Command.request(TriadCode.ZONE_REPORT)
+                        .withBody(utf8("{\"node\":\"n1\",\"brokerId\":2,\"zone\":\"b\",\"current\":false,"
+                                + "\"hasReaders\":false,\"reads\":[],\"refusals\":[]}")),
                 Command.request(TriadCode.MEMBERSHIP_REPORT)
                         .withBody(utf8("{\"node\":\"n1\",\"term\":1,\"reset\":true,\"complete\":true,"
                                 + "\"clients\":[{\"clientId\":\"x\",\"memberships\":[]}]}")));

@@ -65,6 +65,9 @@ public final class GroupValidator {
                 && config.attributes().isEmpty()) {
             attributes.put(ORDER_PER_KEY.name(), "true");
         }
+        if (before != null && config.attributes().isEmpty() && GroupAttributes.READ_IN_ZONE.read(before.attributes())) {
+            attributes.put(GroupAttributes.READ_IN_ZONE.name(), "true"); // nor the reads in the consumer's zone
+        }
         for (Attribute<?> attribute : attributesToCheck(before, attributes)) {
             attribute.problem(attributes).ifPresent(problem -> {
                 throw RefusedException.invalid(problem);

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param forwarded whether another node forwarded the pull; the session then belongs to that node
  * @param inspectsReplica whether a tool asks for this node's own copy; such a pull is never forwarded
  * @param savedBy client id of the consumer of a forwarded pull; null when unknown
+ * @param zone the consumer's zone; null if it names none
  * @param user whose quota the pull counts against; null for an unsigned pull
  */
 public record PullRequest(
@@ -40,6 +41,7 @@ public record PullRequest(
         boolean forwarded,
         boolean inspectsReplica,
         @Nullable String savedBy,
+        @Nullable String zone,
         @Nullable String user) {
 
     /** Value of {@code follows}: the offset is new, and the client asks for the number of the last reset or loss. */

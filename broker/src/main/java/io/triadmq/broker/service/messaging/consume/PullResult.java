@@ -22,7 +22,11 @@ public record PullResult(
         long lastReset) {
 
     public PullResult withNextPullOnLeader() {
-        return new PullResult(status, 0, nextOffset, range, records, lastReset);
+        return withNextPullOn(0);
+    }
+
+    public PullResult withNextPullOn(long brokerId) {
+        return new PullResult(status, brokerId, nextOffset, range, records, lastReset);
     }
 
     public enum Status {

@@ -47,6 +47,10 @@ public final class ReadNotes implements ReadListener {
             return hasOffset == later.hasOffset && later.servedUpTo <= servedUpTo;
         }
 
+        Noted upTo(long next) {
+            return new Noted(term, lastReset, how, hasOffset, deletions, next);
+        }
+
         boolean covers(Noted later) {
             return term == later.term
                     && lastReset == later.lastReset
@@ -108,6 +112,29 @@ public final class ReadNotes implements ReadListener {
         // A pull that was admitted before a reset must not describe the offsets that the reset has moved past.
         long first = Math.max(from, offsets.resetTo(group, queue).orElse(0));
         var unused = note(group, queue, first, Math.max(first, next), unfiltered);
+    }
+
+    /**
+     * As {@link #read}, for a read that a follower has reported. The members' filters may have changed since. So a read that continues the
+     * noted ones only extends them; the leader itself serves the first read after such a change.
+     */
+    public void readOn(String group, QueueId queue, long from, long next, boolean unfiltered) {
+        GroupQueue reader = new GroupQueue(group, queue);
+        Proposal last = noted.get(reader);
+        if (last == null || !continues(last, reader, from)) {
+            read(group, queue, from, next, unfiltered);
+        } else if (next > last.read().servedUpTo()) {
+            noted.replace(reader, last, new Proposal(last.read().upTo(next), last.lowest(), last.logged()));
+        }
+    }
+
+    private boolean continues(Proposal last, GroupQueue reader, long from) {
+        Noted read = last.read();
+        return read.term() == leadership.current().term()
+                && read.lastReset() == offsets.lastReset(reader.group(), reader.queue())
+                && read.deletions() == offsets.deletions(reader.group())
+                && from >= last.lowest()
+                && from <= read.servedUpTo();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.triadmq.broker.service.messaging.pull;
 
 import io.triadmq.broker.service.messaging.consume.PullResult;
 import io.triadmq.broker.service.messaging.group.ClientSession;
+import io.triadmq.broker.service.messaging.zone.ZoneRoute;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.state.Leadership;
@@ -24,9 +25,15 @@ public final class Pull implements WaitingPull {
      * @param lastReset the number of the last offset reset that the consumer has followed; -1 if it does not say
      * @param mayOmitStart whether the consumer may never commit its start, even if it holds the queue's lock
      * @param inspectsReplica whether a tool reads this node's own copy; its offset is no consumer's position
+     * @param zoneRoute learns of the pull's reads; null unless the consumer group reads in its zone
      */
-    public record Origin(long lastReset, boolean mayOmitStart, boolean inspectsReplica) {
-        public static final Origin UNKNOWN = new Origin(-1, /* mayOmitStart= */ false, /* inspectsReplica= */ false);
+    public record Origin(
+            long lastReset,
+            boolean mayOmitStart,
+            boolean inspectsReplica,
+            @Nullable ZoneRoute zoneRoute) {
+        public static final Origin UNKNOWN =
+                new Origin(-1, /* mayOmitStart= */ false, /* inspectsReplica= */ false, null);
     }
 
     private final PullProcessor processor;

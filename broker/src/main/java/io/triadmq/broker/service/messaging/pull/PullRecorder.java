@@ -4,6 +4,8 @@ import io.triadmq.broker.service.messaging.consume.GroupReads;
 import io.triadmq.broker.service.messaging.consume.ReadListener;
 import io.triadmq.broker.service.messaging.group.ClientSession;
 import io.triadmq.broker.service.messaging.stats.TrafficMeter;
+import io.triadmq.broker.service.messaging.zone.ReadSpan;
+import io.triadmq.broker.service.messaging.zone.ZoneRoute;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.protocol.internal.WaitCause;
 import io.triadmq.protocol.message.MessageRecord;
@@ -30,6 +32,10 @@ public final class PullRecorder {
     /** Records a pull that ends without having read anything. */
     void recordEmpty(Pull pull) {
         reads.recordPosition(pull.consumerGroup(), pull.queue(), pull.offset());
+        ZoneRoute route = pull.origin().zoneRoute();
+        if (route != null) {
+            route.read(ReadSpan.empty(pull.offset(), pull.wanted().takesAll()));
+        }
         if (!pull.wanted().takesAll() && reads.pulled(pull.consumerGroup(), pull.queue()) == 0) {
             recordFilteredFromStart(pull, pull.offset());
         }
@@ -38,6 +44,10 @@ public final class PullRecorder {
     /** Records a pull that this node is too busy for, or whose messages it cannot read. */
     void recordFailure(Pull pull, String detail) {
         reads.waits().refused(pull.consumerGroup(), pull.topic(), WaitCause.OVERLOADED, detail);
+        ZoneRoute route = pull.origin().zoneRoute();
+        if (route != null) {
+            route.refused(WaitCause.OVERLOADED, detail);
+        }
     }
 
     /**
@@ -65,6 +75,10 @@ public final class PullRecorder {
                 repeats.pulledAgain(pull.session(), group, pull.queue());
             }
         }
+        ZoneRoute route = pull.origin().zoneRoute();
+        if (route != null) {
+            route.read(spanOf(pull, batch));
+        }
         if (nextNode != 0) {
             reads.recordPosition(group, pull.queue(), 0);
         } else if (batch.count() == 0) {
@@ -74,21 +88,45 @@ public final class PullRecorder {
 
     private void recordFiltered(Pull pull, QueueReader.Batch batch) {
         String group = pull.consumerGroup();
-        byte[] records = batch.records();
-        long first = batch.count() == 0 ? batch.nextOffset() : MessageRecord.queueOffset(records, 0);
+        long first = firstOffset(batch);
         if (reads.pulled(group, pull.queue()) == 0) {
             recordFilteredFromStart(pull, first);
         } else {
             reads.recordFiltered(group, pull.queue(), pull.offset(), first);
         }
         if (batch.count() > 0) {
-            // A batch lacks the records that retention has deleted on this node, so it may hold fewer than its count.
-            int last = 0;
-            while (last + MessageRecord.totalSize(records, last) < records.length) {
-                last += MessageRecord.totalSize(records, last);
-            }
-            reads.recordFiltered(group, pull.queue(), MessageRecord.queueOffset(records, last) + 1, batch.nextOffset());
+            reads.recordFiltered(group, pull.queue(), afterLastOffset(batch), batch.nextOffset());
         }
+    }
+
+    private static ReadSpan spanOf(Pull pull, QueueReader.Batch batch) {
+        boolean hasGaps = batch.count() < batch.nextOffset() - pull.offset();
+        return new ReadSpan(
+                pull.offset(),
+                hasGaps ? firstOffset(batch) : pull.offset(),
+                hasGaps ? afterLastOffset(batch) : batch.nextOffset(),
+                batch.nextOffset(),
+                batch.count(),
+                batch.records().length,
+                batch.passedOver(),
+                pull.wanted().takesAll());
+    }
+
+    private static long firstOffset(QueueReader.Batch batch) {
+        return batch.records().length == 0 ? batch.nextOffset() : MessageRecord.queueOffset(batch.records(), 0);
+    }
+
+    private static long afterLastOffset(QueueReader.Batch batch) {
+        byte[] records = batch.records();
+        if (records.length == 0) {
+            return batch.nextOffset();
+        }
+        // A batch lacks the records that retention has deleted on this node, so it may hold fewer than its count.
+        int last = 0;
+        while (last + MessageRecord.totalSize(records, last) < records.length) {
+            last += MessageRecord.totalSize(records, last);
+        }
+        return MessageRecord.queueOffset(records, last) + 1;
     }
 
     /** Until its first delivery, a new leader assumes that the consumer has committed all that the former leader has delivered. */

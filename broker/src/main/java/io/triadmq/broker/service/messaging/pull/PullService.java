@@ -14,6 +14,7 @@ import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.group.TopicFilter;
 import io.triadmq.broker.service.messaging.stale.StaleOffsetGuard;
 import io.triadmq.broker.service.messaging.start.StartChooser;
+import io.triadmq.broker.service.messaging.zone.ZoneRoute;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
@@ -64,6 +65,7 @@ public final class PullService {
     private final StaleOffsetGuard guard;
     private final StartChooser starts;
     private final QuotaLimiter quotas;
+    private final ZoneRoute.Source zones;
     private final BiConsumer<ConsumerMember, TopicSettings> memberPulls;
     private final long longestWaitMillis;
     private final StaleOffsetGuard.PullReader<Selection> reader = this::start;
@@ -82,6 +84,7 @@ public final class PullService {
             StaleOffsetGuard guard,
             StartChooser starts,
             QuotaLimiter quotas,
+            ZoneRoute.Source zones,
             BiConsumer<ConsumerMember, TopicSettings> memberPulls,
             PullConfig config) {
         this.groups = groups;
@@ -97,6 +100,7 @@ public final class PullService {
         this.guard = guard;
         this.starts = starts;
         this.quotas = quotas;
+        this.zones = zones;
         this.memberPulls = memberPulls;
         this.longestWaitMillis =
                 config.longPolling() ? MAX_WAIT_MILLIS : config.shortPolling().toMillis();
@@ -196,12 +200,20 @@ public final class PullService {
             Selection wanted,
             OptionalLong pendingReset,
             Consumer<Outcome<PullResult>> done) {
-        if (member != null && isRewound(request, member, queue)) {
+        boolean isRewound = member != null && isRewound(request, member, queue);
+        ZoneRoute route = zones.routeOf(request, member, queue);
+        if (route != null && !route.admit(isRewound)) {
+            done.accept(Outcome.done(guard.pullAgainOnLeader(request, queue)));
+            return;
+        }
+        if (member != null && isRewound) {
             groupReads.recordBackwardSeek(request.group(), queue, member.clientId());
         }
         Allowance allowance = request.group().equals(SystemTopic.ADMIN_GROUP)
                 ? quotas.browsing(request.user(), request.topic())
                 : quotas.allowance(Direction.CONSUME, request.user(), request.topic());
+        ReadGate gate = gateOf(session, request, member);
+        long waitMillis = Math.min(request.suspendMillis(), longestWaitMillis);
         Pull pull = new Pull(
                 processor,
                 session,
@@ -209,15 +221,17 @@ public final class PullService {
                 request.topic(),
                 queue,
                 request.queueOffset(),
-                new Pull.Origin(request.lastReset(), mayOmitStart(request), request.inspectsReplica()),
+                new Pull.Origin(request.lastReset(), mayOmitStart(request), request.inspectsReplica(), route),
                 wanted,
-                gateOf(session, request, member),
+                gate,
                 new Pull.Size(
                         allowance.capMessages(Math.min(request.maxMessages(), MAX_MESSAGES)),
                         allowance.capBytes(
                                 request.maxBytes() <= 0 ? DEFAULT_BYTES : Math.min(request.maxBytes(), MAX_BYTES))),
-                processor.deadlineAfter(Math.min(request.suspendMillis(), longestWaitMillis)),
-                allowance.charging((quota, result) -> quota.chargeRecords(result.records()), done));
+                processor.deadlineAfter(route == null ? waitMillis : route.limitWait(waitMillis)),
+                allowance.charging(
+                        (quota, result) -> quota.chargeRecords(result.records()),
+                        route == null ? done : directed(route, gate, done)));
         if (pendingReset.isPresent()) {
             // Save first that the group has followed the reset. Otherwise its next pull would be sent back again.
             offsets.commitNow(
@@ -242,6 +256,12 @@ public final class PullService {
             offsets.commit(session, commit(request, member, request.commitOffset()));
         }
         read(pull, allowance, done);
+    }
+
+    /** A follower would only forward the pulls that a rollout's gate watches. */
+    private static Consumer<Outcome<PullResult>> directed(
+            ZoneRoute route, ReadGate gate, Consumer<Outcome<PullResult>> done) {
+        return outcome -> done.accept(outcome.map(result -> route.direct(result, gate.restricts() || gate.counts())));
     }
 
     /** Up to version 2.1.0, Go's push consumer commits nothing in a queue until it has consumed a message there. */
@@ -284,6 +304,10 @@ public final class PullService {
             allowance.require();
         } catch (RefusedException overQuota) {
             groupReads.waits().refused(pull.consumerGroup(), pull.topic(), WaitCause.QUOTA, WaitCause.QUOTA.meaning());
+            ZoneRoute route = pull.origin().zoneRoute();
+            if (route != null) {
+                route.refused(WaitCause.QUOTA, WaitCause.QUOTA.meaning());
+            }
             done.accept(overQuota.outcome());
             return;
         }

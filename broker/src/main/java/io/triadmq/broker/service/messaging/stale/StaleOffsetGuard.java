@@ -209,6 +209,11 @@ public final class StaleOffsetGuard {
         };
     }
 
+    /** The result that makes a consumer send the same pull to the leader at once. */
+    public PullResult pullAgainOnLeader(PullRequest request, QueueId queue) {
+        return new PullResult(PullResult.Status.NO_MATCH, 0, request.queueOffset(), index.range(queue), null, 0);
+    }
+
     private Outcome<PullResult> withoutMoving(
             PullResult.Status status, PullRequest request, QueueId queue, long number) {
         return Outcome.done(new PullResult(status, 0, request.queueOffset(), index.range(queue), null, number));

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.stream.Stream;
 
 /**
  * Counts messages by topic and by consumer group, over the last minute, hour and day. Counting is for any thread;
@@ -33,6 +34,12 @@ public final class NamedTraffic {
         TOPIC_PUT,
         /** Messages that were delivered; by topic and group. */
         GROUP_GET,
+        /** The bytes of them that left this node's zone, for a group that reads in its zone; by topic and group. */
+        GROUP_GET_CROSS_ZONE,
+        /** Messages that followers have reported to this leader as delivered; by topic and group. */
+        FOLLOWER_GET,
+        /** Messages that followers have reported to this leader as left out by a filter; by topic and group. */
+        FOLLOWER_FILTERED,
         /** Messages that a group's filter left out; by topic and group. */
         GROUP_FILTERED,
         /** Those of them that another member of the group wanted; by topic and group. */
@@ -86,6 +93,19 @@ public final class NamedTraffic {
 
     private Map<String, Counter> of(Kind kind) {
         return Objects.requireNonNull(counters.get(kind));
+    }
+
+    /** The kind and its counterpart at followers. Metrics leave the latter out, because each node publishes its own traffic. */
+    private static Stream<Kind> withFollowers(Kind kind) {
+        return switch (kind) {
+            case GROUP_GET -> Stream.of(kind, Kind.FOLLOWER_GET);
+            case GROUP_FILTERED -> Stream.of(kind, Kind.FOLLOWER_FILTERED);
+            default -> Stream.of(kind);
+        };
+    }
+
+    private Stream<Counter> countersOf(Kind kind, String key) {
+        return withFollowers(kind).flatMap(each -> Stream.ofNullable(of(each).get(key)));
     }
 
     /** Key of a group's traffic on a topic. */
@@ -152,8 +172,9 @@ public final class NamedTraffic {
      * @param span a minute, an hour or a day
      */
     public Optional<Span> last(Kind kind, String key, Duration span) {
-        Counter counter = of(kind).get(key);
-        return counter == null ? Optional.empty() : Optional.of(counter.last(second, span.toSeconds()));
+        return countersOf(kind, key)
+                .map(counter -> counter.last(second, span.toSeconds()))
+                .reduce(Span::and);
     }
 
     /** Receives the cumulative totals of one name. */
@@ -182,8 +203,7 @@ public final class NamedTraffic {
 
     /** One name's messages since counting began; a name that was forgotten begins again. */
     public long total(Kind kind, String key) {
-        Counter counter = of(kind).get(key);
-        return counter == null ? 0 : counter.messages;
+        return countersOf(kind, key).mapToLong(counter -> counter.messages).sum();
     }
 
     /** Messages by name since counting began; names that were forgotten begin again. */
@@ -195,11 +215,10 @@ public final class NamedTraffic {
 
     /** Returns the recent traffic of all names together. */
     public Span lastOfAll(Kind kind, Duration span) {
-        Span sum = Span.NOTHING;
-        for (Counter counter : of(kind).values()) {
-            sum = sum.and(counter.last(second, span.toSeconds()));
-        }
-        return sum;
+        return withFollowers(kind)
+                .flatMap(each -> of(each).values().stream())
+                .map(counter -> counter.last(second, span.toSeconds()))
+                .reduce(Span.NOTHING, Span::and);
     }
 
     /**

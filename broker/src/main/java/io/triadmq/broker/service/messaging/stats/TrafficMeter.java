@@ -95,6 +95,22 @@ public final class TrafficMeter {
         }
     }
 
+    /** A follower has reported reads to this leader. */
+    public void deliveredByFollower(String topic, String group, long messages, long bytes, long filtered) {
+        String key = NamedTraffic.groupKey(topic, group);
+        if (messages > 0) {
+            named.count(NamedTraffic.Kind.FOLLOWER_GET, key, messages, bytes);
+        }
+        if (filtered > 0) {
+            named.count(NamedTraffic.Kind.FOLLOWER_FILTERED, key, filtered, 0);
+        }
+    }
+
+    /** A response has left this node's zone, although its consumer group reads in its zone. */
+    public void deliveredOutOfZone(String topic, String group, long bytes) {
+        named.count(NamedTraffic.Kind.GROUP_GET_CROSS_ZONE, NamedTraffic.groupKey(topic, group), 0, bytes);
+    }
+
     /**
      * A group could not consume a message and sent it back.
      *

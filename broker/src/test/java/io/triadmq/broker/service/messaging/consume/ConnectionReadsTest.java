@@ -50,6 +50,7 @@ final class ConnectionReadsTest {
                 /* forwarded= */ false,
                 /* inspectsReplica= */ false,
                 null,
+                null,
                 null);
     }
 

@@ -233,6 +233,7 @@ final class PullServiceTest {
                 guard,
                 starts,
                 new QuotaLimiter(state.settings(), false, System::nanoTime),
+                (request, member, queue) -> null,
                 (member, topic) -> {},
                 config.pulls());
     }
@@ -307,6 +308,7 @@ final class PullServiceTest {
                 true,
                 false,
                 false,
+                null,
                 null,
                 null);
     }
@@ -523,6 +525,7 @@ final class PullServiceTest {
                 false,
                 false,
                 false,
+                null,
                 null,
                 null);
 

@@ -1,0 +1,37 @@
+package io.triadmq.broker.service.messaging.zone;
+
+/**
+ * The offsets of one read of a queue, or of several consecutive ones.
+ *
+ * @param from the first offset that was looked at
+ * @param first the first delivered offset; {@code next} if no message was delivered
+ * @param afterLast the offset after the last delivered message; {@code next} if no message was delivered
+ * @param next the offset of the next pull
+ * @param filtered the messages that the filter has left out
+ * @param takesAll whether the pull had no filter
+ */
+public record ReadSpan(
+        long from, long first, long afterLast, long next, long messages, long bytes, long filtered, boolean takesAll) {
+
+    /** A pull that has found nothing new. */
+    public static ReadSpan empty(long offset, boolean takesAll) {
+        return new ReadSpan(offset, offset, offset, offset, 0, 0, 0, takesAll);
+    }
+
+    boolean isEmpty() {
+        return next <= from;
+    }
+
+    ReadSpan plus(ReadSpan later) {
+        boolean endsWithoutMessages = later.messages == 0 && messages > 0;
+        return new ReadSpan(
+                from,
+                messages > 0 ? first : later.first,
+                endsWithoutMessages ? afterLast : later.afterLast,
+                later.next,
+                messages + later.messages,
+                bytes + later.bytes,
+                filtered + later.filtered,
+                takesAll);
+    }
+}
