@@ -11,6 +11,7 @@ final class GrpcConsumeAssembly {
         ConsumerServices consuming = parts.services().consuming;
         ConsumeCalls calls = new ConsumeCalls(
                 consuming.popServices.pops,
+                parts.services().consumers.membership(),
                 consuming.deadLetterService,
                 parts.forwarder(),
                 parts.sessions(),

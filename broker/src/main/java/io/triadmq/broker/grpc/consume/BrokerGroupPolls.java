@@ -57,7 +57,10 @@ final class BrokerGroupPolls {
                     return others.isEmpty()
                             ? ask(call, named, request)
                             : new Rounds(call, request, named, others, endNanos, answered).askNamed(0);
-                });
+                })
+                .thenApply(outcome -> outcome.equals(ConsumeStatuses.OTHER_TOPIC_HAS_MESSAGES)
+                        ? ConsumeStatuses.NO_MESSAGE
+                        : outcome);
     }
 
     private static List<String> readableExcept(String named, List<QueueData> route) {
@@ -77,11 +80,6 @@ final class BrokerGroupPolls {
         return forwarder.onLeader(call, brokerGroup, ConsumeRpcs.RECEIVE, request, ForwardRetry.SAFE, leader);
     }
 
-    private static boolean hasMessages(Outcome<List<ReceiveMessageResponse>> outcome) {
-        return outcome instanceof Outcome.Done<List<ReceiveMessageResponse>> done
-                && done.value().stream().anyMatch(ReceiveMessageResponse::hasMessage);
-    }
-
     /** One receive from several broker groups. Each step starts when the one before has ended. */
     private final class Rounds {
         private final Call call;
@@ -90,6 +88,9 @@ final class BrokerGroupPolls {
         private final List<String> others;
         private final long endNanos;
         private final BooleanSupplier answered;
+
+        /** Whether a leader has messages of the client's other topics. The receive then ends with the current round. */
+        private volatile boolean otherTopicHasMessages;
 
         Rounds(
                 Call call,
@@ -111,9 +112,10 @@ final class BrokerGroupPolls {
         CompletableFuture<Outcome<List<ReceiveMessageResponse>>> askNamed(long waitMillis) {
             long startNanos = System.nanoTime();
             return ask(call, named, addressedTo(named, waitMillis)).thenCompose(outcome -> {
+                otherTopicHasMessages = outcome.equals(ConsumeStatuses.OTHER_TOPIC_HAS_MESSAGES);
                 // A leader that stops or steps down answers early, and would do so again at once.
                 boolean early = System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(waitMillis) / 2;
-                return early || hasMessages(outcome) || !(outcome instanceof Outcome.Done<?>)
+                return early || ConsumeStatuses.hasMessages(outcome) || !(outcome instanceof Outcome.Done<?>)
                         ? CompletableFuture.completedFuture(outcome)
                         : askOther(0);
             });
@@ -126,7 +128,7 @@ final class BrokerGroupPolls {
             }
             if (index == others.size()) {
                 long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
-                return leftMillis > 0
+                return leftMillis > 0 && !otherTopicHasMessages
                         ? askNamed(Math.min(leftMillis, ROUND_MILLIS))
                         : CompletableFuture.completedFuture(ConsumeStatuses.NO_MESSAGE);
             }
@@ -135,8 +137,11 @@ final class BrokerGroupPolls {
             return ask(limited, other, addressedTo(other, 0))
                     .exceptionally(failure -> new Outcome.Unknown<>(String.valueOf(failure)))
                     .thenCompose(outcome -> {
-                        if (hasMessages(outcome)) {
+                        if (ConsumeStatuses.hasMessages(outcome)) {
                             return CompletableFuture.completedFuture(outcome);
+                        }
+                        if (outcome.equals(ConsumeStatuses.OTHER_TOPIC_HAS_MESSAGES)) {
+                            otherTopicHasMessages = true;
                         }
                         if (outcome instanceof Outcome.Done<?>) {
                             return askOther(index + 1);

@@ -8,6 +8,7 @@ import io.triadmq.broker.grpc.session.GrpcSession;
 import io.triadmq.broker.grpc.session.GrpcSessions;
 import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.access.Resources;
+import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.pop.DeadLetterService;
 import io.triadmq.broker.service.messaging.pop.PopService;
 import io.triadmq.broker.service.upkeep.condition.NodeConditions;
@@ -23,6 +24,7 @@ public final class ConsumeCalls {
 
     private final PendingReceives pending = new PendingReceives();
     private final LeaderLeases leaderLeases;
+    private final TopicWatches watches;
     private final RenewalCalls renewalCalls;
     private final ClientLeases leases;
     private final QueryAssignmentHandler assignments;
@@ -32,6 +34,7 @@ public final class ConsumeCalls {
 
     public ConsumeCalls(
             PopService pops,
+            GroupMembership membership,
             DeadLetterService deadLetters,
             Forwarder forwarder,
             GrpcSessions sessions,
@@ -41,8 +44,9 @@ public final class ConsumeCalls {
         renewalCalls = new RenewalCalls(forwarder, leaderLeases);
         leases = new ClientLeases(renewalCalls, pops::isOrdered);
         assignments = new QueryAssignmentHandler(routes, pops);
+        watches = new TopicWatches(pops, membership);
         BrokerGroupPolls polls =
-                new BrokerGroupPolls(forwarder, routes, new LeaderReceives(pops, forwarder.ownGroup()));
+                new BrokerGroupPolls(forwarder, routes, new LeaderReceives(pops, watches, forwarder.ownGroup()));
         receives = new ReceiveMessageHandler(pops, sessions, polls, pending, leases, renewalCalls, conditions);
         acks = new AckMessageHandler(pops, forwarder, sessions, leases);
         retries = new RetryHandler(leaderLeases, deadLetters, forwarder, sessions, leases);
@@ -77,10 +81,11 @@ public final class ConsumeCalls {
         return Resources.consume(group.getName(), topic.getName());
     }
 
-    /** Renews the leases that are due. Timer thread only. */
+    /** Renews the leases that are due, and resumes deferred watches. Timer thread only. */
     public void sweep() {
         leases.sweep();
         leaderLeases.sweep();
+        watches.sweep();
     }
 
     /** Answers the session's pending receives, and stops renewing its leases. */

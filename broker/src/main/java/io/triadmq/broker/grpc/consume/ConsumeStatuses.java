@@ -31,7 +31,18 @@ final class ConsumeStatuses {
                     .setStatus(Statuses.of(Code.MESSAGE_NOT_FOUND, "no new message"))
                     .build()));
 
+    /** A leader's empty answer that has ended early, see {@link TopicWatches}. The client gets {@link #NO_MESSAGE} instead. */
+    static final Outcome<List<ReceiveMessageResponse>> OTHER_TOPIC_HAS_MESSAGES =
+            Outcome.done(List.of(ReceiveMessageResponse.newBuilder()
+                    .setStatus(Statuses.of(Code.OK, "another subscribed topic has messages"))
+                    .build()));
+
     private ConsumeStatuses() {}
+
+    static boolean hasMessages(Outcome<List<ReceiveMessageResponse>> outcome) {
+        return outcome instanceof Outcome.Done<List<ReceiveMessageResponse>> done
+                && done.value().stream().anyMatch(ReceiveMessageResponse::hasMessage);
+    }
 
     /** @param statuses one for each entry of the request, in its order; not empty */
     static AckMessageResponse perEntry(AckMessageRequest request, List<Status> statuses) {

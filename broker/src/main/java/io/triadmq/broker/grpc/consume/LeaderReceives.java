@@ -27,16 +27,53 @@ final class LeaderReceives implements CallHandler<ReceiveMessageRequest, List<Re
     private static final Logger LOG = LoggerFactory.getLogger(LeaderReceives.class);
 
     private final PopService pops;
+    private final TopicWatches watches;
     private final String brokerGroup;
 
-    LeaderReceives(PopService pops, String brokerGroup) {
+    LeaderReceives(PopService pops, TopicWatches watches, String brokerGroup) {
         this.pops = pops;
+        this.watches = watches;
         this.brokerGroup = brokerGroup;
     }
 
     @Override
     public CompletableFuture<Outcome<List<ReceiveMessageResponse>>> handle(Call call, ReceiveMessageRequest request) {
-        PopRequest pop = decode(call, request);
+        PopRequest pop = decode(call, request, ReceiveTimes.waitMillis(call, request));
+        if (request.getAutoRenew()) {
+            return pop(call, request, pop);
+        }
+        List<PolledTopics.Subscription> others = watches.began(call, pop);
+        var answer = others.isEmpty() ? pop(call, request, pop) : popOneOfSeveralTopics(call, request, pop, others);
+        return answer.whenComplete((outcome, failure) ->
+                watches.ended(call, pop, failure == null && ConsumeStatuses.hasMessages(outcome)));
+    }
+
+    /** The first pop does not wait, so the topic's own messages come first, and a busy topic costs no watch. */
+    private CompletableFuture<Outcome<List<ReceiveMessageResponse>>> popOneOfSeveralTopics(
+            Call call, ReceiveMessageRequest request, PopRequest pop, List<PolledTopics.Subscription> others) {
+        return pop(call, request, decode(call, request, 0)).thenCompose(first -> {
+            if (!(first instanceof Outcome.Done<?>) || ConsumeStatuses.hasMessages(first) || call.isCancelled()) {
+                return CompletableFuture.completedFuture(first);
+            }
+            PopRequest rest = decode(call, request, Math.min(pop.waitMillis(), ReceiveTimes.usableMillis(call)));
+            CompletableFuture<Boolean> found = watches.watch(call, rest, others);
+            if (rest.waitMillis() == 0) {
+                call.onCancel(() -> found.complete(false));
+                return found.thenApply(isFound -> isFound ? ConsumeStatuses.OTHER_TOPIC_HAS_MESSAGES : first);
+            }
+            var answer = pop(call, request, rest);
+            var unused = found.thenAccept(isFound -> {
+                if (isFound && answer.complete(ConsumeStatuses.OTHER_TOPIC_HAS_MESSAGES)) {
+                    pops.endPolls(call.asSession(), pop.group());
+                }
+            });
+            return answer.whenComplete((outcome, failure) -> found.complete(false));
+        });
+    }
+
+    /** If the caller completes the answer first, the messages that the pop still finds are released. */
+    private CompletableFuture<Outcome<List<ReceiveMessageResponse>>> pop(
+            Call call, ReceiveMessageRequest request, PopRequest pop) {
         ClientSession session = call.asSession();
         CompletableFuture<Outcome<List<ReceiveMessageResponse>>> answer = new CompletableFuture<>();
         pops.pop(session, pop, outcome -> {
@@ -55,7 +92,7 @@ final class LeaderReceives implements CallHandler<ReceiveMessageRequest, List<Re
         return answer;
     }
 
-    private PopRequest decode(Call call, ReceiveMessageRequest request) {
+    private PopRequest decode(Call call, ReceiveMessageRequest request, long waitMillis) {
         String group = request.getGroup().getName();
         boolean fifo = pops.isOrdered(group);
         FilterExpression filter = request.getFilterExpression();
@@ -73,7 +110,7 @@ final class LeaderReceives implements CallHandler<ReceiveMessageRequest, List<Re
                 request.getAttemptId(),
                 filter.getType() == FilterType.SQL ? SubscriptionData.SQL92 : SubscriptionData.TAG,
                 filter.getExpression(),
-                ReceiveTimes.waitMillis(call, request),
+                waitMillis,
                 call.forwarded(),
                 call.clientId(),
                 call.user(),
