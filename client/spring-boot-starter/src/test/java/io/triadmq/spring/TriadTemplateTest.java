@@ -66,6 +66,17 @@ final class TriadTemplateTest {
     }
 
     @Test
+    void timeToLive_isADurationOrItsText() {
+        for (Object value : List.of(Duration.ofSeconds(30), "30s")) {
+            triad.send("T", new GenericMessage<>("text", Map.of(TriadHeaders.TIME_TO_LIVE, value)));
+            assertEquals(Map.of("TRIAD_TTL", "30s"), sent.getLast().properties());
+        }
+        assertRefused(
+                "from 1ms to 365d",
+                () -> triad.send("T", new GenericMessage<>("text", Map.of(TriadHeaders.TIME_TO_LIVE, 30))));
+    }
+
+    @Test
     void headerThatCannotBeSent_isRefusedByItsName() {
         Map.of("UNIQ_KEY", "reserved", "object", new Object(), "binary", new byte[] {-1}, TriadHeaders.DELAY, 5)
                 .forEach((name, value) -> assertRefused(

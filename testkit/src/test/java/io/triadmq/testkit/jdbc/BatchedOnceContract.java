@@ -58,6 +58,17 @@ abstract class BatchedOnceContract extends ReusedIdContract {
     }
 
     @Test
+    void messageThatExpiresDuringTheCall_isLeftToTheConsumer() throws Exception {
+        List<ReceivedMessage> input = new ArrayList<>(inputs("a", "b", "stale", "d"));
+        input.set(2, input.get(2).expiringIn(Duration.ZERO));
+
+        OrderlyListener.Result result = batched(this::apply).orderly().consume(input);
+
+        assertTrue(result.isLeftForNextCall(input.get(2)));
+        expectDelivered("a", "b");
+    }
+
+    @Test
     void badMessage_failsAlone() throws Exception {
         List<ReceivedMessage> input = inputs("a", "b", "bad", "d");
         OnceListener<JdbcTransaction> listener = batched((message, tx) -> {
