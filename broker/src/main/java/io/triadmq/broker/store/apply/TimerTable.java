@@ -237,10 +237,14 @@ final class TimerTable implements Timers {
         List<Timer> found = new ArrayList<>();
         try (ScanFloor.Walk walk = dues.walk();
                 StoreCursor rows = store.cursor(Table.TIMERS)) {
-            long first = Long.MAX_VALUE;
-            for (boolean more = rows.seek(BigEndian.longs(walk.from())); more; more = rows.next()) {
+            boolean more = rows.seek(BigEndian.longs(walk.from(), walk.fromSecond()));
+            if (more) {
+                walk.found(BigEndian.getLong(rows.key(), 0), BigEndian.getLong(rows.key(), Long.BYTES));
+            } else {
+                walk.found(Long.MAX_VALUE);
+            }
+            for (; more; more = rows.next()) {
                 long due = BigEndian.getLong(rows.key(), 0);
-                first = Math.min(first, due);
                 if (due > byMillis || found.size() >= max) {
                     break;
                 }
@@ -249,7 +253,6 @@ final class TimerTable implements Timers {
                     found.add(timer);
                 }
             }
-            walk.found(first);
         }
         return found;
     }

@@ -28,6 +28,24 @@ class ScanFloorTest {
     }
 
     @Test
+    void manyRowsOfOneKey_areWalkedFromTheFirstThatIsLeft_untilAnotherIsAdded() {
+        try (ScanFloor.Walk walk = floor.walk()) {
+            walk.found(100, 7);
+        }
+        floor.added(101);
+        try (ScanFloor.Walk walk = floor.walk()) {
+            assertEquals(7, walk.fromSecond());
+            floor.added(100);
+            walk.found(100, 9);
+        }
+
+        try (ScanFloor.Walk walk = floor.walk()) {
+            assertEquals(100, walk.from());
+            assertEquals(0, walk.fromSecond());
+        }
+    }
+
+    @Test
     void otherState_isWalkedFromItsBeginning() {
         walkThatFinds(100);
         try (ScanFloor.Walk walk = floor.walk()) {
