@@ -56,6 +56,7 @@ final class ProgressRule {
     private long now;
     private long appendedAt;
     private long unlockedAt;
+    private long writtenAt;
     private long leaderKnownAt;
     private long steadyFrom;
     private long backoffUntil;
@@ -86,6 +87,9 @@ final class ProgressRule {
         if (!next.locked() || grew) {
             unlockedAt = now;
         }
+        if (next.written() >= next.last() || next.written() != previous.written()) {
+            writtenAt = now;
+        }
         if (next.knowsLeader()) {
             leaderKnownAt = now;
         }
@@ -103,6 +107,11 @@ final class ProgressRule {
     Stage reasonToResign() {
         if (previous.ledTerm() == 0) {
             return null;
+        }
+        // This disk has stopped, and a majority's disks have not. Half the limit lets sends resume within the 3 s
+        // timeout of RocketMQ's client.
+        if (Math.min(now - writtenAt, age(Stage.APPLY)) >= limitNanos / 2) {
+            return Stage.APPLY;
         }
         return Stream.of(Stage.APPLY, Stage.APPEND, Stage.COMMIT)
                 .filter(stage -> age(stage) >= limit(stage))

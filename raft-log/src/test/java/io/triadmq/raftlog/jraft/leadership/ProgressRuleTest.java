@@ -62,6 +62,15 @@ final class ProgressRuleTest {
     }
 
     @Test
+    void logDiskThatHangsAloneOnTheLeader_endsLeadershipWithinRocketMqsSendTimeout() {
+        pass(1, step -> leader(9, 8, 9, 8));
+        assertNull(rule.reasonToResign());
+
+        pass(1, step -> leader(9, 8, 9, 8));
+        assertEquals(Stage.APPLY, rule.reasonToResign());
+    }
+
+    @Test
     void commitsThatOnlyTrickle_becomeOverdue() {
         pass(4, step -> leader(100, 100, step, step));
         assertNull(rule.reasonToResign());
