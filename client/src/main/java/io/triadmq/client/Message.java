@@ -1,5 +1,6 @@
 package io.triadmq.client;
 
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.internal.TimeToLive;
 import io.triadmq.protocol.message.MessageNames;
 import io.triadmq.protocol.message.MessageProperties;
@@ -239,6 +240,16 @@ public final class Message {
             throw new IllegalArgumentException("the property name " + name + " is reserved");
         }
         return put(name, value);
+    }
+
+    /**
+     * Marks the message for a lane, in the user property {@code lane}. A consumer group with lanes leaves it to its lane of that name.
+     * Any other consumer group gets it as usual.
+     *
+     * @throws IllegalArgumentException unless the name has 1 to 63 characters of {@code A-Za-z0-9._-}, the first a letter or digit
+     */
+    public Message withLane(String lane) {
+        return put(LaneNames.PROPERTY, LaneNames.require(lane));
     }
 
     /** Rejects null with an error that names the parameter. */

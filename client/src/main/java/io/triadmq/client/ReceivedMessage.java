@@ -1,6 +1,7 @@
 package io.triadmq.client;
 
 import io.triadmq.protocol.env.Environment;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.message.SysFlag;
@@ -24,6 +25,7 @@ public final class ReceivedMessage {
     private final StoredMessage stored;
     private final MessageQueue queue;
     private final int localAttempts;
+    private final boolean lanesInUse;
 
     /** By {@link Environment#nanoTime}. */
     private final long deadlineNanos;
@@ -46,11 +48,17 @@ public final class ReceivedMessage {
      * @param queue the queue that it was read from
      */
     public ReceivedMessage(StoredMessage stored, MessageQueue queue) {
-        this(stored, queue, 0, null, NO_DEADLINE);
+        this(stored, queue, 0, null, NO_DEADLINE, /* lanesInUse= */ false);
     }
 
     private ReceivedMessage(
-            StoredMessage stored, MessageQueue queue, int localAttempts, @Nullable String topic, long deadlineNanos) {
+            StoredMessage stored,
+            MessageQueue queue,
+            int localAttempts,
+            @Nullable String topic,
+            long deadlineNanos,
+            boolean lanesInUse) {
+        this.lanesInUse = lanesInUse;
         this.deadlineNanos = deadlineNanos;
         this.stored = stored;
         this.queue = queue;
@@ -60,7 +68,12 @@ public final class ReceivedMessage {
 
     /** The same message with the topic name that the application uses. */
     public ReceivedMessage sentTo(String name) {
-        return new ReceivedMessage(stored, queue, localAttempts, name, deadlineNanos);
+        return new ReceivedMessage(stored, queue, localAttempts, name, deadlineNanos, lanesInUse);
+    }
+
+    /** The same message, from a cluster in which some consumer group has lanes. */
+    public ReceivedMessage withLanesInUse() {
+        return new ReceivedMessage(stored, queue, localAttempts, topic, deadlineNanos, /* lanesInUse= */ true);
     }
 
     /** The same message after one more attempt by the same consumer. */
@@ -70,13 +83,13 @@ public final class ReceivedMessage {
 
     /** The same message after this number of attempts by the same consumer. */
     public ReceivedMessage afterLocalAttempts(int attempts) {
-        return new ReceivedMessage(stored, queue, attempts, topic, deadlineNanos);
+        return new ReceivedMessage(stored, queue, attempts, topic, deadlineNanos, lanesInUse);
     }
 
     /** The same message, which expires after this time. */
     public ReceivedMessage expiringIn(Duration time) {
         return new ReceivedMessage(
-                stored, queue, localAttempts, topic, Environment.current().nanoTime() + time.toNanos());
+                stored, queue, localAttempts, topic, Environment.current().nanoTime() + time.toNanos(), lanesInUse);
     }
 
     /**
@@ -166,6 +179,15 @@ public final class ReceivedMessage {
     /** The name that its sender gave a delayed message; see {@link Message#withName}. */
     public @Nullable String name() {
         return stored.property(PropertyName.MESSAGE_NAME);
+    }
+
+    /**
+     * The lane to pass on to the messages that this one causes; see {@link Message#withLane}. Null if it has none, or if no consumer
+     * group of the cluster has lanes: the property {@code lane} is then the application's own.
+     */
+    public @Nullable String lane() {
+        String lane = lanesInUse ? stored.property(LaneNames.PROPERTY) : null;
+        return lane == null || lane.isEmpty() ? null : lane;
     }
 
     /** Returns a user or system property, or null if the message lacks it. */

@@ -126,6 +126,17 @@ final class ExamplesIT {
     @Test
     @Tag("release")
     @Tag("no-database")
+    void lane_givesTheCanaryOnlyTheTestOrder() throws Exception {
+        twice(
+                "lane",
+                out -> assertEquals(
+                        List.of("canary bills order-2", "production bills order-1", "production bills order-3"),
+                        sorted(out)));
+    }
+
+    @Test
+    @Tag("release")
+    @Tag("no-database")
     void filter_givesEachServiceOnlyItsEvents() throws Exception {
         once(
                 "filter",

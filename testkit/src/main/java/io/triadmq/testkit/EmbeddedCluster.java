@@ -3,6 +3,7 @@ package io.triadmq.testkit;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMembers;
+import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.nameserver.NameServer;
 import io.triadmq.nameserver.NameServerConfig;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +100,9 @@ public final class EmbeddedCluster implements AutoCloseable {
         // A new broker group lacks features until it has raised its level, which it cannot do once a test has killed a
         // node.
         for (EmbeddedNode node : nodes) {
-            await("node " + node.id() + " to reach its feature level", () -> Optional.of(node.status())
-                    .filter(status -> status.featureLevel() == status.knownLevel()));
+            await(
+                    "node " + node.id() + " to reach its feature level",
+                    () -> Optional.of(node.status()).filter(status -> status.featureLevel() == status.knownLevel()));
         }
     }
 
@@ -133,6 +136,13 @@ public final class EmbeddedCluster implements AutoCloseable {
         admin.putTopic(TopicSpec.of(topic, queues));
         admin.awaitRoute(
                 topic, admin.groups().stream().map(GroupMembers::brokerName).toList());
+    }
+
+    /** Creates a consumer group as a lane of another one, and that parent if it does not exist. */
+    public void createLane(String group, String parent, String lane) {
+        GroupSpec spec = GroupSpec.of(group).asLaneOf(parent, lane);
+        admin.consumerGroups().change(parent, UnaryOperator.identity());
+        admin.consumerGroups().put(spec);
     }
 
     /**
@@ -189,8 +199,9 @@ public final class EmbeddedCluster implements AutoCloseable {
         nodes.stream().filter(node -> !node.isRunning()).forEach(EmbeddedNode::start);
         NodeStatus leader = leader().status();
         for (EmbeddedNode node : nodes) {
-            await("node " + node.id() + " to catch up", () -> Optional.of(node.status())
-                    .filter(status -> hasCaughtUp(status, leader)));
+            await(
+                    "node " + node.id() + " to catch up",
+                    () -> Optional.of(node.status()).filter(status -> hasCaughtUp(status, leader)));
         }
     }
 

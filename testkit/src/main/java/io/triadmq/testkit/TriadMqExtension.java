@@ -1,8 +1,11 @@
 package io.triadmq.testkit;
 
 import io.triadmq.client.admin.Admin;
+import io.triadmq.protocol.internal.LaneNames;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +25,11 @@ public final class TriadMqExtension
         implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback {
     private final int nodes;
     private final Map<String, String> settings = new LinkedHashMap<>();
+
+    private record DeclaredLane(String group, String parent, String name) {}
+
     private final Map<String, Integer> topics = new LinkedHashMap<>();
+    private final List<DeclaredLane> lanes = new ArrayList<>();
     private boolean grpc;
 
     private volatile @Nullable EmbeddedCluster cluster;
@@ -48,6 +55,16 @@ public final class TriadMqExtension
     public synchronized TriadMqExtension withTopic(String topic, int queues) {
         requireNotStarted("withTopic");
         topics.put(Objects.requireNonNull(topic, "topic"), queues);
+        return this;
+    }
+
+    /** Creates a consumer group as a lane of another one before the first test; see {@link EmbeddedCluster#createLane}. */
+    public synchronized TriadMqExtension withLane(String group, String parent, String lane) {
+        requireNotStarted("withLane");
+        lanes.add(new DeclaredLane(
+                Objects.requireNonNull(group, "group"),
+                Objects.requireNonNull(parent, "parent"),
+                LaneNames.require(lane)));
         return this;
     }
 
@@ -83,6 +100,11 @@ public final class TriadMqExtension
     /** See {@link EmbeddedCluster#createTopic}. */
     public void createTopic(String topic, int queues) {
         cluster().createTopic(topic, queues);
+    }
+
+    /** See {@link EmbeddedCluster#createLane}. */
+    public void createLane(String group, String parent, String lane) {
+        cluster().createLane(group, parent, lane);
     }
 
     /** See {@link EmbeddedCluster#awaitLeader}. */
@@ -134,6 +156,7 @@ public final class TriadMqExtension
         owner = context.getUniqueId();
         cluster = grpc ? EmbeddedCluster.startWithGrpc(nodes, settings) : EmbeddedCluster.start(nodes, settings);
         topics.forEach(this::createTopic);
+        lanes.forEach(lane -> createLane(lane.group(), lane.parent(), lane.name()));
     }
 
     private synchronized void stop(ExtensionContext context) {

@@ -65,6 +65,12 @@ public final class TrafficReadings {
             "Bytes of pulls from another zone, or from a consumer that names none. Only for consumer groups that read in their zone.",
             "topic",
             "consumer_group");
+    private static final Metric CONSUMER_OTHER_LANE = Metric.counter(
+            Area.CONSUMERS,
+            "triad_consumer_other_lane_total",
+            "Messages that a consumer group has left to another [lane](../develop/lanes.md), or to its parent.",
+            "topic",
+            "consumer_group");
     private static final Metric CONSUMER_FILTERED = Metric.counter(
             Area.CONSUMERS,
             "triad_consumer_filtered_total",
@@ -164,6 +170,8 @@ public final class TrafficReadings {
         traffic.named().read(Kind.GROUP_GET_CROSS_ZONE, groupTopics, (key, count, size) -> add(crossZone, key, size));
         Family filtered = readings.family(CONSUMER_FILTERED);
         traffic.named().read(Kind.GROUP_FILTERED, groupTopics, (key, count, size) -> add(filtered, key, count));
+        Family otherLane = readings.family(CONSUMER_OTHER_LANE);
+        traffic.named().read(Kind.GROUP_OTHER_LANE, groupTopics, (key, count, size) -> add(otherLane, key, count));
         Family passedOver = readings.family(CONSUMER_PASSED_OVER);
         traffic.named().read(Kind.GROUP_PASSED_OVER, groupTopics, (key, count, size) -> add(passedOver, key, count));
         readings.set(FILTER_CPU_SECONDS, traffic.filterSeconds());

@@ -2,6 +2,8 @@ package io.triadmq.broker.wiring;
 
 import io.triadmq.broker.service.messaging.backlog.UnfinishedWork;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
+import io.triadmq.broker.service.messaging.lane.LaneScans;
+import io.triadmq.broker.service.messaging.lane.MissingLanes;
 import io.triadmq.broker.service.messaging.rollout.RecordedReaders;
 import io.triadmq.broker.service.upkeep.backlog.AssigningConsumers;
 import io.triadmq.broker.service.upkeep.backlog.BacklogSurvey;
@@ -9,19 +11,26 @@ import io.triadmq.broker.service.upkeep.backlog.IdleTimes;
 import io.triadmq.broker.service.upkeep.backlog.UnreadTopics;
 import io.triadmq.broker.store.state.ReplicaState;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Assembles the classes that find unfinished work and watch it. {@link RetentionTasks} schedules them. */
 final class BacklogAssembly {
+    private static final Logger LOG = LoggerFactory.getLogger(BacklogAssembly.class);
+
     final UnfinishedWork work;
     final IdleTimes idle;
     final BacklogSurvey survey;
     final UnreadTopics unreadTopics;
+    private final LaneScans laneScans;
+    private final MissingLanes missingLanes;
 
     BacklogAssembly(NodeBase node, ServiceLayer services) {
         ReplicaState state = node.state();
         GroupDirectory directory = services.consumers.directory();
         RolloutServices rollouts = services.consuming.rollouts;
         LongSupplier logTime = node.replica().logClock()::millis;
+        laneScans = services.consuming.readServices.lanes;
         work = new UnfinishedWork(
                 state.topics(),
                 state.groups(),
@@ -35,6 +44,7 @@ final class BacklogAssembly {
                         rollouts.recorded,
                         rollouts.starts,
                         new AssigningConsumers(directory, node.replica().readHistories())::assignsQueues),
+                laneScans,
                 state.featureLevel(),
                 () -> node.live().retention().protectUnread());
         idle = new IdleTimes(state.settings(), state.groups(), state.offsets(), directory, services.proposer, logTime);
@@ -60,5 +70,19 @@ final class BacklogAssembly {
                 services.proposer,
                 logTime);
         services.conditions.watch(unreadTopics::current);
+
+        missingLanes = new MissingLanes(state.groups().lanes(), laneScans, state.leadership());
+        services.conditions.watch(missingLanes::conditions);
+        services.metrics.add(missingLanes::readMetrics);
+    }
+
+    /** An exception would end the periodic task. */
+    void scanLanes() {
+        try {
+            laneScans.scan();
+            missingLanes.check();
+        } catch (RuntimeException e) {
+            LOG.error("cannot scan for the messages of lanes; retrying", e);
+        }
     }
 }

@@ -24,6 +24,7 @@ import io.triadmq.broker.config.NodeIdentity;
 import io.triadmq.broker.config.TopicPolicy;
 import io.triadmq.broker.remoting.catalog.CatalogHandlers;
 import io.triadmq.broker.remoting.catalog.ConditionalChanges;
+import io.triadmq.broker.remoting.catalog.LaneRequests;
 import io.triadmq.broker.remoting.catalog.OwnerRequests;
 import io.triadmq.broker.remoting.catalog.OwnerRouter;
 import io.triadmq.broker.service.catalog.copy.CatalogCopy;
@@ -47,6 +48,8 @@ import io.triadmq.broker.service.upkeep.drain.DrainState;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.Member;
 import io.triadmq.broker.store.catalog.Topic;
+import io.triadmq.broker.store.model.Feature;
+import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ReplicaState;
 import io.triadmq.broker.threads.BrokerThreads;
@@ -207,10 +210,12 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                 new OwnerRequests.Decisions(
                         new TopicDecisions(
                                 catalog, writer, layoutChanger, memberClient, new AttributeChecks(memberClient)),
-                        new DeletionDecisions(catalog, membershipState, writer, layoutChanger, memberClient),
+                        new DeletionDecisions(
+                                catalog, state.groups(), membershipState, writer, layoutChanger, memberClient),
                         members,
                         reconciler,
-                        new ConditionalChanges(catalog, state.groups(), services.accounts.records(), services.acls)),
+                        new ConditionalChanges(catalog, state.groups(), services.accounts.records(), services.acls),
+                        new LaneRequests(catalog, memberClient)),
                 memberClient,
                 copier,
                 conditions,
@@ -224,14 +229,14 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
         handlers = new CatalogHandlers(
                 catalog, membershipState, services.layouts.placements(), link, owner, catchUp.gate(), joiner, importer);
 
-        answerCalls(link, requests);
+        answerCalls(link, requests, state.featureLevel());
         writer.listen(this::changed);
 
         services.conditions.watch(conditions::current);
         services.conditions.watch(() -> node.leadership().current().leading() ? reconciler.conditions() : List.of());
     }
 
-    private void answerCalls(PeerLink link, OwnerRequests requests) {
+    private void answerCalls(PeerLink link, OwnerRequests requests, FeatureLevel level) {
         CatalogServices own = services.catalog;
         link.onLeader(
                 PeerCall.Probe.class,
@@ -243,6 +248,7 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
                 PeerCall.OrderedTopics.class,
                 call -> CompletableFuture.completedFuture(
                         own.layoutReports.orderedTopics().toArray(String[]::new)));
+        link.onLeader(PeerCall.AllowsLanes.class, _ -> CompletableFuture.completedFuture(level.allows(Feature.LANES)));
         link.onLeader(PeerCall.CheckAttributes.class, call -> {
             services.topics.checkAttributes(call.settings());
             return CompletableFuture.completedFuture(true);

@@ -5,6 +5,7 @@ import io.triadmq.broker.remoting.explain.InspectionFrames;
 import io.triadmq.broker.service.access.Logins;
 import io.triadmq.broker.service.messaging.explain.FilterVerdicts;
 import io.triadmq.broker.service.messaging.explain.IndexLookup;
+import io.triadmq.broker.service.messaging.explain.LaneVerdicts;
 import io.triadmq.broker.service.messaging.explain.ListenerVerdicts;
 import io.triadmq.broker.service.messaging.explain.MemberInspection;
 import io.triadmq.broker.service.messaging.explain.QueueVerdicts;
@@ -58,6 +59,7 @@ final class ExplainAssembly {
                 trails,
                 queueVerdicts(node, services, trails),
                 retries,
+                new LaneVerdicts(state.groups().lanes(), state.index(), replica.waitingReader()),
                 services.consuming.health.states::waitIn,
                 services.raftRead,
                 node.threads().pools().queries());

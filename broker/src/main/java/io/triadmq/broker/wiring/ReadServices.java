@@ -8,6 +8,7 @@ import io.triadmq.broker.service.messaging.filter.PropertyFilters;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.history.ReadNotes;
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.service.messaging.offset.ConsumerConditions;
 import io.triadmq.broker.service.messaging.offset.CrashLoops;
 import io.triadmq.broker.service.messaging.offset.DuplicateClientIds;
@@ -40,6 +41,7 @@ final class ReadServices {
     final ReadNotes notes;
     final ZoneServices zones;
     final GroupProgress progress;
+    final LaneScans lanes;
     final PullRecorder recorder;
     final GroupMaker groups;
     final ConsumeChecks checks;
@@ -97,6 +99,14 @@ final class ReadServices {
                 groupReads,
                 Environment.current()::nanoTime);
 
+        lanes = new LaneScans(
+                state.groups().lanes(),
+                state.topics(),
+                state.index(),
+                replica.reader(),
+                state.offsets(),
+                state.starts(),
+                state.losses());
         progress = new GroupProgress(
                 state.topics(),
                 state.groups(),
@@ -107,6 +117,7 @@ final class ReadServices {
                 rollouts.recorded,
                 directory,
                 groupReads,
+                lanes,
                 node.identity().group());
         ConsumerConditions problems = new ConsumerConditions(
                 state.topics(),

@@ -7,6 +7,7 @@ import io.triadmq.broker.config.ArchiveConfig;
 import io.triadmq.broker.config.DevelopmentMode;
 import io.triadmq.broker.config.StoreConfig;
 import io.triadmq.broker.service.catalog.trash.TrashUpkeep;
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.service.upkeep.backlog.BacklogConditions;
 import io.triadmq.broker.service.upkeep.members.LeaderTransfer;
 import io.triadmq.broker.service.upkeep.retention.DiskSpace;
@@ -182,6 +183,7 @@ final class RetentionTasks {
     void start() {
         BrokerThreads threads = node.threads();
         repeat(threads.retention(), this::forgetDeleted, 0, RETENTION_MILLIS);
+        repeat(threads.retention(), backlogs::scanLanes, 0, LaneScans.SCAN_MILLIS);
         repeat(threads.retention(), topics::check, 0, TOPICS_MILLIS);
         repeat(threads.retention(), log::check, 0, RETENTION_MILLIS);
         repeat(threads.retention(), backlogConditions::check, 0, BACKLOGS_MILLIS);

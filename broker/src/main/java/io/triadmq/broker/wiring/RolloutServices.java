@@ -71,6 +71,7 @@ final class RolloutServices {
                 tracker::joinedAt,
                 tracker::joinedWithUnknownStartAt);
         recorded = new RecordedStarts(
+                state.groups().lanes(),
                 state.topics(),
                 state.index(),
                 state.offsets(),
@@ -80,7 +81,8 @@ final class RolloutServices {
                 state.featureLevel(),
                 young,
                 starts);
-        ReservedMessages reserved = new ReservedMessages(replica.reader(), selections);
+        ReservedMessages reserved = new ReservedMessages(
+                replica.reader(), selections, state.groups().lanes());
         monitor = new RolloutMonitor(
                 state.leadership(),
                 consumers.directory(),

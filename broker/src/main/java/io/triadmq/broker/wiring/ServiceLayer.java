@@ -290,7 +290,11 @@ final class ServiceLayer {
     private CommandProposer throughOwner(NodeBase node, boolean requested) {
         return new CommandProposer(
                 new OwnedProposals(
-                        node.replica().stateBudget(), node.state().catalog(), () -> catalog.writer, requested),
+                        node.replica().stateBudget(),
+                        node.state().catalog(),
+                        node.state().groups(),
+                        () -> catalog.writer,
+                        requested),
                 proposer.outcomes());
     }
 }

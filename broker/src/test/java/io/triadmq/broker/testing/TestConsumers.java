@@ -4,6 +4,7 @@ import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.start.RecordedStarts;
 import io.triadmq.broker.service.messaging.start.SubscriptionStarts;
 import io.triadmq.broker.store.replica.Replica;
+import io.triadmq.broker.store.state.Lanes;
 import io.triadmq.broker.store.state.ReplicaState;
 import java.util.OptionalLong;
 
@@ -15,6 +16,7 @@ public final class TestConsumers {
     public static RecordedStarts recorded(Replica replica) {
         ReplicaState state = replica.state();
         return new RecordedStarts(
+                Lanes.NONE,
                 state.topics(),
                 state.index(),
                 state.offsets(),

@@ -3,6 +3,7 @@ package io.triadmq.broker.testing;
 import io.triadmq.broker.config.RetentionConfig;
 import io.triadmq.broker.service.messaging.backlog.TopicBacklog;
 import io.triadmq.broker.service.messaging.backlog.UnfinishedWork;
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.service.messaging.pop.DeadLetters;
 import io.triadmq.broker.service.messaging.timer.OldRecords;
 import io.triadmq.broker.service.messaging.timer.TimerService;
@@ -16,6 +17,7 @@ import io.triadmq.broker.service.upkeep.retention.UnreadTally;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.replica.Replica;
+import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.broker.store.state.ReplicaState;
 import java.time.Clock;
 import java.time.Duration;
@@ -53,7 +55,7 @@ public final class TestRetention implements AutoCloseable {
                 old,
                 new TimerShift(whole.clock()::steps, state.timers(), whole.lookup()),
                 thread.get());
-        UnfinishedWork work = unfinishedWork(state);
+        UnfinishedWork work = unfinishedWork(state, whole.reader());
         UnreadMessages unread = new UnreadMessages(
                 state.topics(),
                 work,
@@ -92,7 +94,7 @@ public final class TestRetention implements AutoCloseable {
     }
 
     /** For consumer groups that have nothing but their offsets. */
-    public static UnfinishedWork unfinishedWork(ReplicaState state) {
+    public static UnfinishedWork unfinishedWork(ReplicaState state, MessageReader reader) {
         UnfinishedWork.Readers readers = new UnfinishedWork.Readers() {
             @Override
             public Set<String> startedTopics(String group) {
@@ -127,6 +129,14 @@ public final class TestRetention implements AutoCloseable {
                 state.shared(),
                 state.deadLetters(),
                 readers,
+                new LaneScans(
+                        state.groups().lanes(),
+                        state.topics(),
+                        state.index(),
+                        reader,
+                        state.offsets(),
+                        state.starts(),
+                        state.losses()),
                 state.featureLevel(),
                 () -> true);
     }

@@ -27,6 +27,12 @@ public @interface TriadListener {
     /** The consumer group. */
     String group();
 
+    /**
+     * States that the consumer group is the lane of this name, so that the listener does not start before that lane exists. Every
+     * listener passes a message's lane on to the messages that its thread sends, with or without this attribute.
+     */
+    String lane() default "";
+
     /** Selects messages by tag: {@code paid || shipped}. Methods of one consumer group may divide a topic by tags. */
     String tags() default "*";
 

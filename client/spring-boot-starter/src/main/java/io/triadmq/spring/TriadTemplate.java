@@ -3,6 +3,7 @@ package io.triadmq.spring;
 import io.triadmq.client.Message;
 import io.triadmq.client.SendInterceptor;
 import io.triadmq.client.SendResult;
+import io.triadmq.client.internal.intercept.PassedLane;
 import io.triadmq.client.internal.intercept.SendInterceptors;
 import io.triadmq.client.produce.Producer;
 import java.io.IOException;
@@ -173,7 +174,7 @@ public class TriadTemplate {
 
     private boolean joinsTransaction(Message message) {
         Assert.notNull(message, "the message must not be null");
-        if (!transactionalSend.test(message)) {
+        if (!transactionalSend.test(PassedLane.applyTo(message))) {
             return false;
         }
         // The commit stores the message through another producer, which would overtake the key's asynchronous sends.

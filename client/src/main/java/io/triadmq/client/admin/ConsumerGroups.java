@@ -2,6 +2,7 @@ package io.triadmq.client.admin;
 
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
+import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ClientConnection;
 import io.triadmq.protocol.body.ConsumeStats;
@@ -179,11 +180,35 @@ public final class ConsumerGroups {
                         SubscriptionGroupConfig.class));
     }
 
+    /** An older release would store a lane as an ordinary consumer group, which reads everything. */
+    private void requireLaneSupport(SubscriptionGroupConfig settings) {
+        if (GroupAttributes.LANE_OF.isDefault(settings.attributes())
+                && GroupAttributes.LANES.isDefault(settings.attributes())) {
+            return;
+        }
+        calls.catalog()
+                .readEach(brokerName -> calls.ask(
+                        brokerName,
+                        () -> Command.request(TriadCode.CHECK_LANE)
+                                .with("group", settings.groupName())
+                                .with("lane", "")))
+                .forEach((brokerName, answer) -> {
+                    if (answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                        throw new RequestFailedException(
+                                answer.code(),
+                                "broker group " + brokerName
+                                        + " does not support lanes, so nothing is changed; upgrade it first");
+                    }
+                });
+    }
+
     Command putAt(String brokerName, SubscriptionGroupConfig settings) {
+        requireLaneSupport(settings);
         return calls.call(brokerName, () -> putting(settings), "group " + settings.groupName());
     }
 
     private Command changeAt(String brokerName, SubscriptionGroupConfig settings, FieldChange fields) {
+        requireLaneSupport(settings);
         return calls.call(brokerName, () -> fields.addTo(putting(settings)), "group " + settings.groupName());
     }
 

@@ -6,6 +6,7 @@ import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.internal.GroupChoices;
+import io.triadmq.protocol.internal.LaneNames;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -122,6 +123,20 @@ public record GroupSpec(
                 name, consumes, broadcasts, retries, orderly, with(attributes, GroupAttributes.TEAM.name(), team));
     }
 
+    /**
+     * The same spec for a new consumer group that is a lane of another one. The lane gets the messages with this
+     * {@linkplain io.triadmq.client.Message#withLane lane}, and the parent then gets only those without a lane.
+     *
+     * @throws IllegalArgumentException if the lane's name is invalid
+     */
+    public GroupSpec asLaneOf(String parent, String lane) {
+        Map<String, String> declared = with(
+                with(attributes, GroupAttributes.LANE_OF.name(), parent),
+                GroupAttributes.LANE.name(),
+                LaneNames.require(lane));
+        return new GroupSpec(name, consumes, broadcasts, retries, orderly, declared);
+    }
+
     /** The team that the spec names; empty if it names none. */
     public String team() {
         return GroupAttributes.TEAM.read(attributes);
@@ -157,7 +172,9 @@ public record GroupSpec(
     Map<String, String> attributes(Map<String, String> stored) {
         Map<String, String> changed = new HashMap<>(stored);
         withoutOrderPerKey().forEach((attribute, value) -> {
-            if (!value.isEmpty()) {
+            if (attribute.equals(GroupAttributes.LANES.name()) && value.equals("false")) {
+                changed.replace(attribute, value); // Brokers store no false.
+            } else if (!value.isEmpty()) {
                 changed.put(attribute, value);
             } else if (attribute.equals(GroupAttributes.TEAM.name())) {
                 changed.replace(attribute, ""); // Brokers keep a team that the request leaves out.

@@ -11,6 +11,7 @@ import io.triadmq.client.consume.internal.fetch.ReadAheadBudget;
 import io.triadmq.client.route.NameServers;
 import io.triadmq.client.route.Namespace;
 import io.triadmq.client.route.Settings;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.message.NameRules;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -41,6 +42,10 @@ abstract class MemberBuilder<B extends MemberBuilder<B>> {
 
     /** Whether the application has set {@link #startPosition}. Otherwise the end stands for the start that the brokers have recorded. */
     boolean startRequested;
+
+    /** Null unless the application has stated that the consumer group is a lane. */
+    @Nullable
+    String lane;
 
     /** 0: not set. */
     private long maxTotalBufferedBytes;
@@ -122,6 +127,18 @@ abstract class MemberBuilder<B extends MemberBuilder<B>> {
     public B startPosition(StartPosition position) {
         startPosition = Settings.given("startPosition", position);
         startRequested = true;
+        return self();
+    }
+
+    /**
+     * States that the consumer group is the lane of this name. The consumer then starts only if a broker confirms that, and otherwise
+     * throws a {@link io.triadmq.client.TriadClientException}. Without this call, a canary that starts before its lane exists
+     * creates an ordinary consumer group, which gets all messages.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     */
+    public B lane(String name) {
+        lane = LaneNames.require(name);
         return self();
     }
 

@@ -8,6 +8,7 @@ import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.StartPosition;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.client.consume.internal.assignment.Admission;
+import io.triadmq.client.consume.internal.assignment.LaneCheck;
 import io.triadmq.client.consume.internal.assignment.QueueLocks;
 import io.triadmq.client.consume.internal.assignment.Rebalancer;
 import io.triadmq.client.consume.internal.assignment.Subscriptions;
@@ -103,6 +104,7 @@ public final class PullConsumer implements AutoCloseable {
         this.config = config;
         this.topics = Ordered.copyOf(config.subscriptions);
         this.runtime = new ClientRuntime(config.nameServers, config.credentials, config.namespace, config.tls);
+        LaneCheck.require(runtime, config.group, config.lane);
         this.offsets = new OffsetCalls(runtime, config.group, config.requestTimeout, topics.isEmpty());
         this.member = !topics.isEmpty();
         this.heartbeats = new Heartbeats(

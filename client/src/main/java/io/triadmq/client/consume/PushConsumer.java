@@ -13,6 +13,7 @@ import io.triadmq.client.TriadClientException;
 import io.triadmq.client.consume.internal.assignment.Admission;
 import io.triadmq.client.consume.internal.assignment.AssignedQueue;
 import io.triadmq.client.consume.internal.assignment.AssignedQueues;
+import io.triadmq.client.consume.internal.assignment.LaneCheck;
 import io.triadmq.client.consume.internal.assignment.LockedQueue;
 import io.triadmq.client.consume.internal.assignment.QueueLocks;
 import io.triadmq.client.consume.internal.assignment.Rebalancer;
@@ -139,6 +140,7 @@ public final class PushConsumer implements AutoCloseable {
         }
         this.topics = Ordered.copyOf(wanted);
         this.runtime = new ClientRuntime(config.nameServers, config.credentials, config.namespace, config.tls);
+        LaneCheck.require(runtime, config.group, config.lane);
         this.pacer = new PullPacer(
                 runtime.timer(), runtime.rpc()::coalesce, Environment.current()::nanoTime, config.maxPullPause);
         this.offsetCalls = new OffsetCalls(runtime, config.group, OFFSET_TIMEOUT, !orderly);

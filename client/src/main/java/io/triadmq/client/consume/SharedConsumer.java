@@ -4,6 +4,7 @@ import io.triadmq.client.ConsumerRefusal;
 import io.triadmq.client.Filter;
 import io.triadmq.client.SharedListener;
 import io.triadmq.client.consume.internal.assignment.Admission;
+import io.triadmq.client.consume.internal.assignment.LaneCheck;
 import io.triadmq.client.consume.internal.assignment.SkipOrders;
 import io.triadmq.client.consume.internal.assignment.Subscriptions;
 import io.triadmq.client.consume.internal.listener.DropReports;
@@ -97,6 +98,7 @@ public final class SharedConsumer implements AutoCloseable {
         topics.putAll(config.subscriptions);
         topics.put(SystemTopic.retryTopic(config.group), Filter.all());
         this.runtime = new ClientRuntime(config.nameServers, config.credentials, config.namespace, config.tls);
+        LaneCheck.require(runtime, config.group, config.lane);
         try {
             Subscriptions.check(runtime, config.group, topics);
         } catch (RuntimeException e) {

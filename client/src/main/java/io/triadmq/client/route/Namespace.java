@@ -45,6 +45,12 @@ public final class Namespace {
         return prefix.isEmpty() ? message : message.sentTo(inHere(message.topic()));
     }
 
+    /** As {@link #received(StoredMessage, MessageQueue)}, for a record of a pull's or a pop's response. */
+    public ReceivedMessage received(StoredMessage stored, MessageQueue queue, boolean lanesInUse) {
+        ReceivedMessage message = received(stored, queue);
+        return lanesInUse ? message.withLanesInUse() : message;
+    }
+
     /** Wraps a record that a broker has pushed, as in a transaction check. */
     public ReceivedMessage received(StoredMessage stored, String brokerName) {
         return received(stored, new MessageQueue(inHere(stored.topic()), brokerName, stored.queueId()));

@@ -1,5 +1,7 @@
 package io.triadmq.protocol.attribute;
 
+import io.triadmq.protocol.internal.LaneNames;
+import io.triadmq.protocol.message.NameRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,30 +34,50 @@ public record AttributeType<T>(String placeholder, String limits, Function<Strin
             "up to 63 characters of A-Za-z0-9._-, the first a letter or digit",
             matching(Pattern.compile("([A-Za-z0-9][A-Za-z0-9._-]{0,62})?")));
 
+    /** A lane's name. The empty text stands for no lane. */
+    static final AttributeType<String> LANE = new AttributeType<>(
+            "LANE",
+            LaneNames.RULE,
+            text -> Optional.of(text).filter(name -> name.isEmpty() || LaneNames.isValid(name)));
+
+    /** A consumer group's name. The empty text stands for none. */
+    static final AttributeType<String> GROUP = new AttributeType<>(
+            "GROUP",
+            "the name of a consumer group",
+            text -> Optional.of(text).filter(name -> name.isEmpty() || NameRules.oldGroupProblem(name) == null));
+
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
     private static final Pattern SECONDS_OR_MINUTES = Pattern.compile("([0-9]{1,4})([sm])");
 
     /** A whole number; both limits are allowed. */
     public static AttributeType<Long> number(long min, long max) {
-        return new AttributeType<>("N", min + " to " + max, text -> Optional.of(text)
-                .filter(NUMBER.asMatchPredicate())
-                .map(Long::valueOf)
-                .filter(value -> value >= min && value <= max));
+        return new AttributeType<>(
+                "N",
+                min + " to " + max,
+                text -> Optional.of(text)
+                        .filter(NUMBER.asMatchPredicate())
+                        .map(Long::valueOf)
+                        .filter(value -> value >= min && value <= max));
     }
 
     /** Seconds or minutes, written as {@code 30s} or {@code 10m}. The limits are written so too, and both are allowed. */
     public static AttributeType<Duration> duration(String min, String max) {
         Duration shortest = parseDuration(min).orElseThrow();
         Duration longest = parseDuration(max).orElseThrow();
-        return new AttributeType<>("DURATION", min + " to " + max, text -> parseDuration(text)
-                .filter(value -> value.compareTo(shortest) >= 0 && value.compareTo(longest) <= 0));
+        return new AttributeType<>(
+                "DURATION",
+                min + " to " + max,
+                text -> parseDuration(text)
+                        .filter(value -> value.compareTo(shortest) >= 0 && value.compareTo(longest) <= 0));
     }
 
     /** One of some words, with their case. */
     public static AttributeType<String> oneOf(String... words) {
         List<String> allowed = List.of(words);
-        return new AttributeType<>("WORD", "one of " + String.join(", ", allowed), text -> Optional.of(text)
-                .filter(allowed::contains));
+        return new AttributeType<>(
+                "WORD",
+                "one of " + String.join(", ", allowed),
+                text -> Optional.of(text).filter(allowed::contains));
     }
 
     private static Function<String, Optional<String>> matching(Pattern pattern) {

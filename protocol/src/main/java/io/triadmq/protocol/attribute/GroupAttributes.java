@@ -41,8 +41,40 @@ public final class GroupAttributes {
             .checkedOnlyWhenSet()
             .build();
 
+    /** Empty unless the consumer group is a lane. */
+    public static final Attribute<String> LANE_OF = Attribute.of(
+                    "lane.of",
+                    AttributeType.GROUP,
+                    "",
+                    "Creates the consumer group as a [lane](../develop/lanes.md) of this one. Needs `--lane`, and cannot be changed.")
+            .defaultText("none")
+            .flag("--lane-of")
+            .checkedOnlyWhenSet()
+            .build();
+
+    /** Empty unless the consumer group is a lane. */
+    public static final Attribute<String> LANE = Attribute.of(
+                    "lane.name",
+                    AttributeType.LANE,
+                    "",
+                    "The lane gets the messages whose property `lane` has this value. Needs `--lane-of`, and cannot be changed.")
+            .defaultText("none")
+            .flag("--lane")
+            .checkedOnlyWhenSet()
+            .build();
+
+    public static final Attribute<Boolean> LANES = Attribute.of(
+                    "lanes.enabled",
+                    AttributeType.BOOLEAN,
+                    false,
+                    "The consumer group gets no message that has a [lane](../develop/lanes.md). Its first lane switches this on."
+                            + " Switching it off gives up the messages that wait for a missing lane.")
+            .flag("--lanes")
+            .checkedOnlyWhenSet()
+            .build();
+
     /** Every constant of this class. */
-    public static final List<Attribute<?>> ALL = List.of(ORDER_PER_KEY, READ_IN_ZONE, TEAM);
+    public static final List<Attribute<?>> ALL = List.of(ORDER_PER_KEY, READ_IN_ZONE, TEAM, LANE_OF, LANE, LANES);
 
     private GroupAttributes() {}
 }

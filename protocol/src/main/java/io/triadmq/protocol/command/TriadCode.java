@@ -356,6 +356,9 @@ public final class TriadCode {
      */
     public static final int DROP_SUBSCRIPTION = 21268;
 
+    /** Succeeds if consumer group {@code group} is the lane with the name {@code lane}. */
+    public static final int CHECK_LANE = 21420;
+
     /** Response: the message may or may not have been stored. */
     public static final int OUTCOME_UNKNOWN = 21100;
 

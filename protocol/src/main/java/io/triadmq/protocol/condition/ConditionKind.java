@@ -46,6 +46,13 @@ public enum ConditionKind {
             "in the last 30 s a consumer was refused, because its group does not exist and "
                     + "`autoCreateSubscriptionGroup=false`",
             "`triad group create GROUP`"),
+    LANE_MISSING(
+            "lane-missing",
+            Area.MESSAGING,
+            Owner.CONSUMER_GROUP,
+            Severity.WARNING,
+            "messages name a lane that a consumer group with lanes lacks; no consumer gets them, and retention keeps them",
+            "correct the producer, and [create the lane or give the messages up](../develop/lanes.md#messages-without-their-lane)"),
     BROADCAST_FORBIDDEN(
             "broadcast-forbidden",
             Area.MESSAGING,

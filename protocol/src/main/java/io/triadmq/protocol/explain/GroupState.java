@@ -6,6 +6,10 @@ public enum GroupState {
     DONE,
     /** The consumer group's filter excludes the message. */
     FILTERED,
+    /** The message belongs to a lane of the consumer group, to another lane, or to its parent. */
+    OTHER_LANE,
+    /** The message names a lane that the consumer group lacks. It waits until that lane is created. */
+    LANE_MISSING,
     /** The consumer group began to read the queue after the message. */
     STARTED_AFTER,
     /** A reset has moved the consumer offset past the message. A listener may have had it before. */

@@ -255,7 +255,8 @@ public record GroupStory(
     public NextStep next() {
         return switch (state) {
             case DONE -> letter == DeadLetterState.OPEN ? NextStep.DISCARD : NextStep.NONE;
-            case RETRYING, BROADCAST, UNKNOWN, COMMITTED, ACKNOWLEDGED, DROPPED -> NextStep.NONE;
+            case OTHER_LANE, LANE_MISSING, RETRYING, BROADCAST, UNKNOWN, COMMITTED, ACKNOWLEDGED, DROPPED ->
+                NextStep.NONE;
             case FILTERED -> Boolean.TRUE.equals(wanted()) ? NextStep.REWIND : NextStep.INSPECT_MEMBERS;
             case FILTER_CONFLICT, PASSED, NO_MEMBER, ROLLOUT -> NextStep.INSPECT_MEMBERS;
             case STARTED_AFTER, RESET_PAST, PASSED_OVER, PURGED ->

@@ -34,6 +34,10 @@ final class Everyday {
         if (!families.contains(Family.RETENTION) && random.nextInt(3) == 0) {
             families.add(Family.SICK_MEMBERS);
         }
+        // Draws nothing, and takes the last step, so the seed's other steps stay as they are.
+        if (Collections.disjoint(families, List.of(Family.RETENTION, Family.ROLLOUTS, Family.SICK_MEMBERS))) {
+            families.add(Family.LANES);
+        }
         return families;
     }
 
@@ -55,17 +59,20 @@ final class Everyday {
         plan.add(Family.PRODUCERS);
         List<Family> middle = new ArrayList<>(List.of(Family.CHECKS, Family.WAITS));
         for (Family family : families) {
-            int steps =
-                    switch (family) {
-                        case FAILOVERS, DEPLOYMENTS, RIGHTS, ROLLOUTS -> 3 + random.nextInt(3);
-                        case SICK_MEMBERS -> 1;
-                        default -> 1 + random.nextInt(2);
-                    };
+            int steps = switch (family) {
+                case FAILOVERS, DEPLOYMENTS, RIGHTS, ROLLOUTS -> 3 + random.nextInt(3);
+                case SICK_MEMBERS -> 1;
+                case LANES -> 0;
+                default -> 1 + random.nextInt(2);
+            };
             middle.addAll(Collections.nCopies(steps, family));
         }
         Collections.shuffle(middle, random);
         plan.addAll(middle);
         plan.add(Family.SKIPS);
+        if (families.contains(Family.LANES)) {
+            plan.add(Family.LANES);
+        }
         return plan;
     }
 }

@@ -47,6 +47,8 @@ enum Guarantee {
     /** Two versions of an application with different subscriptions have run side by side. */
     ROLLOUT,
     ROLLOUT_IN_FAILOVER,
+    /** A lane was created, used, left without a member, deleted and created again. */
+    LANES,
     /** The progress of healthy members was judged beside a sick one. */
     SICK_MEMBER,
     /** Healthy members were judged after a rollback, a repair or malformed messages. */

@@ -192,15 +192,14 @@ final class Run {
             for (int left = 10 + random.nextInt(20); left > 0; left--) {
                 List<Family> others = new ArrayList<>(families);
                 others.removeAll(previous);
-                List<Family> allowed =
-                        switch (random.nextInt(15)) {
-                            case 0 -> List.of(Family.NEW_TOPICS, Family.PRODUCERS, Family.CONSUMERS);
-                            case 1, 2 -> List.of(Family.WAITS);
-                            case 3 -> List.of(Family.CHECKS);
-                            case 4, 5 -> previous;
-                            case 6, 7 -> focused ? others : previous;
-                            default -> focused ? others : families;
-                        };
+                List<Family> allowed = switch (random.nextInt(15)) {
+                    case 0 -> List.of(Family.NEW_TOPICS, Family.PRODUCERS, Family.CONSUMERS);
+                    case 1, 2 -> List.of(Family.WAITS);
+                    case 3 -> List.of(Family.CHECKS);
+                    case 4, 5 -> previous;
+                    case 6, 7 -> focused ? others : previous;
+                    default -> focused ? others : families;
+                };
                 Optional<StepMenu.Step> step = draw.apply(allowed);
                 previous = step.map(it -> List.of(it.family()))
                         .filter(families::containsAll)
@@ -276,10 +275,11 @@ final class Run {
         Failovers failovers = new Failovers(cluster, oracle);
         Leaders leaders = new Leaders(cluster, probe);
         RolloutJudge rollouts = new RolloutJudge(cluster, oracle, failovers, leaders);
+        LaneJudge lanes = new LaneJudge(cluster, oracle, failovers);
         SkipJudge skips = new SkipJudge(cluster, oracle, consumers, new Disturbances(leaders));
         oracle.judges.addAll(judges(cluster, oracle, probe, leaders));
         ExplainJudge explanations = new ExplainJudge(cluster, oracle, leaders, answers);
-        oracle.judges.addAll(List.of(rights, retention, rollouts, skips, producers.names, explanations));
+        oracle.judges.addAll(List.of(rights, retention, rollouts, lanes, skips, producers.names, explanations));
         List<StepMenu.Source> sources = List.of(
                 new Archives(cluster, oracle, operator, consumers),
                 new RestorableJudge(cluster, oracle),
@@ -295,6 +295,7 @@ final class Run {
                 rights,
                 retention,
                 rollouts,
+                lanes,
                 new SickMemberJudge(cluster, oracle),
                 new HealthyConsumerJudge(cluster, oracle),
                 skips,

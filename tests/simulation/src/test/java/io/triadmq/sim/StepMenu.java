@@ -42,6 +42,7 @@ final class StepMenu {
         RIGHTS,
         ROLLOUTS,
         SICK_MEMBERS,
+        LANES,
         SKIPS,
         RETENTION,
         /** The seeds that have it have no other family. */

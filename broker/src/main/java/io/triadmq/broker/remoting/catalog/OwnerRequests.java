@@ -36,6 +36,7 @@ import io.triadmq.protocol.layout.QueueLayout;
 import io.triadmq.protocol.message.NameRules;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.RequestHandler;
+import io.triadmq.protocol.transport.Responder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +136,8 @@ public final class OwnerRequests {
             DeletionDecisions deletions,
             MemberDecisions members,
             OwnerReconciler reconciler,
-            ConditionalChanges conditional) {}
+            ConditionalChanges conditional,
+            LaneRequests lanes) {}
 
     /** Executes one kind of request. Blocks, and returns the remark for the response. */
     private interface Change {
@@ -241,11 +243,12 @@ public final class OwnerRequests {
     public CompletableFuture<Reply> answer(Forward call) {
         Command request = Command.request(call.code()).withBody(call.body());
         call.fields().forEach(request::with);
+        boolean lanes = owner.lanes().needsAllBrokerGroups(request);
         Runnable delivered = copier.awaitFromNow();
         return execute(call.group(), request)
                 .exceptionally(failure -> Responses.of(request, CatalogFailure.outcomeOf(failure)))
                 .thenCompose(response -> response.code() == ResponseCode.SUCCESS
-                        ? deliver(request, response)
+                        ? deliver(request, response, lanes)
                         : CompletableFuture.completedFuture(response))
                 .whenComplete((response, failure) -> delivered.run())
                 .thenApply(response -> new Reply(response.code(), response.remark(), fieldsOf(response)));
@@ -273,13 +276,7 @@ public final class OwnerRequests {
             turn = response;
         }
         var unused = earlier.handle((done, failure) -> true)
-                .thenRunAsync(
-                        () -> Objects.requireNonNull(ordinaryHandlers.get(request.code()))
-                                .handle(
-                                        NoConnection.INSTANCE,
-                                        owner.conditional().resolve(request),
-                                        response::complete),
-                        pool)
+                .thenRunAsync(() -> handleOrdinary(request, response::complete), pool)
                 .exceptionally(failure -> {
                     response.completeExceptionally(failure);
                     return null;
@@ -287,19 +284,33 @@ public final class OwnerRequests {
         return response;
     }
 
-    private CompletableFuture<Command> deliver(Command request, Command response) {
+    private void handleOrdinary(Command request, Responder responder) {
+        if (owner.lanes().addsLanes(request)) {
+            owner.lanes().requireAllReady();
+        }
+        Objects.requireNonNull(ordinaryHandlers.get(request.code()))
+                .handle(NoConnection.INSTANCE, owner.conditional().resolve(request), responder);
+    }
+
+    private CompletableFuture<Command> deliver(Command request, Command response, boolean lanes) {
+
         boolean revokes = REVOKING.contains(request.code());
         boolean everyNode = authenticate && (revokes || request.code() == RequestCode.AUTH_CREATE_USER);
         boolean awaited = request.fields().booleanOr(CatalogDelivery.AWAIT, false);
         Version version = membershipState.version();
         return memberClient
-                .deliver(everyNode ? PeerStatus.Depth.EVERY_NODE : PeerStatus.Depth.ROUTED, awaited || everyNode)
+                .deliver(
+                        everyNode ? PeerStatus.Depth.EVERY_NODE : PeerStatus.Depth.ROUTED,
+                        awaited || everyNode || lanes)
                 .thenApply(delivery -> {
                     SortedSet<String> pending = new TreeSet<>(delivery.pending());
                     if (revokes) {
                         conditions.revoked(delivery, version);
                     } else {
                         pending.removeIf(name -> name.contains("/"));
+                    }
+                    if (lanes && !pending.isEmpty()) {
+                        return LaneRequests.notEverywhere(request, pending);
                     }
                     return awaited ? new CatalogDelivery(delivery.reached(), pending).addTo(response) : response;
                 });

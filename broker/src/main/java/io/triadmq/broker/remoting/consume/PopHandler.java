@@ -12,6 +12,7 @@ import io.triadmq.protocol.command.HeaderFields;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
 import io.triadmq.protocol.command.TriadCode.SendField;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
@@ -36,7 +37,8 @@ final class PopHandler implements RequestHandler {
         pops.pop(
                 new RemotingSession(connection),
                 pop,
-                outcome -> responder.respond(PopResponses.leased(request, pop, pops.isOrdered(pop), outcome)));
+                outcome -> responder.respond(PopResponses.leased(request, pop, pops.isOrdered(pop), outcome)
+                        .with(LaneNames.IN_USE_FIELD, pops.areLanesInUse() ? "true" : null)));
     }
 
     void handlePeek(Connection connection, Command request, Responder responder) {

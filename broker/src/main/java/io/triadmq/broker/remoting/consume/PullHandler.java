@@ -19,6 +19,7 @@ import io.triadmq.protocol.command.PullField;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
 import io.triadmq.protocol.command.TriadCode.SendField;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
@@ -70,7 +71,8 @@ final class PullHandler implements RequestHandler {
                 onLeader.handle(connection, forLeader(connection, request, pull), responder);
             } else {
                 responder.respond(PullResponses.of(request, outcome)
-                        .with(OffsetField.QUEUE_EPOCH, outcome instanceof Outcome.Done ? epoch : null));
+                        .with(OffsetField.QUEUE_EPOCH, outcome instanceof Outcome.Done ? epoch : null)
+                        .with(LaneNames.IN_USE_FIELD, pulls.areLanesInUse() ? "true" : null));
             }
         });
     }

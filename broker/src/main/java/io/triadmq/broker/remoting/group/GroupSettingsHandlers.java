@@ -9,10 +9,12 @@ import static io.triadmq.broker.service.access.Need.Action.CREATE;
 import static io.triadmq.broker.service.access.Need.Action.DELETE;
 import static io.triadmq.broker.service.access.Need.Action.GET;
 import static io.triadmq.broker.service.access.Need.Action.LIST;
+import static io.triadmq.broker.service.access.Need.Action.SUB;
 
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
 import io.triadmq.broker.remoting.base.RequestType;
+import io.triadmq.broker.remoting.catalog.LaneRequests;
 import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.access.Resources;
 import io.triadmq.broker.service.catalog.topic.GroupSettingsService;
@@ -20,6 +22,7 @@ import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.TriadCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +60,12 @@ public final class GroupSettingsHandlers {
                     .requires(Rights.groupAndTopic("group", GET).orClusterUpdate())
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
-                    .handledBy(it -> new GetGroupHandler(it.groups)));
+                    .handledBy(it -> new GetGroupHandler(it.groups)),
+            read(TriadCode.CHECK_LANE)
+                    .requires(Rights.group("group", SUB))
+                    .retry(IDEMPOTENT)
+                    .runs(LEADER)
+                    .handledBy(it -> new CheckLaneHandler(it.groups)));
 
     private final GroupSettingsService service;
     private final GroupTable groups;
@@ -67,8 +75,11 @@ public final class GroupSettingsHandlers {
         this.groups = groups;
     }
 
+    /** A lane takes messages from its parent, so it needs the right to change that consumer group too. */
     private static Requirement createRights(SubscriptionGroupConfig config) {
-        return Resources.group(config.groupName(), CREATE);
+        Requirement own = Resources.group(config.groupName(), CREATE);
+        String parent = LaneRequests.parentIn(config);
+        return parent.isEmpty() ? own : Requirement.all(List.of(own, Resources.group(parent, CREATE)));
     }
 
     /** Body of UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST. */

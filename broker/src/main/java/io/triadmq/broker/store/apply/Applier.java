@@ -48,6 +48,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +70,8 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
     private final StoredIndex index;
     private final IndexWriter indexWriter;
     private final TopicRegistry topics = new TopicRegistry();
-    private final GroupRegistry groups = new GroupRegistry();
+    private final SettingRegistry settings = new SettingRegistry();
+    private final GroupRegistry groups = new GroupRegistry(settings);
     private final GaplessLogTime gaplessTime = new GaplessLogTime();
     private final TimeStepTable timeSteps = new TimeStepTable();
     private final ArchivedSegments archived = new ArchivedSegments();
@@ -85,7 +87,7 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
     private final TimerTable timers;
     private final LevelSetting levels = new LevelSetting();
     private final KeyIndex keys;
-    private final SettingRegistry settings = new SettingRegistry();
+
     private final TermTable terms;
     private final LegacyApplier catalog;
     private final Catalog owned = new Catalog();
@@ -266,7 +268,12 @@ public final class Applier implements StateMachine<EntryAnswer>, AutoCloseable {
         int state = installs;
         if (!hasDroppedBefore(position)) {
             keys.dropBefore(position);
-            index.dropBefore(position);
+            index.dropBefore(
+                    position,
+                    groups.lanes().parents().stream()
+                            .flatMap(parent ->
+                                    groups.lanes().topicsOf(parent.parent(), topics, offsets, offsets.starts).stream())
+                            .collect(Collectors.toSet()));
             dropped = new Dropped(state, position);
         }
     }

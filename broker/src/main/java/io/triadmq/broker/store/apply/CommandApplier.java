@@ -102,6 +102,8 @@ final class CommandApplier {
     private final LevelSetting levels;
     private final MetadataApplier metadata;
     private final TrashApplier trash;
+    private final GroupRegistry groups;
+    private final LaneApplier lanes;
     private final LegacyApplier catalog;
     private final AuditTable audit;
     private final ArchivedSegments archived;
@@ -139,6 +141,8 @@ final class CommandApplier {
         this.pops = new PopApplier(topics, shared, offsets, gaplessTime, this::featureLevel);
         this.metadata = new MetadataApplier(
                 topics, metadataTables.groups(), metadataTables.settings(), offsets, catalog, metadataTables.owned());
+        this.groups = metadataTables.groups();
+        this.lanes = new LaneApplier(groups.lanes(), metadataTables.settings(), topics, offsets, index);
         this.trash = new TrashApplier(
                 topics,
                 metadataTables.groups(),
@@ -236,7 +240,7 @@ final class CommandApplier {
                 case DELETE_TOPIC -> deleteTopic((MetadataCommand.DeleteTopic) command);
                 case PUT_GROUP -> putGroup((MetadataCommand.PutGroup) command);
                 case DELETE_GROUP -> deleteGroup((MetadataCommand.DeleteGroup) command);
-                case DROP_SUBSCRIPTION -> trash.dropSubscription((ConsumerCommand.DropSubscription) command, at());
+                case DROP_SUBSCRIPTION -> dropSubscription((ConsumerCommand.DropSubscription) command);
                 case RECORD_START -> recordStart((ConsumerCommand.RecordStart) command);
                 case BACKDATE_CREATION -> backdateCreation((ConsumerCommand.BackdateCreation) command);
                 case UNDELETE -> undelete((MetadataCommand.Undelete) command);
@@ -324,7 +328,15 @@ final class CommandApplier {
         private CommandResult putGroup(MetadataCommand.PutGroup c) {
             String name = c.settings().name();
             boolean isNew = !metadata.hasGroup(name) && offsets.ofGroup(name).isEmpty();
-            CommandResult result = metadata.putGroup(c, logIndex, logTime, batch);
+            if (c.onlyIfAbsent() && groups.lanes().formerLane(name) != null) {
+                return DONE; // A running canary must not bring its deleted lane back as a consumer group that reads
+                // everything.
+            }
+            CommandResult result = metadata.putGroup(c, logIndex, logTime, batch, group -> {
+                if (featureLevel >= Feature.LANES.level()) {
+                    lanes.putting(group, at());
+                }
+            });
             if (isNew && metadata.hasGroup(name) && featureLevel >= Feature.RECORDED_STARTS.level()) {
                 offsets.starts.created(name, position, batch);
             }
@@ -447,7 +459,12 @@ final class CommandApplier {
             if (featureLevel >= Feature.DELIVERY_ENDINGS.level()) {
                 sendBacks.groupReset(c.name(), logTime, batch);
             }
-            return trash.deleteGroup(c, at());
+            return lanes.deleting(c.name(), at(), () -> trash.deleteGroup(c, at()));
+        }
+
+        private CommandResult dropSubscription(ConsumerCommand.DropSubscription c) {
+            lanes.dropping(c, at());
+            return trash.dropSubscription(c, at());
         }
 
         private CommandResult recordWipe() {
@@ -532,6 +549,10 @@ final class CommandApplier {
         for (ConsumerCommand.SaveOffsets.Offset one : command.offsets()) {
             // The topic may have been deleted while the command was on its way.
             if (topics.get(one.queue().topicId()) == null) {
+                continue;
+            }
+            // The offsets of a deleted lane's canary would move the start of the next lane.
+            if (groups.get(one.group()) == null && groups.lanes().formerLane(one.group()) != null) {
                 continue;
             }
             if (!command.reset()) {

@@ -8,6 +8,8 @@ import io.triadmq.broker.store.kv.StoreCursor;
 import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.state.GroupTable;
+import io.triadmq.broker.store.state.Lanes;
+import io.triadmq.broker.store.state.Settings;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -27,6 +29,17 @@ final class GroupRegistry implements GroupTable {
     private final Map<String, Long> deletions = new ConcurrentHashMap<>();
     private volatile ConcurrentHashMap<String, GroupSettings> groups = new ConcurrentHashMap<>();
     private volatile long version;
+
+    private final Lanes lanes;
+
+    GroupRegistry(Settings settings) {
+        lanes = new Lanes(settings, name -> get(name) != null);
+    }
+
+    @Override
+    public Lanes lanes() {
+        return lanes;
+    }
 
     void load(StateStore store) {
         ConcurrentHashMap<String, GroupSettings> loaded = new ConcurrentHashMap<>();

@@ -12,6 +12,7 @@ import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Applies the commands that create or change topics, consumer groups and settings, and records them in the catalog. The
@@ -97,7 +98,13 @@ final class MetadataApplier {
         return groups.get(name) != null;
     }
 
-    CommandResult putGroup(MetadataCommand.PutGroup command, long logIndex, long logTime, StoreBatch batch) {
+    /** @param beforePut gets the settings that are about to be stored */
+    CommandResult putGroup(
+            MetadataCommand.PutGroup command,
+            long logIndex,
+            long logTime,
+            StoreBatch batch,
+            Consumer<GroupSettings> beforePut) {
         if (command.settings().name().isEmpty()) {
             return new CommandResult.Rejected("group without a name");
         }
@@ -107,6 +114,7 @@ final class MetadataApplier {
             CatalogRecord.ConsumerGroup shared =
                     command.onlyIfAbsent() ? owned.group(command.settings().name()) : null;
             GroupSettings group = shared != null ? shared.settings() : catalog.groupToPut(command);
+            beforePut.accept(group);
             groups.put(group, /* onlyIfAbsent= */ false, logIndex, batch);
             catalog.groupPut(group, command.onlyIfAbsent(), logTime, batch);
         }

@@ -131,13 +131,16 @@ public sealed interface CatalogRecord
     }
 
     /**
-     * A user, an ACL, a quota or a consumer group's POP mode. A broker group stores a rule in its replicated setting of
+     * A user, an ACL, a quota, a consumer group's POP mode or a lane's name. A broker group stores a rule in its replicated setting of
      * the same name, and not among the catalog's rows. Each broker group encrypts users there with its own cluster key.
      */
     record Rule(String key, String text) implements CatalogRecord {
 
         public static final String USER = "user/";
-        public static final List<String> PREFIXES = List.of(USER, "acl/", "quota/", "request-mode:");
+        /** Reserves the name of a lane's consumer group, also after its deletion. */
+        public static final String LANE_NAME = "lane-name/";
+
+        public static final List<String> PREFIXES = List.of(USER, "acl/", "quota/", "request-mode:", LANE_NAME);
 
         public static boolean isKey(String key) {
             return PREFIXES.stream().anyMatch(key::startsWith);

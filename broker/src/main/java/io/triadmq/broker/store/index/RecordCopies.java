@@ -9,7 +9,9 @@ import io.triadmq.broker.store.kv.Table;
 import io.triadmq.broker.store.model.QueueId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +104,21 @@ public final class RecordCopies {
     QueueId queueOfMove(long position) {
         byte[] row = store.get(Table.MOVES, key(position));
         return row == null || row.length == Long.BYTES ? null : QueueId.unpack(BigEndian.getLong(row, Long.BYTES));
+    }
+
+    /** The positions before {@code start} whose newest copy lies at or after it. */
+    Set<Long> copiedAcross(long start) {
+        Set<Long> found = new HashSet<>();
+        try (StoreCursor rows = store.cursor(Table.MOVES)) {
+            for (boolean more = rows.seek(key(0));
+                    more && BigEndian.getLong(rows.key(), 1) < start;
+                    more = rows.next()) {
+                if (BigEndian.getLong(rows.value(), 0) >= start) {
+                    found.add(BigEndian.getLong(rows.key(), 1));
+                }
+            }
+        }
+        return found;
     }
 
     boolean isEmpty() {

@@ -32,6 +32,8 @@ public final class StoredIndex implements ConsumeQueueIndex {
      */
     private static final int CUTS_TOGETHER = 4096;
 
+    private static final int ROWS_PER_SEARCH = 1_024;
+
     private final StateStore store;
     private final Supplier<TimeSteps> timeSteps;
     private final Supplier<ExpiryTime> expiryTime;
@@ -291,7 +293,17 @@ public final class StoredIndex implements ConsumeQueueIndex {
      * @return how many queues lost rows
      */
     public int dropBefore(long position) {
-        List<Cut> cuts = cutsBefore(position);
+        return dropBefore(position, Set.of());
+    }
+
+    /**
+     * As {@link #dropBefore(long)}.
+     *
+     * @param sparseTopics the ids of the topics of which retention copies single messages. Their queues keep all rows from the first
+     *     copied message on, and readers pass the rows whose records are gone
+     */
+    public int dropBefore(long position, Set<Integer> sparseTopics) {
+        List<Cut> cuts = cutsBefore(position, sparseTopics);
         int changed = 0;
         for (int from = 0; from < cuts.size(); from += CUTS_TOGETHER) {
             changed += cut(cuts.subList(from, Math.min(cuts.size(), from + CUTS_TOGETHER)));
@@ -312,18 +324,36 @@ public final class StoredIndex implements ConsumeQueueIndex {
         }
     }
 
-    private List<Cut> cutsBefore(long position) {
+    /** The offset of the first row before {@code end} that is among these positions; else {@code end}. */
+    private long firstAmong(QueueTail tail, long end, Set<Long> positions) {
+        for (long from = tail.min(); from < end; ) {
+            List<IndexRow> rows = scan(tail.id, from, (int) Math.min(ROWS_PER_SEARCH, end - from));
+            for (IndexRow row : rows) {
+                if (positions.contains(row.visibleAt())) {
+                    return Math.min(end, row.queueOffset());
+                }
+            }
+            from = rows.isEmpty() ? end : rows.getLast().queueOffset() + 1;
+        }
+        return end;
+    }
+
+    private List<Cut> cutsBefore(long position, Set<Integer> sparseTopics) {
         List<QueueTail> all = new ArrayList<>();
         queues.forEach(all::add);
         long[] ends = all.stream().mapToLong(QueueTail::next).toArray();
         List<Cut> cuts = new ArrayList<>();
         boolean anyCopies = !copies.isEmpty();
+        Set<Long> copied = anyCopies && !sparseTopics.isEmpty() ? copies.copiedAcross(position) : Set.of();
         try (RowSearch search = new RowSearch(store)) {
             for (int i = 0; i < ends.length; i++) {
                 QueueTail tail = all.get(i);
                 long newMin = search.firstAtPosition(tail, ends[i], position);
                 if (anyCopies) {
                     newMin = search.startOfRun(tail, newMin, at -> copies.placeOf(at) >= position);
+                }
+                if (!copied.isEmpty() && sparseTopics.contains(tail.id.topicId())) {
+                    newMin = firstAmong(tail, newMin, copied);
                 }
                 if (newMin > tail.min()) {
                     cuts.add(new Cut(tail, newMin, search.chunkOf(tail, newMin)));

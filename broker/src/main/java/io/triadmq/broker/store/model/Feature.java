@@ -123,6 +123,9 @@ public record Feature(int level) {
     /** Retention that keeps unfinished work on a full disk, and the settings {@code idle/…} and {@code unread-topic/…}. */
     public static final Feature UNFINISHED_WORK_KEPT = new Feature(9);
 
+    /** Lanes of consumer groups, and the settings {@code lane…}. An older leader would give their messages to the parent. */
+    public static final Feature LANES = new Feature(9);
+
     /** FIFO topics and orderly consumer groups order every POP consumer, without a default retry limit. An older leader would not. */
     public static final Feature ORDER_BY_DEFAULT = new Feature(9);
 }

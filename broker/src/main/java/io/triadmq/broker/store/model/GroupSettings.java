@@ -39,6 +39,21 @@ public record GroupSettings(
         return GroupAttributes.ORDER_PER_KEY.read(attributes);
     }
 
+    /** The consumer group of which this one is a lane; empty if it is no lane. */
+    public String laneOf() {
+        return GroupAttributes.LANE_OF.read(attributes);
+    }
+
+    /** The lane's name; empty if this consumer group is no lane. */
+    public String lane() {
+        return GroupAttributes.LANE.read(attributes);
+    }
+
+    /** Whether the consumer group leaves the messages with a lane to its lanes. */
+    public boolean hasLanes() {
+        return GroupAttributes.LANES.read(attributes);
+    }
+
     /** Whether a user has set {@code retryMaxTimes}. Otherwise it limits only unordered delivery. */
     public boolean hasRetryLimit() {
         return GroupChoices.hasRetryLimit(retryMaxTimes, attributes);

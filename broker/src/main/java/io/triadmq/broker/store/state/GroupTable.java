@@ -18,4 +18,8 @@ public interface GroupTable {
     default long lastDeletion(String name) {
         return 0;
     }
+
+    default Lanes lanes() {
+        return Lanes.NONE;
+    }
 }

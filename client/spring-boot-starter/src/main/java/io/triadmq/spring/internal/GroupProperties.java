@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic Topics of the only method, as a list or separated by commas.
  * @param tags Tags of the only method, as a list or separated by ||.
  * @param sql SQL filter of the only method.
+ * @param lane Name of the lane that the consumer group must be.
  * @param orderly Whether each queue is delivered in order.
  * @param keysInParallel Whether the keys of a queue are processed at the same time.
  * @param allocation Name of an AllocationStrategy bean.
@@ -36,6 +37,7 @@ public record GroupProperties(
         @Nullable List<String> topic,
         @Nullable List<String> tags,
         @Nullable String sql,
+        @Nullable String lane,
         @Nullable Boolean orderly,
         @Nullable Boolean keysInParallel,
         @Nullable String allocation,

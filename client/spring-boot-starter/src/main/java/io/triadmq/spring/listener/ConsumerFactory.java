@@ -121,6 +121,9 @@ public final class ConsumerFactory {
 
     private SharedConsumer startShared(ListenerGroup group) {
         SharedConsumerBuilder builder = sharedBuilders.apply(group.name());
+        if (!group.settings().lane().isEmpty()) {
+            builder.lane(group.settings().lane());
+        }
         startOf(group).ifPresent(position -> builder.startPosition(position));
         group.subscriptions().forEach((topic, filter) -> builder.subscribe(topic, filter));
         GroupProperties properties = group.properties();
@@ -150,6 +153,9 @@ public final class ConsumerFactory {
         }
         if (settings.maxRetries() >= 0) {
             builder.maxReconsumeTimes(settings.maxRetries());
+        }
+        if (!settings.lane().isEmpty()) {
+            builder.lane(settings.lane());
         }
         if (settings.keysInParallel()) {
             builder.keysInParallel();

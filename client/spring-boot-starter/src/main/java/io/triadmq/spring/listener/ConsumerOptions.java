@@ -1,6 +1,7 @@
 package io.triadmq.spring.listener;
 
 import io.triadmq.client.consume.AllocationStrategy;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.spring.TriadListener;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
@@ -17,7 +18,8 @@ record ConsumerOptions(
         int maxRetries,
         boolean fromBeginning,
         boolean autoStartup,
-        @Nullable AllocationStrategy allocation) {
+        @Nullable AllocationStrategy allocation,
+        String lane) {
     /** As for a consumer group on the brokers, which do not count the retries of a broadcasting listener. */
     private static final int BROADCASTING_RETRIES = 16;
 
@@ -37,7 +39,8 @@ record ConsumerOptions(
                 "maxRetries cannot be combined with shared: set the consumer group's retryMaxTimes on the brokers");
     }
 
-    static ConsumerOptions of(TriadListener listener, boolean autoStartup, @Nullable AllocationStrategy allocation) {
+    static ConsumerOptions of(
+            TriadListener listener, boolean autoStartup, @Nullable AllocationStrategy allocation, String lane) {
         boolean needsLimit = listener.broadcasting() && !listener.orderly() && listener.maxRetries() == -1;
         return new ConsumerOptions(
                 listener.orderly(),
@@ -50,7 +53,8 @@ record ConsumerOptions(
                 needsLimit ? BROADCASTING_RETRIES : listener.maxRetries(),
                 listener.fromBeginning(),
                 autoStartup,
-                allocation);
+                allocation,
+                lane.isEmpty() ? lane : LaneNames.require(lane));
     }
 
     /** A broadcasting consumer has no retry topic. */

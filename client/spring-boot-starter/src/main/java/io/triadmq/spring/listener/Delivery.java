@@ -8,6 +8,7 @@ import io.triadmq.client.consume.dedup.BatchLimit;
 import io.triadmq.client.internal.ErrorText;
 import io.triadmq.client.internal.ListenerCall;
 import io.triadmq.client.internal.batch.CallProgress;
+import io.triadmq.client.internal.intercept.PassedLane;
 import io.triadmq.spring.DeadLetterException;
 import io.triadmq.spring.ListenerErrorHandler;
 import io.triadmq.spring.ListenerFailure;
@@ -272,7 +273,7 @@ final class Delivery {
     }
 
     private static Fate decide(@Nullable ListenerErrorHandler handler, ListenerFailure failure) {
-        try {
+        try (PassedLane _ = PassedLane.of(failure.message())) {
             return handler == null ? RETRY : handler.handle(failure).fate();
         } catch (RuntimeException e) {
             LOG.warn("the error handler failed on {}", describe(failure.message()), e);

@@ -2,6 +2,7 @@ package io.triadmq.spring.listener;
 
 import io.triadmq.client.Filter;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.internal.intercept.PassedLane;
 import io.triadmq.spring.ListenerErrorHandler;
 import io.triadmq.spring.ListenerInterceptor;
 import io.triadmq.spring.transaction.OnceTransaction;
@@ -10,6 +11,7 @@ import java.lang.reflect.UndeclaredThrowableException;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -53,14 +55,18 @@ record ListenerMethod(
 
     /** Runs work on the messages inside the interceptors. The work wraps a checked exception in an {@code UndeclaredThrowableException}. */
     void intercept(String group, Supplier<List<ReceivedMessage>> messages, Runnable work) throws Exception {
-        new Step(this, group, messages, work, 0).proceed();
+        try (PassedLane _ = PassedLane.of(messages.get().getFirst())) {
+            new Step(this, group, messages, work, 0).proceed();
+        }
     }
 
-    /** Equal for the messages that may share a call. */
+    /** Equal for the messages that may share a call. The sends of a call can have only one lane. */
     List<@Nullable Object> batchKey(ReceivedMessage message) {
         return batchSize == 1
                 ? List.of()
-                : interceptors.stream().map(each -> each.batchKey(message)).toList();
+                : Stream.<@Nullable Object>concat(
+                                Stream.of(message.lane()), interceptors.stream().map(each -> each.batchKey(message)))
+                        .toList();
     }
 
     private record Step(

@@ -63,8 +63,8 @@ public final class ListenerScanner {
                     String group = name(declared.group(), NameRules::groupProblem);
                     overridden = overrides.describe(group);
                     TriadListener listener = overrides.applyTo(declared, group);
-                    ConsumerOptions settings =
-                            ConsumerOptions.of(listener, autoStartup(listener), allocation(listener));
+                    ConsumerOptions settings = ConsumerOptions.of(
+                            listener, autoStartup(listener), allocation(listener), resolve(listener.lane()));
                     ListenerGroup members = groups.computeIfAbsent(
                             group,
                             absent -> new ListenerGroup(

@@ -17,8 +17,9 @@ public final class SendInterceptors {
 
     private SendInterceptors() {}
 
-    /** Returns a copy with the interceptors' changes, or the message itself if no interceptor applies. */
-    public static Message apply(List<SendInterceptor> interceptors, Message message) {
+    /** Returns a copy with the {@link PassedLane} and the interceptors' changes, or the message itself if neither applies. */
+    public static Message apply(List<SendInterceptor> interceptors, Message original) {
+        Message message = PassedLane.applyTo(original);
         if (interceptors.isEmpty() || message.isCancellation()) {
             return message;
         }

@@ -18,6 +18,7 @@ import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.imports.Findings;
 import io.triadmq.ops.imports.SettingsFile;
 import io.triadmq.ops.imports.SettingsFile.Entry;
+import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.attribute.TopicAttributes;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
@@ -25,6 +26,7 @@ import io.triadmq.protocol.body.TopicConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,7 +132,11 @@ final class ConfigImportCommand implements Callable<Integer> {
                 Optional.ofNullable(plans.get(topic)).ifPresent(plan -> apply(admin, topic, plan));
                 steps.forEach(step -> say("topic", step));
             });
-            for (Step<SubscriptionGroupConfig> step : groupSteps) {
+            // A lane needs its parent.
+            Comparator<Step<SubscriptionGroupConfig>> lanesLast = Comparator.comparing(step ->
+                    !GroupAttributes.LANE_OF.isDefault(step.change.wanted().attributes()));
+            for (Step<SubscriptionGroupConfig> step :
+                    groupSteps.stream().sorted(lanesLast).toList()) {
                 if (!step.change.isNothing() && !dryRun.isGiven()) {
                     admin.consumerGroups().update(step.change.now(), SettingsChange.request(step.change), step.brokers);
                 }

@@ -125,6 +125,8 @@ public final class StoryText {
             case FILTERED ->
                 "filtered out by " + filter
                         + (story.nonNumber() == null ? "" : ", because " + story.nonNumber() + " is no number");
+            case OTHER_LANE -> "not its message: it belongs to another lane, or to the lane's parent";
+            case LANE_MISSING -> "waiting for a lane that this consumer group lacks; triad status names it";
             case STARTED_AFTER ->
                 "left out: the consumer group started after this message" + (at.isEmpty() ? "" : "," + at);
             case RESET_PAST ->

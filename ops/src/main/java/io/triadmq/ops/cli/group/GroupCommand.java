@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -179,7 +180,11 @@ public final class GroupCommand {
     @Command(
             name = "create",
             description = {"Create or update a consumer group.", "An update changes only the options that you give."},
-            footer = {"triad group create billing --retries 5", "triad group create billing --topic Orders"},
+            footer = {
+                "triad group create billing --retries 5",
+                "triad group create billing --topic Orders",
+                "triad group create billing-test --lane-of billing --lane test"
+            },
             mixinStandardHelpOptions = true)
     int create(
             @Mixin NameServerOption nameServers,
@@ -215,6 +220,12 @@ public final class GroupCommand {
         if (defaultOrder && (orderly != null || GroupAttributes.ORDER_PER_KEY.read(attributes))) {
             throw new CommandFailure(
                     ExitCode.USAGE, "--default-order undoes the other options for order; give only one");
+        }
+        if (attributes.containsKey(GroupAttributes.LANE_OF.name())
+                        != attributes.containsKey(GroupAttributes.LANE.name())
+                || Stream.of(GroupAttributes.LANE_OF, GroupAttributes.LANE)
+                        .anyMatch(part -> "".equals(attributes.get(part.name())))) {
+            throw new CommandFailure(ExitCode.USAGE, "a lane needs both --lane-of GROUP and --lane LANE");
         }
         if (defaultRetries && retries != null) {
             throw new CommandFailure(ExitCode.USAGE, "--default-retries undoes --retries; give only one");
@@ -317,6 +328,7 @@ public final class GroupCommand {
             if (!dryRun) {
                 output.note("reset the offsets of " + group + " in " + after.size() + " queue(s) of " + topic);
             }
+            GroupLanes.of(admin, group).describe().ifPresent(output::note);
             if (!admin.consumerGroups().names().contains(group)) {
                 output.warn(
                         "Consumer group " + group
@@ -368,6 +380,7 @@ public final class GroupCommand {
             }
             long retries = admin.consumerGroups().waitingRetries(from, topic);
             warnOfWorkThatACloneLoses(admin, from, to, topic, output);
+            GroupLanes.of(admin, from).warnOfClone(GroupLanes.of(admin, to), output);
             if (!dryRun) {
                 admin.consumerGroups().cloneOffsets(from, to, topic);
                 output.note("copied the offsets of " + source.size() + " queue(s) from " + from + " to " + to
@@ -455,12 +468,15 @@ public final class GroupCommand {
             }
             requireNoMembers(admin, group);
             KnownGroup.requireDeletable(admin, group, keepOffsets);
+            GroupLanes lanes = GroupLanes.of(admin, group);
+            lanes.requireDeletable();
             long retries = admin.consumerGroups().waitingRetries(group, null);
             long letters = OpenLetters.count(admin, group);
             dryRun.run(
                     "deleted consumer group " + group + (keepOffsets ? " and kept its offsets" : "")
                             + (retries == 0 ? "" : "; its " + retries + " waiting retries go to the trash")
-                            + (letters == 0 ? "" : "; its " + letters + " open dead letter(s) stay"),
+                            + (letters == 0 ? "" : "; its " + letters + " open dead letter(s) stay")
+                            + lanes.afterDeletion(),
                     () -> admin.consumerGroups().delete(group, !keepOffsets));
         }
         return ExitCode.OK;

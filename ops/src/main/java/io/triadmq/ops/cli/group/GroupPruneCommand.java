@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
             "List backlogs, and delete the abandoned ones.",
             "A backlog is abandoned if, for the whole retention time, its topic has had no subscriber in the consumer group and no"
                     + " offset has moved. Paused consumer groups and open dead letters are spared.",
-            "A consumer group that has abandoned all its topics goes to the trash. Any other loses its offsets in the abandoned"
+            "A consumer group that has abandoned all its topics goes to the trash, unless it is a lane or has lanes. Any other loses its offsets in the abandoned"
                     + " topics. The brokers then delete the expired messages at once."
         },
         footer = {"triad group prune --dry-run", "triad group prune"},
@@ -118,7 +118,10 @@ final class GroupPruneCommand implements Callable<Integer> {
         List<Backlogs.Entry> backlogs =
                 entries.stream().filter(entry -> entry.messages() > 0).toList();
         // Open dead letters are never abandoned, so they keep their consumer group.
-        boolean whole = !backlogs.isEmpty() && entries.stream().allMatch(entry -> entry.isAbandoned(beforeMillis));
+        boolean whole = !backlogs.isEmpty()
+                && entries.stream().allMatch(entry -> entry.isAbandoned(beforeMillis))
+                // A deleted lane's messages would go on waiting, and a deleted parent could return without lanes.
+                && !GroupLanes.of(admin, group).isInvolved();
         boolean groupDeleted = whole
                 && attempt(group, failures, () -> {
                     GroupCommand.requireNoMembers(admin, group);

@@ -104,6 +104,7 @@ final class GroupShowCommand implements Callable<Integer> {
                 output.warn("The members differ in subscription or message model, which is normal only during"
                         + " a deployment: triad group members " + ShellWords.quote(group));
             }
+            GroupLanes.of(admin, group).describe().ifPresent(line -> output.note("\n" + line));
             printState(survey);
         }
         return ExitCode.OK;

@@ -112,7 +112,7 @@ public final class StoryLines {
 
     private Urgency urgencyOf(GroupStory group) {
         return switch (group.state()) {
-            case FAILING, BLOCKED, UNREADABLE, PASSED_OVER -> Urgency.STUCK;
+            case LANE_MISSING, FAILING, BLOCKED, UNREADABLE, PASSED_OVER -> Urgency.STUCK;
             case DEAD_LETTER, SKIPPED -> group.letter() == DeadLetterState.DISCARDED ? Urgency.NEUTRAL : Urgency.STUCK;
             case RETRYING, NO_MEMBER, PAUSED, ROLLOUT, BARRIER, STARTED_AFTER, RESET_PAST, FILTER_CONFLICT ->
                 Urgency.DOUBTFUL;
@@ -122,7 +122,7 @@ public final class StoryLines {
             case WAITING -> urgencyOf(group.waiting());
             case DONE -> Urgency.DONE;
             case FILTERED -> isFilteredEverywhere() ? Urgency.DOUBTFUL : Urgency.NEUTRAL;
-            case PASSED, COMMITTED, BROADCAST, UNKNOWN -> Urgency.NEUTRAL;
+            case OTHER_LANE, PASSED, COMMITTED, BROADCAST, UNKNOWN -> Urgency.NEUTRAL;
         };
     }
 

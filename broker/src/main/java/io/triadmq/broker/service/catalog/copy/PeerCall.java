@@ -43,6 +43,14 @@ public interface PeerCall<R> {
         }
     }
 
+    /** Asks whether the receiver's feature level allows lanes. An older release refuses the call. */
+    record AllowsLanes() implements PeerCall<Boolean> {
+        @Override
+        public Class<Boolean> answerType() {
+            return Boolean.class;
+        }
+    }
+
     /** Asks for the names of the topics whose keys must keep their order. */
     record OrderedTopics() implements PeerCall<String[]> {
 

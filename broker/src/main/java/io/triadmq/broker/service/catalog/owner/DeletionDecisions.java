@@ -11,6 +11,7 @@ import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.CatalogRecord;
 import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.entry.GroupRow;
+import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.protocol.catalog.TopicUpdate;
 import io.triadmq.protocol.layout.QueueLayout;
 import io.triadmq.protocol.message.NameRules;
@@ -43,6 +44,7 @@ public final class DeletionDecisions {
     private static final int TRIM_EVERY = 64;
 
     private final Catalog catalog;
+    private final GroupTable groups;
     private final MembershipState membershipState;
     private final CatalogWriter writer;
     private final LayoutChanger layoutChanger;
@@ -50,11 +52,13 @@ public final class DeletionDecisions {
 
     public DeletionDecisions(
             Catalog catalog,
+            GroupTable groups,
             MembershipState membershipState,
             CatalogWriter writer,
             LayoutChanger layoutChanger,
             Peers peers) {
         this.catalog = catalog;
+        this.groups = groups;
         this.membershipState = membershipState;
         this.writer = writer;
         this.layoutChanger = layoutChanger;
@@ -93,6 +97,7 @@ public final class DeletionDecisions {
                     : CatalogRecord.derivedId(draft.cluster().id() + "/" + name + "/" + requestId);
             CatalogRecord.Deletion last = draft.deletion(/* ofTopic= */ false, name);
             if (last == null || last.id() != id) {
+                LaneDecisions.requireNoLanes(draft, groups, name);
                 drop(draft, name, withOffsets);
                 record(draft, /* ofTopic= */ false, name, id, withOffsets);
             }
@@ -173,7 +178,7 @@ public final class DeletionDecisions {
             if (deleted.ofTopic()) {
                 restoreTopic(draft, deleted, name, parts, silent, force);
             } else {
-                restoreGroup(draft, deleted.id(), name, parts.values());
+                restoreGroup(draft, deleted, name, parts.values());
             }
         };
         if (dryRun) {
@@ -196,11 +201,13 @@ public final class DeletionDecisions {
     }
 
     /** A member that is down restores its part when it returns. */
-    private static void restoreGroup(Draft draft, long id, String name, Collection<PeerCall.Trashed.Part> parts) {
+    private void restoreGroup(
+            Draft draft, PeerCall.Trashed deleted, String name, Collection<PeerCall.Trashed.Part> parts) {
         GroupRow row =
                 GroupRow.of(Objects.requireNonNull(parts.iterator().next().group()));
         row.name = name;
-        draft.put(new CatalogRecord.ConsumerGroup(row.toSettings(), draft.sequence(), List.of(), id));
+        LaneDecisions.restoring(draft, groups, deleted.name(), row.toSettings());
+        draft.put(new CatalogRecord.ConsumerGroup(row.toSettings(), draft.sequence(), List.of(), deleted.id()));
         parts.stream()
                 .flatMap(part -> part.topics().stream())
                 .filter(topic -> draft.topic(topic) != null)

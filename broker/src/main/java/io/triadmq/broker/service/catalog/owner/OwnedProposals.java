@@ -12,6 +12,7 @@ import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.entry.SendResult;
 import io.triadmq.broker.store.replica.StateBudget;
 import io.triadmq.broker.store.sequencer.Proposals;
+import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.raftlog.AppendOutcome;
 import java.util.List;
 import java.util.function.Consumer;
@@ -28,6 +29,7 @@ public final class OwnedProposals implements Proposals {
 
     private final StateBudget log;
     private final Catalog catalog;
+    private final GroupTable groups;
     private final Supplier<CatalogWriter> writer;
     private final boolean requested;
 
@@ -36,7 +38,9 @@ public final class OwnedProposals implements Proposals {
      *     group starts as a cluster of its own, and discards that cluster when it finds one to join. An operator's
      *     change must not be lost that way, so it marks the cluster as "used"
      */
-    public OwnedProposals(StateBudget log, Catalog catalog, Supplier<CatalogWriter> writer, boolean requested) {
+    public OwnedProposals(
+            StateBudget log, Catalog catalog, GroupTable groups, Supplier<CatalogWriter> writer, boolean requested) {
+        this.groups = groups;
         this.log = log;
         this.catalog = catalog;
         this.writer = writer;
@@ -83,6 +87,7 @@ public final class OwnedProposals implements Proposals {
             draft.put(draft.cluster().markedUsed());
         }
         if (command instanceof MetadataCommand.PutGroup put) {
+            LaneDecisions.putting(draft, groups, put.settings());
             CatalogRecord.ConsumerGroup before = draft.group(put.settings().name());
             draft.put(new CatalogRecord.ConsumerGroup(
                     put.settings(), draft.sequence(), List.of(), before == null ? 0 : before.restores()));

@@ -44,6 +44,7 @@ public final class GroupMaker {
         boolean wanted = policy.get().autoCreateGroups()
                 && leadership.current().leading()
                 && groups.get(group) == null
+                && groups.lanes().formerLane(group) == null
                 && creating.size() < MAX_CREATING;
         if (wanted && creating.add(group)) {
             proposals.propose(
@@ -67,7 +68,8 @@ public final class GroupMaker {
     public void createRetryTopic(String group) {
         GroupSettings settings = groups.get(group);
         boolean wanted = leadership.current().leading()
-                && (settings != null || policy.get().autoCreateGroups());
+                && (settings != null
+                        || (policy.get().autoCreateGroups() && groups.lanes().formerLane(group) == null));
         if (wanted) {
             int queues = settings == null ? 1 : settings.retryQueueNums();
             topics.createIfAbsent(TopicMaker.retryTopic(SystemTopic.retryTopic(group), queues));

@@ -6,6 +6,8 @@ import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -35,6 +37,8 @@ public final class GroupSettingsService {
             commands = groups.stream()
                     .map(group -> new MetadataCommand.PutGroup(
                             GroupValidator.checked(stored.get(group.groupName()), group), /* onlyIfAbsent= */ false))
+                    // A list may name a lane before its parent.
+                    .sorted(Comparator.comparing(put -> !put.settings().laneOf().isEmpty()))
                     .toList();
         } catch (RefusedException refusal) {
             done.accept(refusal.outcome());
@@ -48,6 +52,11 @@ public final class GroupSettingsService {
      * belong to the next consumer group of that name.
      */
     public void delete(String group, boolean withOffsets, Consumer<Outcome<?>> done) {
+        Collection<String> lanes = stored.lanes().lanesOf(group).values();
+        if (!lanes.isEmpty()) {
+            done.accept(GroupValidator.stillHasLanes(group, lanes).outcome());
+            return;
+        }
         var unused = flushOffsets
                 .get()
                 .thenRun(() -> proposer.propose(new MetadataCommand.DeleteGroup(group, withOffsets), done));

@@ -12,10 +12,13 @@ import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.internal.GroupChoices;
 import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.NameRules;
+import io.triadmq.protocol.message.SystemTopic;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -23,7 +26,31 @@ import tools.jackson.databind.JsonNode;
 public final class GroupValidator {
     private static final int MAX_RETRY_QUEUES = 1024;
 
+    /** The attributes that stay if a request leaves them out, as mqadmin and older programs do. */
+    private static final List<Attribute<?>> KEPT =
+            List.of(TEAM, GroupAttributes.LANE_OF, GroupAttributes.LANE, GroupAttributes.LANES);
+
     private GroupValidator() {}
+
+    /** The rules that need no other consumer group. The catalog's owner checks the rest. */
+    private static void checkLane(String group, Map<String, String> attributes) {
+        String parent = GroupAttributes.LANE_OF.read(attributes);
+        if (parent.isEmpty() != GroupAttributes.LANE.read(attributes).isEmpty()) {
+            throw RefusedException.invalid(
+                    "a lane needs both --lane-of and --lane (the attributes lane.of and lane.name)");
+        }
+        if (parent.equals(group)) {
+            throw RefusedException.invalid("consumer group " + group + " cannot be its own lane");
+        }
+        if (!parent.isEmpty() && GroupAttributes.LANES.read(attributes)) {
+            throw RefusedException.invalid("consumer group " + group + " is a lane, and a lane cannot have lanes");
+        }
+        if (SystemTopic.TOOL_GROUPS.contains(parent)
+                || (SystemTopic.TOOL_GROUPS.contains(group)
+                        && (!parent.isEmpty() || GroupAttributes.LANES.read(attributes)))) {
+            throw RefusedException.invalid("the consumer groups of tools can neither have lanes nor be lanes");
+        }
+    }
 
     public static void checkName(String group) {
         // "Old" means the length limit of RocketMQ 4's clients, 255. The broker allows it for new consumer groups too.
@@ -73,6 +100,7 @@ public final class GroupValidator {
                 throw RefusedException.invalid(problem);
             });
         }
+        checkLane(config.groupName(), attributes);
         boolean orderly = config.consumeMessageOrderly() || ORDER_PER_KEY.read(attributes);
         // A recorded choice ends with its value, or it would return when mqadmin next sends its default.
         if (orderly) {
@@ -107,8 +135,8 @@ public final class GroupValidator {
     }
 
     /**
-     * RocketMQ's tools send changes, {@code +name} and {@code -name}. Names without a sign replace all attributes except the team,
-     * which mqadmin and older programs leave out. Only {@code -team} or an empty value removes the team.
+     * RocketMQ's tools send changes, {@code +name} and {@code -name}. Names without a sign replace all attributes except the
+     * {@link #KEPT} ones. Only {@code -name} or an empty value removes those.
      */
     private static Map<String, String> attributes(@Nullable GroupSettings before, Map<String, String> given) {
         Map<String, String> attributes = new HashMap<>();
@@ -116,22 +144,32 @@ public final class GroupValidator {
             apply(before.attributes(), attributes);
             GroupChoices.ATTRIBUTES.forEach(attributes::remove); // such a request replaces both settings
         }
-        String team = before == null ? null : before.attributes().get(TEAM.name());
-        if (team != null) {
-            attributes.put(TEAM.name(), team);
+        for (Attribute<?> kept : KEPT) {
+            String value = before == null ? null : before.attributes().get(kept.name());
+            if (value != null) {
+                attributes.put(kept.name(), value);
+            }
         }
         apply(given, attributes);
-        attributes.remove(TEAM.name(), "");
+        KEPT.forEach(kept -> attributes.remove(kept.name(), ""));
+        attributes.remove(GroupAttributes.LANES.name(), "false");
         return attributes;
     }
 
     private static void apply(Map<String, String> changes, Map<String, String> attributes) {
-        changes.forEach((name, value) -> {
+        // Sorted, so that a name without a sign wins. The check of rights relies on that.
+        new TreeMap<>(changes).forEach((name, value) -> {
             if (name.startsWith("-")) {
                 attributes.remove(name.substring(1));
             } else {
                 attributes.put(name.startsWith("+") ? name.substring(1) : name, value);
             }
         });
+    }
+
+    /** The refusal to delete a consumer group, or to switch its lanes off. */
+    public static RefusedException stillHasLanes(String group, Collection<String> lanes) {
+        return RefusedException.invalid(
+                "consumer group " + group + " still has lanes; first delete " + String.join(", ", lanes));
     }
 }

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.backlog;
 
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.GroupSettings;
@@ -16,9 +17,11 @@ import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.deadletter.DeadLetterStates;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,6 +35,7 @@ import java.util.stream.IntStream;
  * <ul>
  *   <li>a message at or after a consumer group's offset or recorded start, also in its retry topic
  *   <li>a message that a consumer group has passed over, until it is replayed or dismissed
+ *   <li>a message that waits for a lane, whether that lane exists or not
  *   <li>an open dead letter
  *   <li>a pending delayed message or retry, an unacknowledged POP message, and an unresolved half message. Each row in
  *       their tables is unfinished, so this class need not list them
@@ -51,6 +55,7 @@ public final class UnfinishedWork {
     private final SharedQueues shared;
     private final DeadLetterRows deadLetters;
     private final Readers readers;
+    private final LaneScans lanes;
     private final FeatureLevel featureLevel;
     private final BooleanSupplier protectUnread;
 
@@ -81,6 +86,7 @@ public final class UnfinishedWork {
             SharedQueues shared,
             DeadLetterRows deadLetters,
             Readers readers,
+            LaneScans lanes,
             FeatureLevel featureLevel,
             BooleanSupplier protectUnread) {
         this.topics = topics;
@@ -90,6 +96,7 @@ public final class UnfinishedWork {
         this.shared = shared;
         this.deadLetters = deadLetters;
         this.readers = readers;
+        this.lanes = lanes;
         this.featureLevel = featureLevel;
         this.protectUnread = protectUnread;
     }
@@ -113,10 +120,38 @@ public final class UnfinishedWork {
                 found.addAll(readers.passedOver(group.name()));
             }
         }
+        lanes.waiting().forEach(waiting -> addLanes(waiting, found));
         topics.all().stream()
                 .filter(topic -> SystemTopic.isDeadLetter(topic.name()))
                 .forEach(topic -> found.add(openLetters(topic)));
         return found;
+    }
+
+    /** Replaces the backlogs of a parent's lanes in a topic, which would hold all messages after their offsets. */
+    private void addLanes(LaneScans.Waiting waiting, List<TopicBacklog> found) {
+        TopicSettings topic = waiting.topic();
+        Map<String, Map<QueueId, List<Long>>> unclaimed = new TreeMap<>(waiting.byLane());
+        groups.lanes().lanesOf(waiting.parent()).forEach((lane, group) -> {
+            boolean reads = found.removeIf(backlog -> backlog.kind() == TopicBacklog.Kind.UNREAD
+                    && backlog.group().equals(group)
+                    && backlog.topic().id() == topic.id());
+            Map<QueueId, List<Long>> own = Objects.requireNonNullElse(unclaimed.remove(lane), Map.of());
+            if (reads || !own.isEmpty()) {
+                found.add(new TopicBacklog(TopicBacklog.Kind.UNREAD, group, topic, Map.of(), count(own), own));
+            }
+        });
+        Map<QueueId, List<Long>> others = new LinkedHashMap<>();
+        unclaimed
+                .values()
+                .forEach(ofLane -> ofLane.forEach((queue, each) ->
+                        others.computeIfAbsent(queue, _ -> new ArrayList<>()).addAll(each)));
+        others.values().forEach(Collections::sort);
+        found.add(new TopicBacklog(
+                TopicBacklog.Kind.UNCLAIMED, waiting.parent(), topic, waiting.unscannedFrom(), count(others), others));
+    }
+
+    private static long count(Map<QueueId, List<Long>> offsets) {
+        return offsets.values().stream().mapToLong(List::size).sum();
     }
 
     private List<TopicBacklog> unread(String group) {
@@ -141,7 +176,8 @@ public final class UnfinishedWork {
                     topic == null || SystemTopic.isSystem(topic.name()) ? Map.of() : firstUnread(group, topic, saved);
             if (topic != null && !first.isEmpty()) {
                 first.replaceAll(index::pastExpired);
-                found.add(new TopicBacklog(TopicBacklog.Kind.UNREAD, group, topic, first, countUnread(group, first)));
+                found.add(new TopicBacklog(
+                        TopicBacklog.Kind.UNREAD, group, topic, first, countUnread(group, topic, first)));
             }
         });
         return found;
@@ -176,12 +212,13 @@ public final class UnfinishedWork {
         return first;
     }
 
-    private long countUnread(String group, Map<QueueId, Long> first) {
+    private long countUnread(String group, TopicSettings topic, Map<QueueId, Long> first) {
         long count = 0;
         for (Map.Entry<QueueId, Long> each : first.entrySet()) {
             QueueRange range = index.range(each.getKey());
             count += Math.max(0, range.next() - Math.max(range.min(), each.getValue()));
             count += shared.leased(group, each.getKey());
+            count -= lanes.of(group, topic, each.getKey()).others(Math.max(range.min(), each.getValue()), range.next());
         }
         return count;
     }

@@ -46,6 +46,7 @@ public final class StoryService {
     private final Trails trails;
     private final QueueVerdicts queues;
     private final RetryVerdicts retries;
+    private final LaneVerdicts lanes;
     private final ConsumerWaits waits;
     private final CoalescedCall raftRead;
     private final Executor pool;
@@ -57,6 +58,7 @@ public final class StoryService {
             Trails trails,
             QueueVerdicts queues,
             RetryVerdicts retries,
+            LaneVerdicts lanes,
             ConsumerWaits waits,
             CoalescedCall raftRead,
             Executor pool) {
@@ -66,6 +68,7 @@ public final class StoryService {
         this.trails = trails;
         this.queues = queues;
         this.retries = retries;
+        this.lanes = lanes;
         this.waits = waits;
         this.raftRead = raftRead;
         this.pool = pool;
@@ -144,6 +147,11 @@ public final class StoryService {
         List<GroupStory> stories = new ArrayList<>();
         for (Question question : questions) {
             GroupMessage message = currentMessage(question.message().group(), trail, own);
+            Optional<GroupStory> ofOthers = lanes.ofOthers(message);
+            if (ofOthers.isPresent()) {
+                stories.add(ofOthers.get());
+                continue;
+            }
             boolean isCurrent = message.equals(question.message()) && queues.lastReset(message) == question.lastReset();
             Optional<ListenerProgress> progress =
                     isCurrent ? question.answer().getNow(Optional.empty()) : Optional.empty();
@@ -210,6 +218,7 @@ public final class StoryService {
                         (SystemTopic.isRetry(name) ? SystemTopic.RETRY_PREFIX : SystemTopic.DLQ_PREFIX).length()));
             }
         }
+        List.copyOf(groups).forEach(group -> groups.addAll(lanes.lanesOf(group)));
         SystemTopic.TOOL_GROUPS.forEach(groups::remove);
         return groups;
     }

@@ -163,7 +163,8 @@ public final class GroupReader {
     private static Flow flowOf(ToLongFunction<Kind> messages, long finished) {
         return new Flow(
                 messages.applyAsLong(Kind.GROUP_GET),
-                messages.applyAsLong(Kind.GROUP_FILTERED),
+                // The commits that pass the messages of other lanes show no success either.
+                messages.applyAsLong(Kind.GROUP_FILTERED) + messages.applyAsLong(Kind.GROUP_OTHER_LANE),
                 messages.applyAsLong(Kind.SEND_BACK),
                 messages.applyAsLong(Kind.FIRST_FAILURE),
                 messages.applyAsLong(Kind.LEASED_AGAIN),

@@ -2,6 +2,7 @@ package io.triadmq.broker.service.messaging.offset;
 
 import io.triadmq.broker.service.messaging.consume.GroupReads;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
+import io.triadmq.broker.service.messaging.lane.Share;
 import io.triadmq.broker.service.messaging.start.RecordedStarts;
 import io.triadmq.broker.service.messaging.start.SubscriptionStarts;
 import io.triadmq.broker.service.upkeep.condition.UnreadableQueues;
@@ -47,6 +48,7 @@ public final class GroupProgress {
     private final RecordedStarts recorded;
     private final UnreadableQueues unreadable;
     private final String brokerName;
+    private final Share.Source shares;
 
     /** @param brokerName name of this broker group */
     public GroupProgress(
@@ -59,7 +61,9 @@ public final class GroupProgress {
             RecordedStarts recorded,
             GroupDirectory directory,
             GroupReads groupReads,
+            Share.Source shares,
             String brokerName) {
+        this.shares = shares;
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
@@ -92,6 +96,7 @@ public final class GroupProgress {
                 .forEach(member -> member.subscriptions().keySet().forEach(name -> add(topics.get(name), found)));
         remote.topicsOf(group).forEach(name -> add(topics.get(name), found));
         recorded.topicsOf(group).forEach(name -> add(topics.get(name), found));
+        shares.awaitedIn(group).forEach(topic -> add(topic, found));
         // A consumer group reads its retry topic from the start, so retries are backlog even before the first offset
         // commit.
         TopicSettings retries = topics.get(SystemTopic.retryTopic(group));
@@ -119,7 +124,7 @@ public final class GroupProgress {
                 .toArray();
     }
 
-    /** Messages that a group has not consumed yet, by topic. Reads the disk only for a queue with a recorded start or a time to live. */
+    /** Messages that a group has not consumed yet, by topic. Reads the disk only for a queue with a recorded start, a time to live or lanes. */
     public Map<String, Long> left(String group) {
         Map<String, Long> left = new TreeMap<>();
         for (TopicSettings topic : topicsOf(group)) {
@@ -128,7 +133,11 @@ public final class GroupProgress {
                 QueueId queue = new QueueId(topic.id(), number);
                 QueueRange range = index.range(queue);
                 long consumed = position(group, queue);
-                sum += Math.max(0, range.next() - consumed - shared.acknowledgedAhead(group, queue, consumed));
+                sum += Math.max(
+                        0,
+                        range.next()
+                                - consumed
+                                - finishedAhead(group, queue, shares.of(group, topic, queue), consumed, range.next()));
             }
             left.put(topic.name(), sum);
         }
@@ -138,6 +147,13 @@ public final class GroupProgress {
     /** The offset of the first message that the consumer group has not finished. An expired message is finished. */
     private long position(String group, QueueId queue) {
         return index.pastExpired(queue, recorded.position(group, queue));
+    }
+
+    /** The messages from {@code consumed} to before {@code to} that are acknowledged, or that belong to other lanes. */
+    private long finishedAhead(String group, QueueId queue, Share share, long consumed, long to) {
+        // POP counts the messages that it has left out as acknowledged.
+        long undecided = Math.max(consumed, shared.next(group, queue).orElse(0));
+        return shared.acknowledgedAhead(group, queue, consumed) + share.others(undecided, to);
     }
 
     /** Counts, by topic id, the unread messages of deleted topics and consumer groups that can still be undeleted. */
@@ -155,15 +171,19 @@ public final class GroupProgress {
                 QueueRange range = index.range(queue);
                 long consumed = Math.min(range.next(), position(group, queue));
                 long taken = consuming ? Math.max(consumed, taken(group, queue, range)) : consumed;
-                long oldest = visibleSince(queue, range, firstWanted(group, queue, consumed));
-                long undelivered =
-                        taken == consumed ? oldest : visibleSince(queue, range, firstUndelivered(group, queue, taken));
-                long finished = consumed + shared.acknowledgedAhead(group, queue, consumed);
+                Share share = shares.of(group, topic, queue);
+                long oldest = visibleSince(queue, range, share.firstOwn(firstWanted(group, queue, consumed)));
+                long undelivered = taken == consumed
+                        ? oldest
+                        : visibleSince(queue, range, share.firstOwn(firstUndelivered(group, queue, taken)));
+
                 lags.add(new QueueLag(
                         topic.name(),
                         number,
-                        Math.max(0, range.next() - finished),
-                        Math.max(0, taken - finished),
+                        Math.max(
+                                0,
+                                range.next() - consumed - finishedAhead(group, queue, share, consumed, range.next())),
+                        Math.max(0, taken - consumed - finishedAhead(group, queue, share, consumed, taken)),
                         oldest,
                         undelivered));
             }
@@ -241,7 +261,7 @@ public final class GroupProgress {
                             consumed,
                             consuming ? Math.max(consumed, taken(group, queue, range)) : consumed,
                             last == null ? 0 : last.storeTime(),
-                            shared.acknowledgedAhead(group, queue, consumed),
+                            finishedAhead(group, queue, shares.of(group, topic, queue), consumed, range.next()),
                             null));
         }
         return table;
@@ -253,7 +273,8 @@ public final class GroupProgress {
         Map<MessageQueue, ConsumeStats.OffsetWrapper> table = of(group, topic);
         table.replaceAll((key, row) -> {
             QueueId queue = new QueueId(topic.id(), key.queueId());
-            long since = visibleSince(queue, index.range(queue), firstWanted(group, queue, row.consumerOffset()));
+            long first = shares.of(group, topic, queue).firstOwn(firstWanted(group, queue, row.consumerOffset()));
+            long since = visibleSince(queue, index.range(queue), first);
             return new ConsumeStats.OffsetWrapper(
                     row.brokerOffset(),
                     row.consumerOffset(),

@@ -92,6 +92,8 @@ public final class NewMessageReader {
             return null;
         }
         traffic.expired(validated.topic().name(), key.group(), batch.expired());
+        traffic.leftToOtherLanes(validated.topic().name(), key.group(), batch.ofOtherLanes());
+
         return batch;
     }
 }

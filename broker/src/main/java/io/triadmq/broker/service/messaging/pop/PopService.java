@@ -13,6 +13,7 @@ import io.triadmq.broker.service.messaging.pull.ConsumeChecks;
 import io.triadmq.broker.service.messaging.pull.PullSelections;
 import io.triadmq.broker.service.messaging.pull.ReadGate;
 import io.triadmq.broker.service.messaging.pull.ReadSelection;
+import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -142,6 +143,11 @@ public final class PopService {
         this.proposer = proposer;
         this.quotas = quotas;
         this.lastAttempts = lastAttempts;
+    }
+
+    /** Whether any consumer group has lanes. */
+    public boolean areLanesInUse() {
+        return groups.lanes().areInUse();
     }
 
     /** Returns the refusal if this node may serve no reads now; otherwise null. */
@@ -275,6 +281,9 @@ public final class PopService {
         boolean repeatable = request.ordered() || byKey || request.selfContained();
         // A retry topic is created with its first message, which a start at the end would skip.
         boolean fromEnd = request.fromEnd() && !SystemTopic.isRetry(request.topic());
+        Selection wanted = request.selfContained()
+                ? selections.exactly(request.expressionType(), request.expression())
+                : selections.of(request.expressionType(), request.expression());
         return new ValidatedPop(
                 effective,
                 topic,
@@ -285,9 +294,7 @@ public final class PopService {
                 request.ordered(),
                 policy,
                 attempt == null || attempt.length() > MAX_ATTEMPT_CHARS || !repeatable ? "" : attempt,
-                request.selfContained()
-                        ? selections.exactly(request.expressionType(), request.expression())
-                        : selections.of(request.expressionType(), request.expression()),
+                wanted.within(groups.lanes(), group, request.topic()),
                 registered ? selections.ofRedeliveries(group, request.topic()) : null,
                 gates.forPop(
                         group,

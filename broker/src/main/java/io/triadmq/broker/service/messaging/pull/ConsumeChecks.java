@@ -6,6 +6,7 @@ import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.model.GroupSettings;
+import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.GroupTable;
@@ -64,6 +65,15 @@ public final class ConsumeChecks {
     public TopicSettings check(String groupName, String topicName, int queueId) {
         TopicSettings topic = topics.get(topicName);
         GroupSettings group = groups.get(groupName);
+        LaneRule deleted = group == null ? groups.lanes().formerLane(groupName) : null;
+        if (deleted != null) {
+            throw new RefusedException(
+                    Cause.NO_SUCH_GROUP,
+                    "consumer group " + groupName
+                            + " was a lane, and is deleted; stop this consumer, or run: triad group create "
+                            + ShellWords.quote(groupName) + " --lane-of " + ShellWords.quote(deleted.parent())
+                            + " --lane " + deleted.lane());
+        }
         if (group == null && !config.topics().autoCreateGroups()) {
             if (topic != null) {
                 groupMissing.accept(groupName, topicName);
@@ -105,6 +115,8 @@ public final class ConsumeChecks {
                 && topic.name().equals(topicName)
                 && topic.readable()
                 && config.restrictions().readable()
-                && (group == null ? config.topics().autoCreateGroups() : group.consumeEnable());
+                && (group == null
+                        ? config.topics().autoCreateGroups() && groups.lanes().formerLane(groupName) == null
+                        : group.consumeEnable());
     }
 }

@@ -1,22 +1,27 @@
 package io.triadmq.broker.service.messaging.pull;
 
 import io.triadmq.broker.service.messaging.filter.MessageFilter;
+import io.triadmq.broker.service.messaging.filter.PropertyKey;
 import io.triadmq.broker.service.messaging.filter.RecordProperties;
 import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.model.IndexRow;
+import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.message.MessageRecord;
+import io.triadmq.protocol.message.PropertyName;
+import io.triadmq.protocol.message.TagExpression;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the next messages of a queue whose properties pass a filter, for one answer. Properties are not in the index, so
+ * Reads the next messages of a queue whose properties pass a filter and a lane's rule, for one answer. Properties are not in the index, so
  * every record is read, a piece of the log at a time. Not thread-safe.
  */
 final class FilteredReader {
@@ -33,12 +38,15 @@ final class FilteredReader {
 
     private static final long MAX_BYTES_SCANNED = 16L << 20;
 
+    private static final PropertyKey TAG = new PropertyKey(PropertyName.TAGS);
+
     private final ConsumeQueueIndex index;
     private final MessageReader messages;
     private final QueueId queue;
     private final Predicate<IndexRow> isExpired;
     private final TagFilter tags;
-    private final MessageFilter filter;
+    private final @Nullable MessageFilter filter;
+    private final @Nullable LaneRule lane;
     private final int maxMessages;
     private final int maxBytes;
 
@@ -48,6 +56,7 @@ final class FilteredReader {
     private int rowsScanned;
     private int passedOver;
     private int expired;
+    private int ofOtherLanes;
     private boolean full;
     private boolean complete = true;
     private long next;
@@ -59,7 +68,8 @@ final class FilteredReader {
             QueueId queue,
             Predicate<IndexRow> isExpired,
             TagFilter tags,
-            MessageFilter filter,
+            @Nullable MessageFilter filter,
+            @Nullable LaneRule lane,
             int maxMessages,
             int maxBytes) {
         this.index = index;
@@ -68,6 +78,7 @@ final class FilteredReader {
         this.isExpired = isExpired;
         this.tags = tags;
         this.filter = filter;
+        this.lane = lane;
         this.maxMessages = maxMessages;
         this.maxBytes = maxBytes;
     }
@@ -112,7 +123,8 @@ final class FilteredReader {
                 expired,
                 filterNanos,
                 complete,
-                LogExtent.UNKNOWN);
+                LogExtent.UNKNOWN,
+                ofOtherLanes);
     }
 
     /**
@@ -152,13 +164,19 @@ final class FilteredReader {
         List<IndexRow> tagged = new ArrayList<>(piece.size());
         List<IndexRow> leftOut = new ArrayList<>();
         for (IndexRow row : piece) {
-            (tags.takes(row.tagHash()) && !isExpired.test(row) ? tagged : leftOut).add(row);
+            // Only the record shows whether a message that the tags leave out is the consumer group's own.
+            ((lane != null || tags.takes(row.tagHash())) && !isExpired.test(row) ? tagged : leftOut).add(row);
         }
         byte[] records = tagged.isEmpty() ? new byte[0] : messages.read(queue, tagged);
         complete &= QueueReader.areThere(tagged, index, messages);
         long begin = Environment.current().nanoTime();
         for (int at = 0; at < records.length && !full; at += MessageRecord.totalSize(records, at)) {
-            if (filter.takes(properties.moveTo(records, at))) {
+            properties.moveTo(records, at);
+            // A record that was read has the position at which it became visible.
+            if (lane != null && !Selection.belongs(lane, MessageRecord.physicalOffset(records, at), properties)) {
+                ofOtherLanes++;
+            } else if ((lane == null || tags.takes(TagExpression.hash(properties.get(TAG))))
+                    && (filter == null || filter.takes(properties))) {
                 take(records, at);
             } else {
                 passedOver++;

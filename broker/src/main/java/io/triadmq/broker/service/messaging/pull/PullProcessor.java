@@ -281,7 +281,7 @@ public final class PullProcessor {
 
     /** A batch that is read ahead passes neither a filter nor the gate, and nothing checks its deadlines again. */
     private boolean mayReadAhead(Pull pull) {
-        return pull.wanted().takesAll()
+        return pull.wanted().isUnrestricted()
                 && !pull.gate().restricts()
                 && !pull.gate().counts()
                 && !reader.hasExpiring(pull.queue());

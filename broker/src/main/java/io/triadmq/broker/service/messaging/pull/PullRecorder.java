@@ -36,7 +36,7 @@ public final class PullRecorder {
         if (route != null) {
             route.read(ReadSpan.empty(pull.offset(), pull.wanted().takesAll()));
         }
-        if (!pull.wanted().takesAll() && reads.pulled(pull.consumerGroup(), pull.queue()) == 0) {
+        if (!pull.wanted().isUnrestricted() && reads.pulled(pull.consumerGroup(), pull.queue()) == 0) {
             recordFilteredFromStart(pull, pull.offset());
         }
     }
@@ -59,13 +59,15 @@ public final class PullRecorder {
         traffic.delivered(
                 pull.topic(), group, batch.count(), batch.records().length, batch.passedOver(), batch.filterNanos());
         traffic.expired(pull.topic(), group, batch.expired());
+        traffic.leftToOtherLanes(pull.topic(), group, batch.ofOtherLanes());
+
         notes.read(
                 group,
                 pull.queue(),
                 pull.offset(),
                 batch.nextOffset(),
                 pull.wanted().takesAll());
-        if (batch.passedOver() > 0 || batch.expired() > 0) {
+        if (batch.passedOver() > 0 || batch.expired() > 0 || batch.ofOtherLanes() > 0) {
             recordFiltered(pull, batch);
         }
         if (batch.count() > 0) {

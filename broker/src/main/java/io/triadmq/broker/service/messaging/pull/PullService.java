@@ -118,6 +118,11 @@ public final class PullService {
         return guard.needsLeader(topic, epoch);
     }
 
+    /** Whether any consumer group has lanes. */
+    public boolean areLanesInUse() {
+        return groups.lanes().areInUse();
+    }
+
     /** Returns the refusal if this node's {@code brokerPermission} forbids reads; otherwise null. */
     public <T> @Nullable Outcome<T> readRestriction() {
         return checks.readRestriction();
@@ -222,7 +227,7 @@ public final class PullService {
                 queue,
                 request.queueOffset(),
                 new Pull.Origin(request.lastReset(), mayOmitStart(request), request.inspectsReplica(), route),
-                wanted,
+                wanted.within(groups.lanes(), request.group(), request.topic()),
                 gate,
                 new Pull.Size(
                         allowance.capMessages(Math.min(request.maxMessages(), MAX_MESSAGES)),

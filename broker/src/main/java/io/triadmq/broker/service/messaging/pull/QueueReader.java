@@ -3,6 +3,7 @@ package io.triadmq.broker.service.messaging.pull;
 import io.triadmq.broker.service.messaging.filter.MessageFilter;
 import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.model.IndexRow;
+import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
@@ -58,6 +59,7 @@ public final class QueueReader {
      * @param filterNanos the time spent on property filters
      * @param complete false if records that might match have been deleted from this node's log
      * @param extent where the messages lie in the log
+     * @param ofOtherLanes the messages before {@code nextOffset} that belong to another lane, or to the parent
      */
     public record Batch(
             byte[] records,
@@ -68,7 +70,22 @@ public final class QueueReader {
             long expired,
             long filterNanos,
             boolean complete,
-            LogExtent extent) {
+            LogExtent extent,
+            int ofOtherLanes) {
+        /** A batch of a consumer group without lanes. */
+        public Batch(
+                byte[] records,
+                int count,
+                long nextOffset,
+                long firstPosition,
+                int passedOver,
+                long expired,
+                long filterNanos,
+                boolean complete,
+                LogExtent extent) {
+            this(records, count, nextOffset, firstPosition, passedOver, expired, filterNanos, complete, extent, 0);
+        }
+
         /** This batch, as read from before a run of expired messages. */
         Batch after(long expiredBefore) {
             return expiredBefore == 0
@@ -82,7 +99,8 @@ public final class QueueReader {
                             expired + expiredBefore,
                             filterNanos,
                             complete,
-                            extent);
+                            extent,
+                            ofOtherLanes);
         }
     }
 
@@ -160,10 +178,11 @@ public final class QueueReader {
     private Batch readLive(QueueId queue, long fromOffset, long end, Selection wanted, int maxMessages, int maxBytes)
             throws IOException {
         MessageFilter properties = wanted.properties();
+        LaneRule lane = wanted.lanes().get();
         int room = maxBytes;
         while (true) {
             try {
-                return properties == null
+                return properties == null && lane == null
                         ? readByTags(queue, fromOffset, end, wanted.tags(), maxMessages, room)
                         : new FilteredReader(
                                         index,
@@ -172,6 +191,7 @@ public final class QueueReader {
                                         this::isExpired,
                                         wanted.tags(),
                                         properties,
+                                        lane,
                                         maxMessages,
                                         room)
                                 .read(fromOffset, end);
@@ -195,7 +215,10 @@ public final class QueueReader {
     @Nullable
     Batch readRecent(QueueId queue, long fromOffset, long end, Selection wanted, int maxMessages, int maxBytes) {
         long count = end - fromOffset;
-        if (count <= 0 || count > Math.min(maxMessages, MAX_RECENT_MESSAGES) || wanted.properties() != null) {
+        if (count <= 0
+                || count > Math.min(maxMessages, MAX_RECENT_MESSAGES)
+                || wanted.properties() != null
+                || wanted.lanes().get() != null) {
             return null;
         }
         List<IndexRow> rows = index.recentRows(queue, fromOffset, (int) count);
@@ -233,14 +256,18 @@ public final class QueueReader {
         int scanned = 0;
         int passedOver = 0;
         int expired = 0;
+        int gone = 0;
+        long logStart = messages.minPosition();
         boolean full = false;
         while (!full && scanned < MAX_ROWS_SCANNED) {
-            int wanted = filter.takesAll() && expired == 0 ? maxMessages - taken.size() : ROWS_PER_SCAN;
+            int wanted = filter.takesAll() && expired + gone == 0 ? maxMessages - taken.size() : ROWS_PER_SCAN;
             List<IndexRow> rows = before(end, index.scan(queue, next, wanted));
             for (IndexRow row : rows) {
                 firstPosition = firstPosition < 0 ? row.position() : firstPosition;
                 if (isExpired(row)) {
                     expired++;
+                } else if (row.position() < logStart && !areThere(List.of(row), index, messages)) {
+                    gone++; // Retention has kept an earlier message for a lane, and with it this row.
                 } else if (filter.takes(row.tagHash())) {
                     if (!taken.isEmpty() && bytes + row.size() > maxBytes) {
                         full = true;
@@ -272,7 +299,7 @@ public final class QueueReader {
                 passedOver,
                 expired,
                 0,
-                areThere(taken, index, messages),
+                gone == 0 && areThere(taken, index, messages),
                 LogExtent.of(taken));
     }
 

@@ -7,6 +7,7 @@ import io.triadmq.broker.service.messaging.pull.PullSelections;
 import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.service.messaging.stats.TrafficMeter;
 import io.triadmq.broker.store.model.IndexRow;
+import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.MessageReader;
@@ -58,7 +59,10 @@ public final class PassedOverCounter {
         Set<TopicFilter> missedBy = new LinkedHashSet<>();
         PassedOver.InQueue found = null;
         for (IndexRow row : index.scan(queue, from, Math.toIntExact(to - from))) {
-            if (row.queueOffset() < to && !takes(reader, queue, row) && addTakers(wanted, queue, row, missedBy)) {
+            if (row.queueOffset() < to
+                    && !takes(reader, queue, row)
+                    && belongs(reader, queue, row)
+                    && addTakers(wanted, queue, row, missedBy)) {
                 PassedOver.InQueue one =
                         new PassedOver.InQueue(row.queueOffset(), row.queueOffset() + 1, 1, row.storeTime());
                 found = found == null ? one : found.plus(one);
@@ -101,6 +105,15 @@ public final class PassedOverCounter {
             }
         }
         return any;
+    }
+
+    private boolean belongs(Selection reader, QueueId queue, IndexRow row) throws IOException {
+        LaneRule lane = reader.lanes().get();
+        if (lane == null) {
+            return true;
+        }
+        byte[] record = messages.read(queue, List.of(row));
+        return record.length > 0 && Selection.belongs(lane, row.visibleAt(), new RecordProperties().moveTo(record, 0));
     }
 
     private boolean takes(Selection selection, QueueId queue, IndexRow row) throws IOException {

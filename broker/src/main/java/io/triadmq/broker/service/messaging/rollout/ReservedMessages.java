@@ -1,11 +1,14 @@
 package io.triadmq.broker.service.messaging.rollout;
 
 import io.triadmq.broker.service.messaging.filter.FilterSyntaxException;
+import io.triadmq.broker.service.messaging.filter.RecordProperties;
 import io.triadmq.broker.service.messaging.group.TopicFilter;
 import io.triadmq.broker.service.messaging.pull.PullSelections;
 import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.store.model.IndexRow;
+import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.QueueId;
+import io.triadmq.broker.store.state.Lanes;
 import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.MessageRecord;
@@ -48,20 +51,28 @@ public final class ReservedMessages {
 
     private final MessageReader messages;
     private final PullSelections selections;
+    private final Lanes lanes;
 
-    public ReservedMessages(MessageReader messages, PullSelections selections) {
+    public ReservedMessages(MessageReader messages, PullSelections selections, Lanes lanes) {
+        this.lanes = lanes;
         this.messages = messages;
         this.selections = selections;
     }
 
     /** For messages of the one topic that all these differences name. */
-    Matcher inTopic(Collection<Difference> differences) {
+    Matcher inTopic(String group, Collection<Difference> differences) {
+        LaneRule lane = differences.isEmpty()
+                ? null
+                : lanes.ruleOf(group, differences.iterator().next().topic());
         List<Compiled> compiled = compile(differences);
-        boolean needsRecord = compiled.stream().anyMatch(Compiled::needsRecord);
+        boolean needsRecord = lane != null || compiled.stream().anyMatch(Compiled::needsRecord);
         return (queue, row) -> {
             byte[] record = needsRecord ? messages.read(queue, List.of(row)) : NOT_READ;
             boolean expired = needsRecord && record.length == 0;
-            return !expired && compiled.stream().anyMatch(each -> each.reserves(row, record));
+            return !expired
+                    && (lane == null
+                            || Selection.belongs(lane, row.visibleAt(), new RecordProperties().moveTo(record, 0)))
+                    && compiled.stream().anyMatch(each -> each.reserves(row, record));
         };
     }
 

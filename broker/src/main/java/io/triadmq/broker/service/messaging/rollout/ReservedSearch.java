@@ -48,8 +48,9 @@ final class ReservedSearch {
         long next = known != null && known.differences().equals(differences) && known.position() <= position
                 ? known.next()
                 : 0;
-        Matcher matcher =
-                SystemTopic.isRetry(topic) ? reserved.inRetries(group, differences) : reserved.inTopic(differences);
+        Matcher matcher = SystemTopic.isRetry(topic)
+                ? reserved.inRetries(group, differences)
+                : reserved.inTopic(group, differences);
         try {
             int scanned = 0;
             List<IndexRow> rows;

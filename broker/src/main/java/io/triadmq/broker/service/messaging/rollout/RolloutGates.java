@@ -170,7 +170,9 @@ public final class RolloutGates implements ReadGate.Source {
         }
 
         private Matcher matcherOf(List<Difference> differences) {
-            return SystemTopic.isRetry(topic) ? reserved.inRetries(group, differences) : reserved.inTopic(differences);
+            return SystemTopic.isRetry(topic)
+                    ? reserved.inRetries(group, differences)
+                    : reserved.inTopic(group, differences);
         }
 
         /**

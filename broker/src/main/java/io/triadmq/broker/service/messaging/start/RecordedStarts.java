@@ -4,12 +4,14 @@ import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.store.history.ReadHistoryTable;
 import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.FeatureLevel;
+import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.ConsumerOffsets;
 import io.triadmq.broker.store.state.GroupStarts;
+import io.triadmq.broker.store.state.Lanes;
 import io.triadmq.broker.store.state.Losses;
 import io.triadmq.broker.store.state.TopicTable;
 import java.util.List;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The consumer group's creation, if it had never had offsets when it subscribed to the topic.
+ *   <li>For a lane, in place of the creation: the first message that waits for a lane of its name.
  *   <li>Its first heartbeat with the topic, here or in another broker group ({@link SubscriptionStarts}).
  *   <li>The queue's end at the first loss that it has not passed, because the loss may have taken its offsets.
  * </ul>
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * return an offset read from disk.
  */
 public final class RecordedStarts {
+    private final Lanes lanes;
     private final TopicTable topics;
     private final ConsumeQueueIndex index;
     private final ConsumerOffsets offsets;
@@ -45,6 +49,7 @@ public final class RecordedStarts {
     private final SubscriptionStarts subscriptions;
 
     public RecordedStarts(
+            Lanes lanes,
             TopicTable topics,
             ConsumeQueueIndex index,
             ConsumerOffsets offsets,
@@ -54,6 +59,7 @@ public final class RecordedStarts {
             FeatureLevel featureLevel,
             YoungQueues young,
             SubscriptionStarts subscriptions) {
+        this.lanes = lanes;
         this.topics = topics;
         this.index = index;
         this.offsets = offsets;
@@ -121,7 +127,12 @@ public final class RecordedStarts {
 
     /** Whether {@link #sinceRecord} has a result in the topic's queues. Never touches the disk. */
     boolean hasRecord(String group, String topic) {
-        return table.get(group, topic) != null || creation(group, topic).isPresent();
+        return table.get(group, topic) != null || creation(group, topic).isPresent() || laneOf(group, topic) != null;
+    }
+
+    private @Nullable LaneRule laneOf(String group, String topic) {
+        LaneRule rule = lanes.ruleOf(group, topic);
+        return rule != null && rule.isLane() && rule.isOn() ? rule : null;
     }
 
     /** The offset at the consumer group's creation or at its subscription, whichever counts for the topic. */
@@ -129,6 +140,10 @@ public final class RecordedStarts {
         TopicSettings topic = topics.get(queue.topicId());
         if (topic == null) {
             return OptionalLong.empty();
+        }
+        LaneRule lane = laneOf(group, topic.name());
+        if (lane != null) {
+            return OptionalLong.of(lanes.startOf(lane, queue, index));
         }
         GroupStarts.Start start = table.get(group, topic.name());
         OptionalLong position = start != null ? OptionalLong.of(start.position()) : creation(group, topic.name());

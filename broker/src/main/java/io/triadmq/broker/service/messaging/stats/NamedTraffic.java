@@ -46,6 +46,8 @@ public final class NamedTraffic {
         GROUP_PASSED_OVER,
         /** Expired messages that a consumer group has passed; by topic and group. */
         GROUP_EXPIRED,
+        /** Messages that a consumer group has left to another lane, or to its parent. */
+        GROUP_OTHER_LANE,
         /** Messages that could not be consumed and came back; by topic and group. */
         SEND_BACK,
         /** Those of them that came back for the first time; by topic and group. */

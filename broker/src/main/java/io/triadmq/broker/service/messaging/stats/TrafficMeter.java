@@ -68,6 +68,13 @@ public final class TrafficMeter {
         named.count(NamedTraffic.Kind.GROUP_PASSED_OVER, NamedTraffic.groupKey(topic, group), messages, 0);
     }
 
+    /** A consumer group has passed messages that belong to another lane, or to its parent. */
+    public void leftToOtherLanes(String topic, String group, int messages) {
+        if (messages > 0) {
+            named.count(NamedTraffic.Kind.GROUP_OTHER_LANE, NamedTraffic.groupKey(topic, group), messages, 0);
+        }
+    }
+
     /** A consumer group has passed messages whose time to live was over. */
     public void expired(String topic, String group, long messages) {
         if (messages > 0) {

@@ -104,7 +104,8 @@ public final class BacklogConditions {
                         : "")
                 + "; a full disk will refuse sends";
         String subject = backlog.group() + "/" + backlog.topic().name()
-                + (backlog.kind() == TopicBacklog.Kind.PASSED_OVER ? "/passed-over" : "");
+                + (backlog.kind() == TopicBacklog.Kind.PASSED_OVER ? "/passed-over" : "")
+                + (backlog.kind() == TopicBacklog.Kind.UNCLAIMED ? "/unclaimed" : "");
         return ConditionKind.BACKLOG_HOLDS_LOG.of(subject, problem, advice(found));
     }
 
@@ -113,6 +114,9 @@ public final class BacklogConditions {
         String group = ShellWords.quote(found.backlog().group());
         if (found.backlog().kind() == TopicBacklog.Kind.DEAD_LETTERS) {
             return "see triad dlq list " + group + ", then resend or discard them";
+        }
+        if (found.backlog().kind() == TopicBacklog.Kind.UNCLAIMED) {
+            return "see the condition lane-missing";
         }
         if (found.backlog().kind() == TopicBacklog.Kind.PASSED_OVER && !found.abandoned()) {
             return "replay or dismiss them, as the condition messages-passed-over says";

@@ -77,6 +77,7 @@ public final class BacklogSurvey {
     /** For the tools. */
     public Backlogs report() {
         List<Backlogs.Entry> entries = judge(work.backlogs()).stream()
+                .filter(found -> found.backlog().kind() != TopicBacklog.Kind.UNCLAIMED)
                 .filter(found ->
                         found.backlog().messages() > 0 || found.backlog().kind() == TopicBacklog.Kind.UNREAD)
                 .map(BacklogSurvey::entry)
@@ -114,7 +115,7 @@ public final class BacklogSurvey {
     }
 
     private Age ageOf(TopicBacklog backlog, Bounds bounds) {
-        Map<QueueId, Long> first = backlog.messages() == 0 ? Map.of() : backlog.firstOffsets();
+        Map<QueueId, Long> first = backlog.messages() == 0 ? Map.of() : backlog.oldestOffsets();
         return first.entrySet().stream()
                 .filter(each -> each.getValue() < index.range(each.getKey()).next())
                 .flatMap(each -> index.scan(each.getKey(), each.getValue(), 1).stream())

@@ -84,6 +84,7 @@ public final class IdleTimes {
         String row = settings.get(key(backlog));
         return row == null
                         || backlog.kind() == TopicBacklog.Kind.DEAD_LETTERS
+                        || backlog.kind() == TopicBacklog.Kind.UNCLAIMED
                         || isInUse(backlog)
                         || !matches(row, backlog)
                 ? OptionalLong.empty()

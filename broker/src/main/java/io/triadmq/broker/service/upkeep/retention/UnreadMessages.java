@@ -16,6 +16,8 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +100,15 @@ public final class UnreadMessages {
                     SystemTopic.isSystem(topic.name()) ? 0 : Math.max(topic.queueCount(), index.usedQueues(topic.id()));
             for (int number = 0; number < queues; number++) {
                 QueueId queue = new QueueId(topic.id(), number);
+                for (Map.Entry<Long, TopicBacklog> single :
+                        progress.singlesIn(queue).entrySet()) {
+                    IndexRow row = bound == 0 ? null : index.get(queue, single.getKey());
+                    if (row != null && row.visibleAt() >= bound) {
+                        firstBeyond = Math.min(firstBeyond, row.visibleAt());
+                        break;
+                    }
+                    bound = row == null ? bound : show(topic, queue, row, progress, bound, visitor);
+                }
                 List<IndexRow> rows = progress.firstUnread(topic, queue);
                 while (!rows.isEmpty() && rows.get(0).visibleAt() < bound) {
                     int seen = 0;
@@ -123,9 +134,7 @@ public final class UnreadMessages {
             if (moved == null
                     || topic == null
                     || SystemTopic.isSystem(topic.name())
-                    || progress.firstUnread(topic, moved.queue()).stream()
-                            .noneMatch(
-                                    first -> first.queueOffset() <= moved.row().queueOffset())) {
+                    || !progress.isUnread(topic, moved.queue(), moved.row().queueOffset())) {
                 return rest[0] == 0;
             }
             rest[0] = show(topic, moved.queue(), moved.row(), progress, rest[0], visitor);
@@ -147,7 +156,7 @@ public final class UnreadMessages {
         if (row.move() != null) {
             place = Math.min(place, index.placeOf(row.visibleAt()));
         }
-        return visitor.applyAsLong(new Unread(queue, row, place, progress.holder(topic, queue)));
+        return visitor.applyAsLong(new Unread(queue, row, place, progress.holder(topic, queue, row.queueOffset())));
     }
 
     private MessageLookup.@Nullable Located locate(long position) {
@@ -163,6 +172,7 @@ public final class UnreadMessages {
         private record Front(long offset, TopicBacklog backlog) {}
 
         private final Map<QueueId, Front> fronts = new HashMap<>();
+        private final Map<QueueId, NavigableMap<Long, TopicBacklog>> singles = new HashMap<>();
         private final boolean awaitedOnly;
         private final boolean kept = work.isKept();
         private final long oldest = expiredBefore.getAsLong();
@@ -171,6 +181,10 @@ public final class UnreadMessages {
             this.awaitedOnly = awaitedOnly;
             for (TopicBacklog backlog : work.backlogs()) {
                 if (kept || backlog.kind() == TopicBacklog.Kind.UNREAD) {
+                    backlog.singles()
+                            .forEach((queue, offsets) ->
+                                    offsets.forEach(offset -> singles.computeIfAbsent(queue, _ -> new TreeMap<>())
+                                            .put(offset, backlog)));
                     backlog.firstOffsets()
                             .forEach((queue, offset) -> fronts.merge(
                                     queue,
@@ -178,6 +192,18 @@ public final class UnreadMessages {
                                     (one, other) -> one.offset() <= other.offset() ? one : other));
                 }
             }
+        }
+
+        /** The protected messages before {@link #firstUnread}, by offset. */
+        Map<Long, TopicBacklog> singlesIn(QueueId queue) {
+            NavigableMap<Long, TopicBacklog> found = singles.get(queue);
+            Front front = fronts.get(queue);
+            return found == null ? Map.of() : found.headMap(front == null ? Long.MAX_VALUE : front.offset());
+        }
+
+        boolean isUnread(TopicSettings topic, QueueId queue, long offset) {
+            return singlesIn(queue).containsKey(offset)
+                    || firstUnread(topic, queue).stream().anyMatch(first -> first.queueOffset() <= offset);
         }
 
         /** The first protected row; empty if there is none. */
@@ -196,7 +222,11 @@ public final class UnreadMessages {
                             queue, Math.max(rows.get(0).queueOffset(), index.firstOffsetAtOrAfter(queue, oldest)), 1);
         }
 
-        String holder(TopicSettings topic, QueueId queue) {
+        String holder(TopicSettings topic, QueueId queue, long offset) {
+            TopicBacklog single = singlesIn(queue).get(offset);
+            if (single != null) {
+                return single.description();
+            }
             Front front = fronts.get(queue);
             if (front != null) {
                 return front.backlog().description();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.triadmq.broker.service.messaging.consume.GroupReads;
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
+import io.triadmq.broker.service.messaging.lane.Share;
 import io.triadmq.broker.store.entry.LeaseCommand.FinishMessages;
 import io.triadmq.broker.store.entry.LeaseCommand.TakeMessages;
 import io.triadmq.broker.store.model.LeaseId;
@@ -63,6 +64,7 @@ final class GroupProgressTest {
                     TestConsumers.recorded(replica.replica()),
                     members,
                     new GroupReads(),
+                    Share.Source.NONE,
                     "broker-a");
             assertEquals(Map.of("orders", 10L), progress.left("sharing"));
             assertEquals(Map.of(), progress.left("each"));
@@ -84,6 +86,7 @@ final class GroupProgressTest {
                     TestConsumers.recorded(replica.replica()),
                     new GroupDirectory(),
                     new GroupReads(),
+                    Share.Source.NONE,
                     "broker-a");
             assertEquals(Map.of(), progress.left("G"));
             replica.send(Records.fill("%RETRY%G", queue, 3));
@@ -114,6 +117,7 @@ final class GroupProgressTest {
                     TestConsumers.recorded(replica.replica()),
                     members,
                     pulled,
+                    Share.Source.NONE,
                     "broker-a");
             pulled.recordPulled("G", queue, 4);
             assertEquals(0, taken(progress, topic), "nobody is there to finish them");
@@ -151,6 +155,7 @@ final class GroupProgressTest {
                     TestConsumers.recorded(replica.replica()),
                     members,
                     new GroupReads(),
+                    Share.Source.NONE,
                     "broker-a");
 
             assertEquals(Map.of("orders", 6L), progress.left("G"));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.triadmq.broker.service.messaging.consume.GroupReads;
 import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
+import io.triadmq.broker.service.messaging.lane.Share;
 import io.triadmq.broker.service.messaging.offset.GroupProgress;
 import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.service.messaging.pull.TagFilter;
@@ -77,6 +78,7 @@ final class OrderPerKeyTest {
                         TestConsumers.recorded(orders.replica.replica()),
                         members,
                         new GroupReads(),
+                        Share.Source.NONE,
                         "a")
                 .lags("G")
                 .get(0);

@@ -8,6 +8,7 @@ import io.triadmq.broker.service.messaging.consume.WaitReasons;
 import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.group.ClientSession;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
+import io.triadmq.broker.service.messaging.lane.Share;
 import io.triadmq.broker.service.messaging.offset.GroupProgress;
 import io.triadmq.broker.service.messaging.offset.QueueLag;
 import io.triadmq.broker.service.messaging.pull.PullWaiters;
@@ -365,6 +366,7 @@ final class PopProcessorTest {
                         TestConsumers.recorded(replica.replica()),
                         directory,
                         new GroupReads(),
+                        Share.Source.NONE,
                         "a")
                 .lags("G")
                 .get(0);

@@ -173,7 +173,7 @@ final class CheckServiceTest {
         ReplicaState state = replica.state();
         UnreadMessages unread = new UnreadMessages(
                 state.topics(),
-                TestRetention.unfinishedWork(state),
+                TestRetention.unfinishedWork(state, replica.replica().reader()),
                 state.index(),
                 state.keys(),
                 replica.replica().reader(),

@@ -68,7 +68,7 @@ final class LocalRetentionTest {
         parts = new TestRetention(test, clock, () -> used);
         UnreadMessages unread = new UnreadMessages(
                 test.state().topics(),
-                TestRetention.unfinishedWork(test.state()),
+                TestRetention.unfinishedWork(test.state(), replica.reader()),
                 test.state().index(),
                 test.state().keys(),
                 replica.reader(),

@@ -35,7 +35,7 @@ final class UnreadMessagesTest {
         ReplicaState state = replica.state();
         unread = new UnreadMessages(
                 state.topics(),
-                TestRetention.unfinishedWork(state),
+                TestRetention.unfinishedWork(state, replica.replica().reader()),
                 state.index(),
                 state.keys(),
                 replica.replica().reader(),

@@ -17,6 +17,7 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.SerializeType;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
 import io.triadmq.protocol.internal.ExpiryStamp;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.message.BodyCompression;
 import io.triadmq.protocol.message.CodecUnavailableException;
 import io.triadmq.protocol.message.StoredMessage;
@@ -352,6 +353,7 @@ public final class QueueFetcher {
     }
 
     private void found(long requestRound, Command answer) {
+        boolean lanesInUse = answer.fields().booleanOr(LaneNames.IN_USE_FIELD, false);
         byte[] body = answer.body();
         long next = answer.fields().requiredLong("nextBeginOffset");
         List<ReceivedMessage> messages = new ArrayList<>();
@@ -375,7 +377,7 @@ public final class QueueFetcher {
                 next = record.queueOffset();
                 break;
             }
-            ReceivedMessage message = runtime.namespace().received(record, queue);
+            ReceivedMessage message = runtime.namespace().received(record, queue, lanesInUse);
             if (body != null && ExpiryStamp.mayEndWithStamp(body, end)) {
                 time = time == null ? timeOf(answer) : time;
                 message = time.withDeadline(message);

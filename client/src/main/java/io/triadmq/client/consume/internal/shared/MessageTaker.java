@@ -14,6 +14,7 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode.PopField;
 import io.triadmq.protocol.env.Environment;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.message.BodyCompression;
 import io.triadmq.protocol.message.CodecUnavailableException;
 import io.triadmq.protocol.message.StoredMessage;
@@ -293,6 +294,7 @@ public final class MessageTaker {
                     body == null ? List.of() : StoredMessage.decodeAll(body),
                     popTime,
                     answer.fields().booleanOr(PopField.ORDERED, false),
+                    answer.fields().booleanOr(LaneNames.IN_USE_FIELD, false),
                     attempt.firstAskedAt(),
                     ResponseTime.of(answer, sentAt, popTime));
             return worked(0);
@@ -302,14 +304,20 @@ public final class MessageTaker {
         }
     }
 
-    private void passOn(List<StoredMessage> records, long popTime, boolean ordered, long askedAt, ResponseTime time) {
+    private void passOn(
+            List<StoredMessage> records,
+            long popTime,
+            boolean ordered,
+            boolean lanesInUse,
+            long askedAt,
+            ResponseTime time) {
         long now = ClientRuntime.monotonicMillis();
         List<LeasedMessage> wanted = new ArrayList<>(records.size());
         boolean blocked = false;
         for (StoredMessage record : records) {
             MessageQueue queue = new MessageQueue(topic, group.name(), record.queueId());
             LeasedMessage message = new LeasedMessage(
-                    time.withDeadline(runtime.namespace().received(record, queue)),
+                    time.withDeadline(runtime.namespace().received(record, queue, lanesInUse)),
                     popTime,
                     ordered,
                     calls,

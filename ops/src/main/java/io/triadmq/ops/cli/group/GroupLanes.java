@@ -1,0 +1,97 @@
+package io.triadmq.ops.cli.group;
+
+import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.admin.Admin;
+import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.OutputOption;
+import io.triadmq.protocol.attribute.GroupAttributes;
+import io.triadmq.protocol.body.SubscriptionGroupConfig;
+import io.triadmq.protocol.command.ResponseCode;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What the commands of {@code triad group} say about a consumer group's lanes.
+ *
+ * @param parent empty unless the consumer group is a lane, as is {@code lane}
+ * @param lanes the consumer groups of its lanes that the user may see, by the lanes' names
+ */
+record GroupLanes(String group, String parent, String lane, boolean hasLanes, SortedMap<String, String> lanes) {
+    /** A user who may not read the settings learns nothing about lanes. */
+    static GroupLanes of(Admin admin, String group) {
+        SortedMap<String, String> lanes = new TreeMap<>();
+        Map<String, String> attributes = Map.of();
+        try {
+            SortedMap<String, SubscriptionGroupConfig> copies =
+                    admin.consumerGroups().settingsOf(group);
+            attributes = copies.isEmpty()
+                    ? attributes
+                    : copies.firstEntry().getValue().attributes();
+            if (GroupAttributes.LANES.read(attributes)) {
+                admin.consumerGroups().settings(copies.firstKey()).forEach((name, other) -> {
+                    if (GroupAttributes.LANE_OF.read(other.attributes()).equals(group)) {
+                        lanes.put(GroupAttributes.LANE.read(other.attributes()), name);
+                    }
+                });
+            }
+        } catch (RequestFailedException e) {
+            if (e.code() != ResponseCode.NO_PERMISSION) {
+                throw e;
+            }
+        }
+        return new GroupLanes(
+                group,
+                GroupAttributes.LANE_OF.read(attributes),
+                GroupAttributes.LANE.read(attributes),
+                GroupAttributes.LANES.read(attributes),
+                lanes);
+    }
+
+    boolean isInvolved() {
+        return hasLanes || !parent.isEmpty();
+    }
+
+    /** Empty for a consumer group that gets all messages. */
+    Optional<String> describe() {
+        if (!parent.isEmpty()) {
+            return Optional.of(
+                    group + " is lane " + lane + " of " + parent + ", and gets only the messages with that lane.");
+        }
+        String names = lanes.entrySet().stream()
+                .map(each -> each.getKey() + " (" + each.getValue() + ")")
+                .collect(Collectors.joining(", "));
+        return hasLanes
+                ? Optional.of(group + " gets only the messages without a lane. Its lanes: "
+                        + (names.isEmpty() ? "none" : names) + ".")
+                : Optional.empty();
+    }
+
+    /** As the brokers do, but also in a dry run. */
+    void requireDeletable() {
+        if (!lanes.isEmpty()) {
+            throw new CommandFailure(
+                    "consumer group " + group + " still has lanes; first delete " + String.join(", ", lanes.values()));
+        }
+    }
+
+    /** The end of the sentence that reports the deletion. */
+    String afterDeletion() {
+        return parent.isEmpty()
+                ? ""
+                : "; unread and later messages with lane " + lane + " wait for a new lane, and " + parent
+                        + " does not get them";
+    }
+
+    void warnOfClone(GroupLanes target, OutputOption output) {
+        if (isInvolved() && !target.isInvolved()) {
+            output.warn("Warning: a clone copies no lanes, so " + target.group()
+                    + " gets all messages, with and without a lane. "
+                    + describe().orElseThrow());
+        } else {
+            target.describe().ifPresent(output::warn);
+        }
+    }
+}

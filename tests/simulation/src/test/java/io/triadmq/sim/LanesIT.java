@@ -1,0 +1,289 @@
+package io.triadmq.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.triadmq.client.Message;
+import io.triadmq.client.OrderlyListener;
+import io.triadmq.client.SharedListener;
+import io.triadmq.client.TriadClientException;
+import io.triadmq.client.consume.PushConsumer;
+import io.triadmq.client.consume.SharedConsumer;
+import io.triadmq.client.produce.Producer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Lanes as an operator meets them: the commands and their refusals, lag, missing lanes, rollouts and retention. */
+@Tag("system")
+final class LanesIT extends AdviceFixture {
+    private static final String CREATE = "triad group create billing-test --lane-of billing --lane test";
+
+    private final List<String> production = new ArrayList<>();
+    private final List<String> canary = new ArrayList<>();
+
+    /** The body is the tag and the key too. */
+    private void sendInLane(String topic, String lane, String body) {
+        sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
+            try (Producer producer =
+                    Producer.builder("shop").nameServers(cluster.addresses()).build()) {
+                producer.send(new Message(topic, body, body, body.getBytes(UTF_8))
+                        .withShardingKey("key")
+                        .withLane(lane));
+            }
+        });
+        sim.sleep(Duration.ofSeconds(2));
+    }
+
+    private void createLane() {
+        succeed("triad group create billing");
+        succeed(CREATE);
+    }
+
+    private long lagOf(String group) {
+        return Pattern.compile("\"left\" ?: ?(\\d+)")
+                .matcher(succeed("triad group show " + group + " -o json"))
+                .results()
+                .mapToLong(left -> Long.parseLong(left.group(1)))
+                .sum();
+    }
+
+    private void assertRefused(String command, String reason) {
+        String before = succeed("triad config export");
+        assertTrue(exitCode(command) != 0, this::output);
+        assertContains(output(), reason);
+        assertEquals(before, succeed("triad config export"));
+    }
+
+    @Test
+    void badDeclarations_getOneError_andStoreNothing() {
+        run(2, () -> {
+            createLane();
+            succeed(CREATE);
+            succeed("triad group create audit");
+            assertRefused("triad group create deep --lane-of billing-test --lane x", "a lane cannot have lanes");
+            assertRefused("triad group create billing-test --lanes", "a lane cannot have lanes");
+            assertRefused("triad group create audit --lane-of billing --lane x", "cannot become a lane");
+            assertRefused("triad group create twin --lane-of billing --lane test", "is lane test of billing already");
+            assertRefused("triad group create billing-test --lane-of audit --lane test", "cannot be changed");
+            assertRefused("triad group create bad --lane-of billing --lane a/b", "1 to 63 characters");
+            assertRefused("triad group create half --lane-of billing", "needs both");
+            assertRefused("triad group create half --lane test", "needs both");
+            assertRefused("triad group create self --lane-of self --lane test", "its own lane");
+            assertRefused("triad group create orphan --lane-of nobody --lane test", "does not exist");
+            assertRefused("triad group create billing --no-lanes", "still has lanes");
+            assertRefused("triad group delete billing", "still has lanes");
+
+            group("broker-b").stop();
+            assertPrints("triad group create late --lane-of billing --lane late", 1, "broker-b");
+            assertFalse(succeed("triad group list").contains("late"), this::output);
+            succeed("triad group create billing --paused");
+        });
+    }
+
+    @Test
+    void lane_takesItsMessagesFromItsCreationOn_andOthersAreNoLag() {
+        run(2, () -> {
+            List<String> audit = new ArrayList<>();
+            consume("audit", "Orders", "*", audit);
+            runOnce("billing", "Orders");
+            sendInLane("Orders", "test", "early");
+            createLane();
+            sendInLane("Orders", "test", "marked");
+            send("real", "more");
+            assertEquals(3, lagOf("billing"));
+            assertEquals(1, lagOf("billing-test"));
+            assertContains(output() + succeed("triad group show billing"), "Its lanes: test (billing-test)");
+
+            consume("billing", "Orders", "*", production);
+            assertReceived(production, "early", "real", "more");
+            String story = cluster.triad("triad explain marked --topic Orders").output();
+            assertContains(story, "belongs to another lane");
+            assertContains(story, "billing-test");
+
+            consume("billing-test", "Orders", "*", canary);
+            assertReceived(canary, "marked");
+            assertEquals(List.of("early", "marked", "real", "more"), audit);
+            assertEquals(0, lagOf("billing") + lagOf("billing-test"));
+            assertFalse(succeed("triad group filtered").contains("billing"), this::output);
+        });
+    }
+
+    @Test
+    void deletedLane_neitherReturnsByItself_norGivesItsMessagesToTheParent() {
+        run(1, () -> {
+            createLane();
+            consume("billing", "Orders", "*", production);
+            Runnable stop = consume("billing-test", "Orders", "*", canary);
+            sendInLane("Orders", "test", "handled");
+            assertReceived(canary, "handled");
+            stop.run();
+            sendInLane("Orders", "test", "left");
+            succeed("triad group delete billing-test");
+            sendInLane("Orders", "test", "late");
+            send("real");
+
+            stop = consume("billing-test", "Orders", "*", canary);
+            String status = awaitStatus("has no lane test, so no consumer gets 2 messages");
+            assertContains(cluster.triad("triad explain late --topic Orders").output(), "waiting for a lane");
+            assertReceived(canary, "handled");
+            stop.run();
+            assertRefused("triad group create billing-test", "reserved for a lane");
+
+            follow(status, "group create");
+            stop = consume("billing-test", "Orders", "*", canary);
+            assertReceived(canary, "handled", "left", "late");
+            awaitStatusWithout("has no lane");
+
+            stop.run();
+            succeed("triad group delete billing-test");
+            succeed("triad group undelete billing-test");
+            assertContains(succeed("triad group show billing-test"), "is lane test of billing");
+            succeed("triad group delete billing-test");
+            sendInLane("Orders", "test", "given-up");
+            succeed("triad group create billing --no-lanes");
+            sendInLane("Orders", "test", "ordinary");
+            assertReceived(production, "real", "ordinary");
+            assertPrints("triad group undelete billing-test", 1, "switched off");
+        });
+    }
+
+    @Test
+    void consumerThatStatesItsLane_startsOnlyInThatLane() {
+        run(1, () -> {
+            succeed("triad group create billing");
+            BiFunction<String, String, String> refusal = (group, lane) -> assertThrows(
+                            TriadClientException.class,
+                            () -> member(group, "Orders", "*")
+                                    .lane(lane)
+                                    .startOrderly(_ -> OrderlyListener.Result.SUCCESS))
+                    .getMessage();
+            assertContains(refusal.apply("billing-test", "test"), "does not exist");
+            assertContains(refusal.apply("billing", "test"), "is no lane");
+            succeed(CREATE);
+            assertContains(refusal.apply("billing-test", "blue"), "is lane test of billing");
+        });
+    }
+
+    @Test
+    void rollout_neitherReservesNorPassesOverTheMessagesOfALane() {
+        run(1, () -> {
+            createLane();
+            consume("billing", "Orders", "paid", production);
+            Runnable wider = consume("billing", "Orders", "paid || refunded", production);
+            sim.sleep(Duration.ofSeconds(10));
+            wider.run();
+            sendInLane("Orders", "test", "refunded");
+            send("paid");
+            assertEquals(List.of("paid"), production);
+            sim.sleep(Duration.ofSeconds(30));
+            sendInLane("Orders", "test", "refunded");
+            sim.sleep(Duration.ofSeconds(15));
+            assertFalse(status().contains("passed over"), this::status);
+        });
+    }
+
+    /** Fills segments of the topic that the lanes share, and waits until the node has deleted them. */
+    private void expireTheLog() {
+        int sent = production.size() + sendSegments("Orders", 3);
+        await(() -> production.size() >= sent);
+        sim.sleep(Duration.ofSeconds(6));
+        Cluster.Node node = cluster.nodes().get(0);
+        long end = node.status().endPosition();
+        shutDownFor(Duration.ofHours(80));
+        succeed("triad broker clean " + node.address());
+        await(() -> replicaOf(node).wholeLog().minPosition() > end - 2 * Cluster.SEGMENT_BYTES);
+    }
+
+    @Test
+    void waitingMessages_areCopiedForward_andHoldNoOthers() {
+        run(1, () -> {
+            createLane();
+            succeed("triad topic create Drafts --queues 1");
+            runOnce("billing-test", "Drafts");
+            consume("billing", "Orders", "*", production);
+            sendInLane("Orders", "test", "first");
+            sendInLane("Orders", "blue", "unclaimed");
+            sendInLane("Drafts", "blue", "draft");
+            expireTheLog();
+            sendInLane("Orders", "test", "second");
+            runOnce("billing", "Drafts");
+            expireTheLog();
+            assertEquals(2, lagOf("billing-test"));
+
+            consume("billing-test", "Orders", "*", canary);
+            assertReceived(canary, "first", "second");
+            succeed("triad group create billing-blue --lane-of billing --lane blue");
+            List<String> blue = new ArrayList<>();
+            start(() -> SharedConsumer.builder("billing-blue")
+                    .nameServers(cluster.addresses())
+                    .lane("blue")
+                    .subscribe("Orders", "*")
+                    .subscribe("Drafts", "*")
+                    .start(message -> {
+                        blue.add(text(message));
+                        return SharedListener.Result.SUCCESS;
+                    }));
+            await(() -> blue.size() >= 2);
+            assertEquals(Set.of("unclaimed", "draft"), Set.copyOf(blue));
+
+            // A reader from the first message passes the rows whose records are gone.
+            List<String> audit = new ArrayList<>();
+            consume("audit", "Orders", "*", audit);
+            send("last");
+            await(() -> audit.contains("last"));
+            assertEquals(List.of("first", "unclaimed"), audit.subList(0, 2));
+        });
+    }
+
+    @Test
+    void pruneAndReset_giveUpALanesMessages_andKeepTheLane() {
+        run(1, () -> {
+            createLane();
+            runOnce("billing", "Orders");
+            sendInLane("Orders", "test", "abandoned");
+            sim.sleep(Duration.ofSeconds(30));
+            shutDownFor(Duration.ofHours(80));
+            assertContains(succeed("triad group prune"), "drop topic");
+            assertEquals(0, lagOf("billing-test"));
+            sendInLane("Orders", "test", "skipped");
+            succeed("triad group reset billing-test --topic Orders --to now");
+            assertContains(succeed("triad group clone billing billing-v2"), "copies no lanes");
+            sendInLane("Orders", "test", "wanted");
+            start(() -> PushConsumer.builder("billing-test")
+                    .nameServers(cluster.addresses())
+                    .subscribe("Orders", "*")
+                    .startOrderly(all -> {
+                        all.forEach(message -> canary.add(text(message)));
+                        return OrderlyListener.Result.SUCCESS;
+                    }));
+            assertReceived(canary, "wanted");
+        });
+    }
+
+    @Test
+    void export_recreatesLanesInAnotherCluster(@TempDir Path directory) {
+        Path file = directory.resolve("settings.json");
+        run(1, () -> {
+            succeed("triad group create billing");
+            succeed("triad group create a-canary --lane-of billing --lane test");
+            succeed("triad config export");
+            Files.writeString(file, standardOutput());
+        });
+        run(1, () -> {
+            succeed("triad config import " + file);
+            assertContains(succeed("triad group show billing"), "Its lanes: test (a-canary)");
+        });
+    }
+}
