@@ -70,6 +70,20 @@ final class ScriptsIT {
                 lines.subList(lines.size() - 4, lines.size()));
     }
 
+    @ParameterizedTest
+    @CsvSource({"backup verify, true", "store export, true", "dlq resend, true", "topic list, false", "status, false"})
+    void onlyCommandsThatMoveMuchData_getTheOptimizingCompiler(String line, boolean optimizes) throws Exception {
+        Path java = Installation.fakeJava(directory.resolve("printing"), "25.0.1");
+        List<String> command =
+                new ArrayList<>(List.of(installation.script("triad").toString()));
+        command.addAll(List.of(line.split(" ", -1)));
+
+        Result result = Installation.run(Map.of("JAVA_HOME", java.toString()), command.toArray(String[]::new));
+
+        assertTrue(result.lines().contains("io.triadmq.ops.cli.Triad"), result.output());
+        assertEquals(optimizes, !result.lines().contains("-XX:TieredStopAtLevel=1"), result.output());
+    }
+
     @Test
     void withoutALocale_textComesInAndGoesOutUnharmed() throws Exception {
         Result result = triadWithBytes("\\303\\251\\344\\270\\255");
