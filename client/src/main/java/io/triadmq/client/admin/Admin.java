@@ -479,7 +479,8 @@ public final class Admin implements AutoCloseable {
                 .map(MessageQueue::brokerName)
                 .distinct()
                 .toList());
-        nextOffsets.forEach((queue, offset) -> calls.call(
+        List<AdminCalls.Call> changes = new ArrayList<>();
+        nextOffsets.forEach((queue, offset) -> changes.add(new AdminCalls.Call(
                 queue.brokerName(),
                 () -> Command.request(RequestCode.UPDATE_CONSUMER_OFFSET)
                         .with("consumerGroup", consumerGroup)
@@ -487,7 +488,8 @@ public final class Admin implements AutoCloseable {
                         .with("queueId", queue.queueId())
                         .with("commitOffset", offset)
                         .with(OffsetField.RESET, "true"),
-                "offset of " + queue.describe()));
+                "offset of " + queue.describe())));
+        calls.callAll(changes);
     }
 
     /** The connected producers, sorted by producer group and client id. */

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,8 @@ final class AdminCalls implements AutoCloseable {
 
     /** The version number in a response header from which a server counts as RocketMQ 5. */
     private static final int ROCKETMQ_5 = 413;
+
+    private static final int MAX_IN_FLIGHT = 64;
 
     private final ClientRuntime runtime;
     private final Duration timeout;
@@ -190,13 +193,53 @@ final class AdminCalls implements AutoCloseable {
 
     /** The answer of a group's leader, of any code. Looks the group's nodes up if they are not known. */
     Command ask(String brokerName, Supplier<Command> request) {
+        return runtime.calls().callAndWait(reachable(brokerName), named(request), timeout);
+    }
+
+    /** The arguments of {@link #call}. */
+    record Call(String brokerName, Supplier<Command> request, String what) {}
+
+    /**
+     * Makes calls that do not depend on each other, 64 at a time, so that they share fsyncs. After a failure it starts no further
+     * calls, waits for those in flight, and throws.
+     */
+    void callAll(List<Call> all) {
+        for (List<Call> window :
+                all.stream().gather(Gatherers.windowFixed(MAX_IN_FLIGHT)).toList()) {
+            Map<String, BrokerGroup> groups = new TreeMap<>();
+            window.forEach(call -> groups.computeIfAbsent(call.brokerName(), this::reachable));
+            List<CompletableFuture<Command>> answers = window.stream()
+                    .map(call -> runtime.calls()
+                            .call(
+                                    Objects.requireNonNull(groups.get(call.brokerName())),
+                                    named(call.request()),
+                                    timeout))
+                    .toList();
+            RequestFailedException first = null;
+            for (int i = 0; i < window.size(); i++) {
+                try {
+                    Call call = window.get(i);
+                    require(
+                            RetryingCalls.await(answers.get(i), timeout.plusSeconds(2)),
+                            call.what() + " in group " + call.brokerName());
+                } catch (RequestFailedException e) {
+                    first = first == null ? e : first;
+                }
+            }
+            if (first != null) {
+                throw first;
+            }
+        }
+    }
+
+    private BrokerGroup reachable(String brokerName) {
         BrokerGroup group = runtime.routes().group(brokerName);
         if (group.members().isEmpty()) {
             requireKnown(List.of(brokerName));
         } else if (group.isTroubled()) {
             refreshGroups();
         }
-        return runtime.calls().callAndWait(group, named(request), timeout);
+        return group;
     }
 
     /** The nodes of a broker group that has stopped answering may have other addresses by now. */
