@@ -17,6 +17,7 @@ import io.triadmq.protocol.internal.ResponseText;
 import io.triadmq.protocol.message.OffsetMessageId;
 import io.triadmq.protocol.message.StoredMessage;
 import io.triadmq.protocol.message.SystemTopic;
+import io.triadmq.protocol.message.TagExpression;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Messages {
     private static final int PER_PULL = 32;
+    private static final String ALL_TAGS = "*";
 
     /** Enough for a few consumer groups that each use all their retries. */
     private static final int MAX_COPIES = 100;
@@ -301,7 +303,7 @@ public final class Messages {
     /** The message at an offset of a queue; empty when there is none (any more). */
     public Optional<ReceivedMessage> at(MessageQueue queue, long offset) {
         calls.requireKnown(List.of(queue.brokerName()));
-        return messages(pull(queue, offset), queue.brokerName()).stream()
+        return messages(pull(queue, offset, ALL_TAGS), queue.brokerName()).stream()
                 .filter(message -> message.queueOffset() == offset)
                 .findFirst();
     }
@@ -339,11 +341,22 @@ public final class Messages {
      * @param visitor gets each message, and returns false to stop
      */
     public void browse(MessageQueue queue, long begin, long end, Predicate<ReceivedMessage> visitor) {
+        browse(queue, begin, end, ALL_TAGS, visitor);
+    }
+
+    /**
+     * As {@link #browse(MessageQueue, long, long, Predicate)}, for the messages with certain tags. The broker skips the others in its
+     * index, without reading them.
+     *
+     * @param tags such as {@code "paid || shipped"}, or {@code "*"} for all messages
+     */
+    public void browse(MessageQueue queue, long begin, long end, String tags, Predicate<ReceivedMessage> visitor) {
+        TagExpression wanted = TagExpression.parse(tags); // the broker compares only hashes
         long offset = begin;
         while (offset < end) {
-            Command answer = pull(queue, offset);
+            Command answer = pull(queue, offset, tags);
             for (ReceivedMessage message : messages(answer, queue.brokerName())) {
-                if (message.queueOffset() < end && !visitor.test(message)) {
+                if (message.queueOffset() < end && wanted.matches(message.tag()) && !visitor.test(message)) {
                     return;
                 }
             }
@@ -407,8 +420,8 @@ public final class Messages {
     }
 
     /** Returns a response with messages, or with the next offset to read. */
-    private Command pull(MessageQueue queue, long offset) {
-        Command answer = calls.ask(queue.brokerName(), () -> request(queue, offset));
+    private Command pull(MessageQueue queue, long offset, String tags) {
+        Command answer = calls.ask(queue.brokerName(), () -> request(queue, offset, tags));
         if (!PULL_CODES.contains(answer.code())) {
             throw failure(answer, queue, offset);
         }
@@ -420,7 +433,7 @@ public final class Messages {
                 answer.code(), "cannot read " + queue.describe() + " at " + offset + ": " + ResponseText.of(answer));
     }
 
-    private static Command request(MessageQueue queue, long offset) {
+    private static Command request(MessageQueue queue, long offset, String tags) {
         return Command.request(RequestCode.PULL_MESSAGE)
                 .with("consumerGroup", SystemTopic.ADMIN_GROUP)
                 .with("topic", queue.topic())
@@ -430,7 +443,7 @@ public final class Messages {
                 .with("sysFlag", WITH_SUBSCRIPTION)
                 .with("commitOffset", 0)
                 .with("suspendTimeoutMillis", 0)
-                .with("subscription", "*")
+                .with("subscription", tags)
                 .with("subVersion", 0)
                 .with("expressionType", "TAG");
     }

@@ -4,18 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.protocol.audit.AuditQuery;
 import io.triadmq.protocol.audit.AuditRecord;
 import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.json.JsonMappers;
+import io.triadmq.protocol.message.SystemTopic;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,5 +110,36 @@ final class BulkCommandsIT extends OneBrokerFixture {
 
         assertEquals(ids.stream().filter(id -> !discard.contains(id)).toList(), resent("scattered"));
         assertEquals(210, admin.deadLetters().queues("scattered").getFirst().count(DeadLetterState.DISCARDED));
+    }
+
+    /** "Aa" and "BB" have the same hash. */
+    @Test
+    void listByTags_isFilteredAtTheBroker() throws Exception {
+        List<String> ids = fill(
+                "Tagged",
+                5_000,
+                i -> message("Tagged", "m" + i).withTag(i % 2_000 == 7 ? "Aa" : i == 9 ? "BB" : "other"));
+
+        done("message", "list", "Tagged", "--tags", "Aa||absent", "-o", "json");
+
+        assertEquals(
+                List.of(ids.get(7), ids.get(2_007), ids.get(4_007)),
+                JsonMappers.plain().readTree(cluster.out()).findValuesAsString("id"));
+        assertEquals(4_996, admin.consumerGroups().filteredOut().getOrDefault(SystemTopic.ADMIN_GROUP, 0L));
+    }
+
+    @Test
+    void offsetsOfManyQueues_areSetTogether() {
+        done("topic", "create", "Started", "--queues", "128");
+        done("group", "create", "starting");
+        Map<MessageQueue, Long> offsets =
+                producer.queues("Started").stream().collect(Collectors.toMap(queue -> queue, _ -> 0L));
+        long before = logIndex();
+
+        admin.setOffsets("starting", offsets);
+
+        long entries = logIndex() - before;
+        assertTrue(entries < 2 * 128, entries + " log entries");
+        assertEquals(128, admin.consumerGroups().progress("starting", null).size());
     }
 }

@@ -29,7 +29,6 @@ import io.triadmq.protocol.internal.ExpiryStamp;
 import io.triadmq.protocol.internal.ShellWords;
 import io.triadmq.protocol.internal.TimeToLive;
 import io.triadmq.protocol.message.PropertyName;
-import io.triadmq.protocol.message.TagExpression;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -195,12 +194,11 @@ public final class MessageCommand {
                             defaultValue = "*",
                             description = "List only messages with one of these tags.")
                     String tags) {
-        TagExpression wantedTags = TagExpression.parse(tags);
         try (Admin admin = nameServers.admin();
                 ListingStream listing = messages(output)) {
             int[] left = {window.max}; // below 0: there are more
-            TopicScan scan = new TopicScan(admin, topic, message -> {
-                if (wantedTags.matches(message.tag()) && --left[0] >= 0) {
+            TopicScan scan = new TopicScan(admin, topic, tags, message -> {
+                if (--left[0] >= 0) {
                     add(message, listing, output);
                 }
                 return left[0] >= 0;

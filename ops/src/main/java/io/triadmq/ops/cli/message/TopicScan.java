@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class TopicScan {
     private final Admin admin;
     private final String topic;
+    private final String tags;
     private final Predicate<ReceivedMessage> visitor;
     private final List<String> staleGroups = new ArrayList<>();
     private final List<String> notConsumable = new ArrayList<>();
@@ -31,6 +32,12 @@ final class TopicScan {
 
     /** @param visitor gets each message and says whether to go on */
     TopicScan(Admin admin, String topic, Predicate<ReceivedMessage> visitor) {
+        this(admin, topic, "*", visitor);
+    }
+
+    /** @param tags the visitor gets only the messages with one of these tags */
+    TopicScan(Admin admin, String topic, String tags, Predicate<ReceivedMessage> visitor) {
+        this.tags = tags;
         this.admin = admin;
         this.topic = topic;
         this.visitor = visitor;
@@ -91,7 +98,7 @@ final class TopicScan {
             return;
         }
         try {
-            admin.messages().browse(span.queue(), span.beginOffset(), span.endOffset(), message -> {
+            admin.messages().browse(span.queue(), span.beginOffset(), span.endOffset(), tags, message -> {
                 wantsMore = visitor.test(message);
                 return wantsMore;
             });
