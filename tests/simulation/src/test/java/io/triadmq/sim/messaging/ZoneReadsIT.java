@@ -148,11 +148,12 @@ final class ZoneReadsIT extends MessagingFixture {
     }
 
     private String verdict(String key, String group) {
-        String json = succeed("triad explain " + key + " -g " + group + " -o json");
-        String states =
-                JsonMappers.plain().readTree(json).findValuesAsString("state").toString();
-        assertFalse(states.equals("[]"), json);
-        return states;
+        String json = succeed("triad explain " + key + " -o json");
+        return JsonMappers.plain().readTree(json).findParents("group").stream()
+                .filter(story -> story.get("group").asString("").equals(group))
+                .map(story -> story.get("state").asString("") + ", may be processed: " + story.get("mayBeProcessed"))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(json));
     }
 
     private void assertShortStall(Consumer<Node> fault) {
