@@ -4,6 +4,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.logging.Level;
@@ -53,8 +55,17 @@ public final class Inbox implements MessageListenerOrderly {
         this.effect = effect;
     }
 
+    /** Applies a batch in one transaction. After a failure, each message gets its own. */
     @Override
     public ConsumeOrderlyStatus consumeMessage(List<MessageExt> messages, ConsumeOrderlyContext context) {
+        if (messages.size() > 1 && messages.get(0).getReconsumeTimes() == 0) {
+            try {
+                apply(messages);
+                return ConsumeOrderlyStatus.SUCCESS;
+            } catch (Exception e) {
+                LOG.info("applying " + messages.size() + " messages one by one, after: " + e);
+            }
+        }
         for (MessageExt message : messages) {
             try {
                 applyOnce(message);
@@ -68,9 +79,17 @@ public final class Inbox implements MessageListenerOrderly {
 
     /** A concurrent listener can call this too, and return {@code RECONSUME_LATER} if it throws. */
     public void applyOnce(MessageExt message) throws Exception {
-        byte[] bytes = key.apply(message).getBytes(StandardCharsets.UTF_8);
-        if (bytes.length == 0 || bytes.length > 255) { // Without strict mode, MySQL would cut a longer key.
-            throw new IllegalArgumentException("a key must have 1 to 255 bytes, but has " + bytes.length);
+        apply(Collections.singletonList(message));
+    }
+
+    private void apply(List<MessageExt> messages) throws Exception {
+        List<byte[]> keys = new ArrayList<>();
+        for (MessageExt message : messages) {
+            byte[] bytes = key.apply(message).getBytes(StandardCharsets.UTF_8);
+            if (bytes.length == 0 || bytes.length > 255) { // Without strict mode, MySQL would cut a longer key.
+                throw new IllegalArgumentException("a key must have 1 to 255 bytes, but has " + bytes.length);
+            }
+            keys.add(bytes);
         }
         try (Connection connection = pool.getConnection()) {
             boolean autoCommit = connection.getAutoCommit();
@@ -79,18 +98,29 @@ public final class Inbox implements MessageListenerOrderly {
                 connection.rollback(); // It does nothing after a commit.
                 connection.setAutoCommit(autoCommit); // Not every pool restores it.
             }) {
-                if (insertKey(connection, message.getTopic(), bytes)) {
-                    // The release fails if the effect has hidden a rollback. A commit could still report success.
-                    execute(connection, "SAVEPOINT inbox");
-                    effect.apply(connection, message);
-                    execute(connection, "RELEASE SAVEPOINT inbox");
-                    finish(connection, message.getTopic(), bytes);
-                    connection.commit();
-                } else {
-                    requireFinished(connection, message.getTopic(), bytes);
+                for (int i = 0; i < messages.size(); i++) {
+                    MessageExt message = messages.get(i);
+                    byte[] bytes = keys.get(i);
+                    if (insertKey(connection, message.getTopic(), bytes)) {
+                        runEffect(connection, message, bytes);
+                    } else if (messages.size() > 1) { // The snapshot may be older than the duplicate's effect.
+                        throw new IllegalStateException("message " + message.getMsgId() + " is a duplicate");
+                    } else {
+                        requireFinished(connection, message.getTopic(), bytes);
+                    }
                 }
+                connection.commit();
             }
         }
+    }
+
+    /** Finishes the key before the next one is inserted, so an effect that commits spoils only its own key. */
+    private void runEffect(Connection connection, MessageExt message, byte[] bytes) throws Exception {
+        // The release fails if the effect has hidden a rollback. A commit could still report success.
+        execute(connection, "SAVEPOINT inbox");
+        effect.apply(connection, message);
+        execute(connection, "RELEASE SAVEPOINT inbox");
+        finish(connection, message.getTopic(), bytes);
     }
 
     /** Returns whether the key is new. Waits for another transaction that has inserted the same key. */

@@ -10,7 +10,9 @@ import (
 	"database/sql/driver"
 	"fmt"
 	"log"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	rmq "github.com/apache/rocketmq-clients/golang/v5"
@@ -44,41 +46,94 @@ type Inbox struct {
 	Key     func(*rmq.MessageView) string                          // The id for rows of an outbox. Otherwise a business key.
 	Effect  func(context.Context, *sql.Tx, *rmq.MessageView) error // It must close its rows, and neither commit nor hide errors.
 	Lease   time.Duration                                          // A failed message comes again after this time; 0 means 30 s.
+	Batch   int                                                    // The most messages in one transaction; 0 means 32.
 }
 
 // Consume runs until the context ends.
-// Give the consumer one topic: with several, it waits out a long poll on each empty one in turn.
 func (inbox Inbox) Consume(ctx context.Context, consumer rmq.SimpleConsumer) {
+	lease := cmp.Or(inbox.Lease, 30*time.Second)
+	size := 1 // It doubles while batches succeed well within their lease.
 	for ctx.Err() == nil {
-		// One at a time: in a batch, a failed or slow message would use up the attempts of the others.
-		messages, err := consumer.Receive(ctx, 1, cmp.Or(inbox.Lease, 30*time.Second))
+		messages, err := consumer.Receive(ctx, int32(size), lease)
 		if err != nil && ctx.Err() == nil {
 			log.Printf("cannot receive: %v", err)
 			time.Sleep(time.Second)
 		}
-		for _, message := range messages {
-			if err = inbox.ApplyOnce(ctx, message); err == nil {
-				err = consumer.Ack(ctx, message)
-			}
-			if err != nil {
-				log.Printf("message %s has failed: %v", message.GetMessageId(), err)
-			}
+		start := time.Now()
+		succeeded := inbox.consumeBatch(ctx, consumer, messages) || inbox.consumeEach(ctx, consumer, messages)
+		if succeeded && time.Since(start) < lease/4 {
+			size = min(cmp.Or(inbox.Batch, 32), max(size, 2*len(messages)))
+		} else {
+			size = 1
 		}
+	}
+}
+
+// consumeBatch returns whether one transaction has applied all messages. A retry gets its own, because it may fail again.
+func (inbox Inbox) consumeBatch(ctx context.Context, consumer rmq.SimpleConsumer, messages []*rmq.MessageView) bool {
+	if len(messages) < 2 || slices.ContainsFunc(messages, isRetry) {
+		return false
+	}
+	if err := inbox.apply(ctx, messages); err != nil {
+		log.Printf("applying %d messages one by one, after: %v", len(messages), err)
+		return false
+	}
+	var acks sync.WaitGroup
+	for _, message := range messages {
+		acks.Go(func() { acknowledge(ctx, consumer, message) })
+	}
+	acks.Wait()
+	return true
+}
+
+// consumeEach gives each message its own transaction, and returns whether none has failed.
+func (inbox Inbox) consumeEach(ctx context.Context, consumer rmq.SimpleConsumer, messages []*rmq.MessageView) bool {
+	failedGroups := map[string]bool{}
+	for _, message := range messages {
+		group := *cmp.Or(message.GetMessageGroup(), new(""))
+		// It must not overtake the failed message. In an ordered batch, only the first message can be a retry.
+		if failedGroups[group] && !isRetry(message) {
+			continue
+		}
+		if err := inbox.ApplyOnce(ctx, message); err != nil {
+			log.Printf("message %s has failed: %v", message.GetMessageId(), err)
+			failedGroups[group] = true
+		} else {
+			acknowledge(ctx, consumer, message)
+		}
+	}
+	return len(failedGroups) == 0
+}
+
+func isRetry(message *rmq.MessageView) bool {
+	return message.GetDeliveryAttempt() > 1
+}
+
+func acknowledge(ctx context.Context, consumer rmq.SimpleConsumer, message *rmq.MessageView) {
+	if err := consumer.Ack(ctx, message); err != nil { // The message comes again, as a duplicate.
+		log.Printf("cannot acknowledge message %s: %v", message.GetMessageId(), err)
 	}
 }
 
 // ApplyOnce runs the effect unless the key is in the table. It waits for another transaction that has inserted the same key.
 func (inbox Inbox) ApplyOnce(ctx context.Context, message *rmq.MessageView) error {
-	key := []byte(inbox.Key(message))
-	if len(key) == 0 || len(key) > 255 { // Without strict mode, MySQL would cut a longer key.
-		return fmt.Errorf("a key must have 1 to 255 bytes, but has %d", len(key))
+	return inbox.apply(ctx, []*rmq.MessageView{message})
+}
+
+func (inbox Inbox) apply(ctx context.Context, messages []*rmq.MessageView) error {
+	keys := make([][]byte, len(messages))
+	for i, message := range messages {
+		keys[i] = []byte(inbox.Key(message))
+		if len(keys[i]) == 0 || len(keys[i]) > 255 { // Without strict mode, MySQL would cut a longer key.
+			return fmt.Errorf("a key must have 1 to 255 bytes, but has %d", len(keys[i]))
+		}
 	}
 	conn, err := inbox.DB.Conn(ctx)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
-	apply := func() error { return inbox.transact(ctx, conn, message, key) }
+	apply := func() error { return inbox.transact(ctx, conn, messages, keys) }
 	if inbox.Dialect == PostgreSQL {
 		return apply()
 	}
@@ -104,19 +159,32 @@ func withoutAutocommit(ctx context.Context, conn *sql.Conn, apply func() error) 
 	return err
 }
 
-func (inbox Inbox) transact(ctx context.Context, conn *sql.Conn, message *rmq.MessageView, key []byte) error {
+func (inbox Inbox) transact(ctx context.Context, conn *sql.Conn, messages []*rmq.MessageView, keys [][]byte) error {
 	tx, err := conn.BeginTx(ctx, nil)
 	if err != nil {
 		return err
 	}
 	defer tx.Rollback() // It does nothing after a commit.
-	isNew, err := inbox.insertKey(ctx, tx, message.GetTopic(), key)
-	if err != nil {
-		return err
+	for i, message := range messages {
+		isNew, err := inbox.insertKey(ctx, tx, message.GetTopic(), keys[i])
+		if err != nil {
+			return err
+		}
+		if !isNew {
+			if len(messages) > 1 { // The transaction's snapshot may be older than the duplicate's effect.
+				return fmt.Errorf("message %s is a duplicate", message.GetMessageId())
+			}
+			return inbox.requireFinished(ctx, tx, message.GetTopic(), keys[i])
+		}
+		if err := inbox.runEffect(ctx, tx, message, keys[i]); err != nil {
+			return err
+		}
 	}
-	if !isNew {
-		return inbox.requireFinished(ctx, tx, message.GetTopic(), key)
-	}
+	return tx.Commit()
+}
+
+// runEffect finishes the key before the next one is inserted, so an effect that commits spoils only its own key.
+func (inbox Inbox) runEffect(ctx context.Context, tx *sql.Tx, message *rmq.MessageView, key []byte) error {
 	// The release fails if the effect has hidden a rollback. A commit could still report success.
 	if _, err := tx.ExecContext(ctx, "SAVEPOINT inbox"); err != nil {
 		return err
@@ -131,10 +199,8 @@ func (inbox Inbox) transact(ctx context.Context, conn *sql.Conn, message *rmq.Me
 	if inbox.Dialect == PostgreSQL {
 		finish += durable
 	}
-	if _, err := tx.ExecContext(ctx, finish, inbox.Group, message.GetTopic(), key); err != nil {
-		return err
-	}
-	return tx.Commit()
+	_, err := tx.ExecContext(ctx, finish, inbox.Group, message.GetTopic(), key)
+	return err
 }
 
 func (inbox Inbox) requireFinished(ctx context.Context, tx *sql.Tx, topic string, key []byte) error {

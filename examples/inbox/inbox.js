@@ -14,6 +14,7 @@ const MYSQL_DUPLICATE_KEY = 1062;
 
 /**
  * @typedef {import('rocketmq-client-nodejs').MessageView} Message
+ * @typedef {Pick<import('rocketmq-client-nodejs').SimpleConsumer, 'receive' | 'ack'>} Consumer
  * @typedef {object} Inbox
  * @property {string} group The consumer group.
  * @property {'postgresql' | 'mysql'} dialect `mysql` also serves MariaDB.
@@ -24,35 +25,88 @@ const MYSQL_DUPLICATE_KEY = 1062;
 
 /**
  * Runs until the signal aborts. A failed message comes again when its lease ends.
- * Give the consumer one topic: with several, it waits out a long poll on each empty one in turn.
  * @param {Inbox} inbox
- * @param {Pick<import('rocketmq-client-nodejs').SimpleConsumer, 'receive' | 'ack'>} consumer
- * @param {{leaseMillis?: number, signal?: AbortSignal}} options
+ * @param {Consumer} consumer
+ * @param {{leaseMillis?: number, batchSize?: number, signal?: AbortSignal}} options
  */
-async function consume(inbox, consumer, { leaseMillis = 30_000, signal } = {}) {
+async function consume(inbox, consumer, { leaseMillis = 30_000, batchSize = 32, signal } = {}) {
   inbox.pool.on('error', logLostConnection);
+  let size = 1; // It doubles while batches succeed well within their lease.
   while (!signal?.aborted) {
-    // One at a time: in a batch, a failed or slow message would use up the attempts of the others.
-    const messages = await consumer.receive(1, leaseMillis).catch(error => {
+    const messages = await consumer.receive(size, leaseMillis).catch(error => {
       console.error(`cannot receive: ${error}`);
       return sleep(1000, []);
     });
-    for (const message of messages) {
-      try {
-        await applyOnce(inbox, message);
-        await consumer.ack(message);
-      } catch (error) {
-        console.error(`message ${message.messageId} has failed:`, error);
-      }
+    const deadline = performance.now() + leaseMillis / 4;
+    const succeeded = await consumeBatch(inbox, consumer, messages) || await consumeEach(inbox, consumer, messages);
+    size = succeeded && performance.now() < deadline ? Math.min(batchSize, Math.max(size, 2 * messages.length)) : 1;
+  }
+}
+
+/**
+ * Returns whether one transaction has applied all messages. A retry gets its own, because it may fail again.
+ * @param {Inbox} inbox @param {Consumer} consumer @param {Message[]} messages
+ */
+async function consumeBatch(inbox, consumer, messages) {
+  if (messages.length < 2 || messages.some(isRetry)) return false;
+  try {
+    await apply(inbox, messages);
+  } catch (error) {
+    console.error(`applying ${messages.length} messages one by one, after: ${error}`);
+    return false;
+  }
+  await Promise.all(messages.map(message => acknowledge(consumer, message)));
+  return true;
+}
+
+/**
+ * Gives each message its own transaction, and returns whether none has failed.
+ * @param {Inbox} inbox @param {Consumer} consumer @param {Message[]} messages
+ */
+async function consumeEach(inbox, consumer, messages) {
+  const failedGroups = new Set();
+  for (const message of messages) {
+    // It must not overtake the failed message. In an ordered batch, only the first message can be a retry.
+    if (failedGroups.has(message.messageGroup) && !isRetry(message)) continue;
+    try {
+      await applyOnce(inbox, message);
+      await acknowledge(consumer, message);
+    } catch (error) {
+      console.error(`message ${message.messageId} has failed:`, error);
+      failedGroups.add(message.messageGroup);
     }
+  }
+  return failedGroups.size === 0;
+}
+
+/** @param {Message} message */
+function isRetry(message) {
+  return (message.getDeliveryAttempt() ?? 1) > 1;
+}
+
+/** @param {Consumer} consumer @param {Message} message */
+async function acknowledge(consumer, message) {
+  try {
+    await consumer.ack(message);
+  } catch (error) { // The message comes again, as a duplicate.
+    console.error(`cannot acknowledge message ${message.messageId}: ${error}`);
   }
 }
 
 /** @param {Inbox} inbox @param {Message} message */
-async function applyOnce({ group, dialect, pool, key, effect }, message) {
-  const bytes = Buffer.from(await key(message));
-  if (bytes.length === 0 || bytes.length > 255) { // Without strict mode, MySQL would cut a longer key.
-    throw new Error(`a key must have 1 to 255 bytes, but has ${bytes.length}`);
+function applyOnce(inbox, message) {
+  return apply(inbox, [message]);
+}
+
+/** @param {Inbox} inbox @param {Message[]} messages */
+async function apply({ group, dialect, pool, key, effect }, messages) {
+  const keys = [];
+  for (const message of messages) {
+    const bytes = Buffer.from(await key(message));
+    if (bytes.length === 0 || bytes.length > 255) { // Without strict mode, MySQL would cut a longer key.
+      throw new Error(`a key must have 1 to 255 bytes, but has ${bytes.length}`);
+    }
+    keys.push(bytes);
   }
   const isPostgres = dialect === 'postgresql';
   const connection = await (isPostgres ? pool.connect() : pool.getConnection());
@@ -61,17 +115,22 @@ async function applyOnce({ group, dialect, pool, key, effect }, message) {
     // With autocommit, MySQL would commit each statement that follows a hidden deadlock by itself.
     if (!isPostgres) await connection.query('SET @inbox_autocommit = @@autocommit, autocommit = 0');
     await connection.query('BEGIN');
-    const values = [group, message.topic, bytes];
-    const isNew = await insertKey(connection, isPostgres, values);
-    if (isNew) {
-      // The release fails if the effect has hidden a rollback. A commit could still report success.
-      await connection.query('SAVEPOINT inbox');
-      await effect(connection, message);
-      await connection.query('RELEASE SAVEPOINT inbox');
-      const finish = `UPDATE inbox SET applied_at = CURRENT_TIMESTAMP ${ofKey(isPostgres)}`;
-      await connection.query(isPostgres ? `${finish} ${DURABLE}` : finish, values);
-    } else if (await isUnfinished(connection, isPostgres, values)) {
-      throw new Error(`the effect of key ${bytes} has committed by itself, and may be incomplete`);
+    // Each key is finished before the next one is inserted, so an effect that commits spoils only its own key.
+    for (const [i, message] of messages.entries()) {
+      const values = [group, message.topic, keys[i]];
+      const isNew = await insertKey(connection, isPostgres, values);
+      if (isNew) {
+        // The release fails if the effect has hidden a rollback. A commit could still report success.
+        await connection.query('SAVEPOINT inbox');
+        await effect(connection, message);
+        await connection.query('RELEASE SAVEPOINT inbox');
+        const finish = `UPDATE inbox SET applied_at = CURRENT_TIMESTAMP ${ofKey(isPostgres)}`;
+        await connection.query(isPostgres ? `${finish} ${DURABLE}` : finish, values);
+      } else if (messages.length > 1) { // The transaction's snapshot may be older than the duplicate's effect.
+        throw new Error(`message ${message.messageId} is a duplicate`);
+      } else if (await isUnfinished(connection, isPostgres, values)) {
+        throw new Error(`the effect of key ${keys[i]} has committed by itself, and may be incomplete`);
+      }
     }
     await connection.query('COMMIT');
     if (!isPostgres) await connection.query('SET autocommit = @inbox_autocommit');

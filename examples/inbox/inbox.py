@@ -7,6 +7,7 @@ import inspect
 import logging
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import Executor, ThreadPoolExecutor
 from contextlib import AbstractContextManager, closing, contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
@@ -24,6 +25,9 @@ DURABLE = (
     " THEN set_config('synchronous_commit', 'on', true) END"
 )
 FIND_UNFINISHED = "SELECT 1 FROM inbox" + OF_KEY + " AND applied_at > '9000-01-01'"
+FIND_FINISHED = (
+    "SELECT 1 FROM inbox WHERE consumer_group = %s AND topic = %s AND applied_at < '9000-01-01' AND message_key IN ({})"
+)
 # On PostgreSQL, this setting lasts until the transaction ends. The confirmation finds it if that has not happened.
 MARK_OPEN = "SET LOCAL inbox.transaction = 'open'"
 FIND_OPEN = "SELECT 1 WHERE current_setting('inbox.transaction', true) = 'open'"
@@ -40,60 +44,107 @@ class Inbox:
     effect: Callable[[Any, Message], object]  # Gets the transaction's value. It must neither commit nor hide errors.
     cursor: Callable[[Any], Any] = lambda connection: connection.cursor()  # A DB-API cursor of the transaction.
 
-    def consume(self, consumer: SimpleConsumer, lease_seconds: int = 30) -> None:
-        """Runs until it is interrupted. A failed message comes again when its lease ends.
-
-        Give the consumer one topic: with several, it waits out a long poll on each empty one in turn.
-        """
-        while True:
-            try:  # One at a time: in a batch, a failed or slow message would use up the attempts of the others.
-                messages = consumer.receive(max_message_num=1, invisible_duration=lease_seconds)
-            except Exception as error:  # The SDK's errors have no common class.
-                log.warning("cannot receive: %s", error)
-                time.sleep(1)
-                continue
-            for message in messages:
+    def consume(self, consumer: SimpleConsumer, lease_seconds: int = 30, batch_size: int = 32) -> None:
+        """Runs until it is interrupted. A failed message comes again when its lease ends."""
+        size = 1  # It doubles while batches succeed well within their lease.
+        with ThreadPoolExecutor(batch_size) as pool:
+            while True:
                 try:
-                    self.apply_once(message)
-                    consumer.ack(message)
-                except Exception:
-                    log.exception("message %s has failed", message.message_id)
+                    messages = consumer.receive(max_message_num=size, invisible_duration=lease_seconds)
+                except Exception as error:  # The SDK's errors have no common class.
+                    log.warning("cannot receive: %s", error)
+                    time.sleep(1)
+                    continue
+                deadline = time.monotonic() + lease_seconds / 4
+                succeeded = self._consume_batch(consumer, messages, pool) or self._consume_each(consumer, messages)
+                is_healthy = succeeded and time.monotonic() < deadline
+                size = min(batch_size, max(size, 2 * len(messages))) if is_healthy else 1
+
+    def _consume_batch(self, consumer: SimpleConsumer, messages: list[Message], pool: Executor) -> bool:
+        """Returns whether one transaction has applied all messages. A retry gets its own, because it may fail again."""
+        if len(messages) < 2 or any(message.delivery_attempt > 1 for message in messages):
+            return False
+        try:
+            self._apply(messages)
+        except Exception as error:
+            log.info("applying %d messages one by one, after: %s", len(messages), error)
+            return False
+        list(pool.map(lambda message: _acknowledge(consumer, message), messages))
+        return True
+
+    def _consume_each(self, consumer: SimpleConsumer, messages: list[Message]) -> bool:
+        """Gives each message its own transaction, and returns whether none has failed."""
+        failed_groups = set()
+        for message in messages:
+            # It must not overtake the failed message. In an ordered batch, only the first message can be a retry.
+            if message.message_group in failed_groups and message.delivery_attempt <= 1:
+                continue
+            try:
+                self.apply_once(message)
+                _acknowledge(consumer, message)
+            except Exception:
+                log.exception("message %s has failed", message.message_id)
+                failed_groups.add(message.message_group)
+        return not failed_groups
 
     def apply_once(self, message: Message, confirm: bool = True) -> None:
         """Returns once the key has committed. Turn `confirm` off only in a test's outer transaction."""
-        key = self.key(message).encode()
-        if not 0 < len(key) <= 255:  # Without strict mode, MySQL would cut a longer key.
-            raise ValueError(f"a key must have 1 to 255 bytes, but has {len(key)}")
-        with self.transaction() as transaction:
-            with self._savepoint(transaction):
-                is_new = self._claim_key(transaction, message.topic, key)
-                if is_new:
-                    self._run_effect(transaction, message)
-            if is_new:
-                finish = FINISH + DURABLE if self.dialect == POSTGRESQL else FINISH
-                with closing(self.cursor(transaction)) as cursor:
-                    cursor.execute(finish, (self.group, message.topic, key))
-            else:
+        self._apply([message], confirm)
+
+    def _apply(self, messages: list[Message], confirm: bool = True) -> None:
+        """Applies messages of one topic in one transaction."""
+        keys = [self.key(message).encode() for message in messages]
+        for key in keys:
+            if not 0 < len(key) <= 255:  # Without strict mode, MySQL would cut a longer key.
+                raise ValueError(f"a key must have 1 to 255 bytes, but has {len(key)}")
+        with self.transaction() as transaction, self._undone_on_error(transaction):
+            for message, key in zip(messages, keys, strict=True):
+                if self._apply_if_new(transaction, message, key):
+                    continue
+                if len(messages) > 1:  # The transaction's snapshot may be older than the duplicate's effect.
+                    raise RuntimeError(f"message {message.message_id} is a duplicate")
                 log.info("skipped a duplicate of message %s", message.message_id)
             if confirm and self.dialect == POSTGRESQL:
                 self._execute(transaction, MARK_OPEN)
         if confirm:
-            self._confirm_commit(message.topic, key)
+            self._confirm_commit(messages[0].topic, keys)
+
+    def _apply_if_new(self, transaction: Any, message: Message, key: bytes) -> bool:
+        """Finishes the key before the next one is inserted, so an effect that commits spoils only its own key."""
+        if not self._claim_key(transaction, message.topic, key):
+            return False
+        self._execute(transaction, "SAVEPOINT inbox")
+        self._run_effect(transaction, message)
+        # This fails if the effect has hidden a rollback. A commit could still report success.
+        self._execute(transaction, "RELEASE SAVEPOINT inbox")
+        with closing(self.cursor(transaction)) as cursor:
+            finish = FINISH + DURABLE if self.dialect == POSTGRESQL else FINISH
+            cursor.execute(finish, (self.group, message.topic, key))
+        return True
 
     def _run_effect(self, transaction: Any, message: Message) -> None:
         result = self.effect(transaction, message)
         if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
             raise TypeError("the effect has not run: it must be neither async nor a generator")
 
-    def _confirm_commit(self, topic: str, key: bytes) -> None:
-        """Inserts the key again, which must find it. A context manager can end without a commit or an error."""
+    def _confirm_commit(self, topic: str, keys: list[bytes]) -> None:
+        """Looks for the keys again. A context manager can end without a commit or an error."""
         error = RuntimeError("nothing was committed: `transaction` must commit, raise its errors, and not be nested")
         with self.transaction() as transaction:
-            if self._leaves_earlier_transaction(transaction) and not self._claim_key(transaction, topic, key):
+            if self._leaves_earlier_transaction(transaction) and self._has_keys(transaction, topic, keys):
                 return
             self._execute(transaction, "ROLLBACK AND CHAIN")
             raise error
         raise error  # The context manager has hidden it.
+
+    def _has_keys(self, transaction: Any, topic: str, keys: list[bytes]) -> bool:
+        if self._claim_key(transaction, topic, keys[0]):  # The second insert of a key also tests the dialect.
+            return False
+        if len(keys) == 1:
+            return True
+        with closing(self.cursor(transaction)) as cursor:
+            cursor.execute(FIND_FINISHED.format(", ".join(["%s"] * len(keys))), (self.group, topic, *keys))
+            return len(cursor.fetchall()) == len(keys)
 
     def _leaves_earlier_transaction(self, transaction: Any) -> bool:
         """Returns False if the effect's transaction is still open, and would find its own key."""
@@ -127,21 +178,26 @@ class Inbox:
             return bool(cursor.rowcount == 1)
 
     @contextmanager
-    def _savepoint(self, transaction: Any) -> Iterator[None]:
-        self._execute(transaction, "SAVEPOINT inbox")
-        self._execute(transaction, "ROLLBACK TO SAVEPOINT inbox")  # Fails under autocommit, before a key commits alone.
+    def _undone_on_error(self, transaction: Any) -> Iterator[None]:
+        self._execute(transaction, "SAVEPOINT batch")
+        self._execute(transaction, "ROLLBACK TO SAVEPOINT batch")  # Fails under autocommit, before a key commits alone.
         try:
             yield
-            # This fails if the effect has hidden a rollback. A commit could still report success.
-            self._execute(transaction, "RELEASE SAVEPOINT inbox")
         except BaseException:
             with suppress(Exception):  # A context manager may commit in spite of the error.
-                self._execute(transaction, "ROLLBACK TO SAVEPOINT inbox")
+                self._execute(transaction, "ROLLBACK TO SAVEPOINT batch")
             raise
 
     def _execute(self, transaction: Any, sql: str) -> None:
         with closing(self.cursor(transaction)) as cursor:
             cursor.execute(sql)
+
+
+def _acknowledge(consumer: SimpleConsumer, message: Message) -> None:
+    try:
+        consumer.ack(message)
+    except Exception as error:  # The message comes again, as a duplicate.
+        log.warning("cannot acknowledge message %s: %s", message.message_id, error)
 
 
 def _is_duplicate_key(error: BaseException | None) -> bool:

@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	rmq "github.com/apache/rocketmq-clients/golang/v5"
@@ -24,7 +25,10 @@ import (
 	"triadmq.example/consumer/inbox"
 )
 
-var answers = make(chan string)
+var (
+	answers = make(chan string)
+	asking  sync.Mutex
+)
 
 func readAnswers() {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
@@ -34,6 +38,8 @@ func readAnswers() {
 }
 
 func ask(question string) string {
+	asking.Lock()
+	defer asking.Unlock()
 	fmt.Println(question)
 	return <-answers
 }
@@ -42,8 +48,8 @@ func key(message *rmq.MessageView) string {
 	return ask(fmt.Sprintf("received %s %s", message.GetBody(), message.GetMessageId()))
 }
 
-func effect(ctx context.Context, tx *sql.Tx, _ *rmq.MessageView) error {
-	for answer := ask("effect"); answer != ""; answer = ask("effect") {
+func effect(ctx context.Context, tx *sql.Tx, message *rmq.MessageView) error {
+	for answer := ask("effect " + string(message.GetBody())); answer != ""; answer = ask("effect") {
 		fields := strings.Split(answer, "\t")
 		bytes := must(hex.DecodeString(fields[2]))
 		values := map[string][]any{"none": {}, "text": {string(bytes)}, "bytes": {bytes}}[fields[1]]
@@ -57,7 +63,7 @@ func effect(ctx context.Context, tx *sql.Tx, _ *rmq.MessageView) error {
 type judgedConsumer struct{ rmq.SimpleConsumer }
 
 func (consumer judgedConsumer) Ack(ctx context.Context, message *rmq.MessageView) error {
-	if ask("ack") != "send" {
+	if ask("ack "+string(message.GetBody())) != "send" {
 		return errors.New("the judge has dropped the acknowledgement")
 	}
 	return consumer.SimpleConsumer.Ack(ctx, message)

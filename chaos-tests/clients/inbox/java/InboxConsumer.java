@@ -37,14 +37,16 @@ public final class InboxConsumer {
         Inbox inbox = new Inbox(consumer.getConsumerGroup(), pool, this::key, this::effect);
         consumer.setNamesrvAddr(System.getenv("ENDPOINTS"));
         consumer.subscribe(System.getenv("TOPIC"), "*");
-        // The judge follows one message at a time.
+        // The judge follows one batch at a time.
         consumer.setConsumeThreadMin(1);
         consumer.setConsumeThreadMax(1);
+        consumer.setConsumeMessageBatchMaxSize(Integer.parseInt(System.getenv("JAVA_BATCH")));
         consumer.setMaxReconsumeTimes(Integer.parseInt(System.getenv("RETRIES")));
         consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
             ConsumeOrderlyStatus status = inbox.consumeMessage(messages, context);
-            boolean isDropped =
-                    status == ConsumeOrderlyStatus.SUCCESS && !ask("ack").equals("send");
+            boolean isDropped = status == ConsumeOrderlyStatus.SUCCESS
+                    && !messages.stream()
+                            .allMatch(message -> ask("ack " + bodyOf(message)).equals("send"));
             return isDropped ? ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT : status;
         });
         start();
@@ -69,12 +71,16 @@ public final class InboxConsumer {
         }
     }
 
+    private static String bodyOf(MessageExt message) {
+        return new String(message.getBody(), UTF_8);
+    }
+
     private String key(MessageExt message) {
-        return ask("received " + new String(message.getBody(), UTF_8) + " " + message.getMsgId());
+        return ask("received " + bodyOf(message) + " " + message.getMsgId());
     }
 
     private void effect(Connection connection, MessageExt message) throws SQLException {
-        for (String answer = ask("effect"); !answer.isEmpty(); answer = ask("effect")) {
+        for (String answer = ask("effect " + bodyOf(message)); !answer.isEmpty(); answer = ask("effect")) {
             execute(connection, answer.split("\t", -1));
         }
     }

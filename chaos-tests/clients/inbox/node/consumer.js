@@ -8,10 +8,15 @@ const { consume } = require('./inbox.js');
 const { DATABASE_URL = '', DRIVER, ENDPOINTS = '', GROUP = '', LEASE_SECONDS, TOPIC = '' } = process.env;
 const answers = createInterface({ input: process.stdin }).on('close', () => process.exit())[Symbol.asyncIterator]();
 
-/** @param {string} question @returns {Promise<string>} */
-async function ask(question) {
-  console.log(question);
-  return (await answers.next()).value ?? '';
+let lastAnswer = Promise.resolve('');
+
+/** Asks one question at a time. @param {string} question */
+function ask(question) {
+  lastAnswer = lastAnswer.then(async () => {
+    console.log(question);
+    return (await answers.next()).value ?? '';
+  });
+  return lastAnswer;
 }
 
 function createPool() {
@@ -21,9 +26,9 @@ function createPool() {
   return DRIVER === 'pg' ? new driver.Pool(options) : driver.createPool(options);
 }
 
-/** @param {any} connection */
-async function effect(connection) {
-  for (let answer = await ask('effect'); answer !== ''; answer = await ask('effect')) {
+/** @param {any} connection @param {import('rocketmq-client-nodejs').MessageView} message */
+async function effect(connection, message) {
+  for (let answer = await ask(`effect ${message.body}`); answer !== ''; answer = await ask('effect')) {
     const [sql, kind, digits] = answer.split('\t');
     const value = Buffer.from(digits, 'hex');
     await connection.query(sql, { none: [], text: [value.toString()], bytes: [value] }[kind]);
@@ -51,7 +56,7 @@ async function main() {
     {
       receive: (count, leaseMillis) => consumer.receive(count, leaseMillis),
       async ack(message) {
-        if (await ask('ack') !== 'send') throw new Error('the judge has dropped the acknowledgement');
+        if (await ask(`ack ${message.body}`) !== 'send') throw new Error('the judge has dropped the acknowledgement');
         await consumer.ack(message);
       },
     },

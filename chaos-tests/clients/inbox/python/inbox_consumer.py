@@ -14,6 +14,7 @@ from rocketmq import ClientConfiguration, Credentials, FilterExpression, Message
 
 GROUP = os.environ["GROUP"]
 answers: queue.SimpleQueue[str] = queue.SimpleQueue()
+asking = threading.Lock()
 
 
 def read_answers() -> None:
@@ -23,29 +24,32 @@ def read_answers() -> None:
 
 
 def ask(question: str) -> str:
-    print(question, flush=True)
-    return answers.get()
+    with asking:
+        print(question, flush=True)
+        return answers.get()
 
 
 def key(message: Message) -> str:
     return ask(f"received {message.body.decode()} {message.message_id}")
 
 
-def statements() -> Iterator[tuple[str, tuple[str | bytes, ...]]]:
-    while answer := ask("effect"):
+def statements(message: Message) -> Iterator[tuple[str, tuple[str | bytes, ...]]]:
+    question = f"effect {message.body.decode()}"
+    while answer := ask(question):
+        question = "effect"
         sql, kind, digits = answer.split("\t")
         value = bytes.fromhex(digits)
         yield sql, () if kind == "none" else (value.decode() if kind == "text" else value,)
 
 
 def effect_on_connection(connection: Any, message: Message) -> None:
-    for sql, values in statements():
+    for sql, values in statements(message):
         with closing(connection.cursor()) as cursor:
             cursor.execute(sql, values)
 
 
 def effect_in_session(session: Any, message: Message) -> None:
-    for sql, values in statements():
+    for sql, values in statements(message):
         session.connection().exec_driver_sql(sql, values)
 
 
@@ -98,7 +102,7 @@ def inbox_for(driver: str) -> Inbox:
 
 class JudgedConsumer(SimpleConsumer):
     def ack(self, message: Message) -> None:
-        if ask("ack") != "send":
+        if ask(f"ack {message.body.decode()}") != "send":
             raise ConnectionError("the judge has dropped the acknowledgement")
         super().ack(message)
 

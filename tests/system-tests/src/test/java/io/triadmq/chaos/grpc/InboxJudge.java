@@ -13,6 +13,7 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.ops.cli.InProcessTriad;
 import io.triadmq.ops.cluster.LocalCluster;
+import io.triadmq.testing.Waiter;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ import java.util.stream.IntStream;
 /**
  * Sends numbered messages through the outbox to members that run one inbox recipe, injects faults, and counts the effects.
  *
- * <p>Message {@code n} has the sharding key {@code n % KEYS}, and its effect is a row with {@code n}. Each {@link Fault} strikes a
+ * <p>Message {@code n} has the sharding key {@code n % keys}, and its effect is a row with {@code n}. Each {@link Fault} strikes a
  * fixed message. The last two messages become dead letters: one always fails, and the other commits but is never acknowledged. They
  * are the last of their keys, because a dead letter gives up its key's order.
  *
@@ -69,7 +70,12 @@ final class InboxJudge {
         KEY_IS_TOO_LONG
     }
 
-    private static final int KEYS = 20;
+    /** These faults strike twice: first in a batch, and then in the message's own transaction. */
+    private static final Set<Fault> REPEATED =
+            Set.of(Fault.EFFECT_FAILS, Fault.EFFECT_HIDES_A_ROLLBACK, Fault.KEY_IS_EMPTY, Fault.KEY_IS_TOO_LONG);
+
+    /** A recipe's batches have 1, 2, 4, 8, 16 and 32 messages, so this position is inside a full one. */
+    private static final int INSIDE_A_BATCH = 40;
 
     /** Each fault strikes once in so many messages, and at least once in a run. */
     private static final int MESSAGES_PER_ROUND = 1_000;
@@ -96,9 +102,19 @@ final class InboxJudge {
     private final Map<Integer, Fault> pendingFaults = new HashMap<>();
     private final Map<InboxMember, Long> resumeNanos = new HashMap<>();
     private final BitSet acknowledged = new BitSet();
+    private final BitSet struckOnce = new BitSet();
     private Connection connection;
+    private int keys = 20;
+    private boolean sendsKeys = true;
+
+    /** RocketMQ's client counts a failure against its whole batch, so runs with dead letters give it single messages. */
+    private int javaBatch = 1;
+
     private boolean deadLettersFail = true;
-    private boolean effectsCommitFirst;
+
+    /** The message whose effect begins with a commit; -1 for none. */
+    private int commitsFirst = -1;
+
     private int deliveries;
 
     /** @param name of the run's topic, consumer group and table of effects */
@@ -174,6 +190,66 @@ final class InboxJudge {
         }
     }
 
+    /** Lets one message fail inside a backlog of one key, and returns the number of transactions with effects. Needs PostgreSQL. */
+    int runABacklogWithAFailure(boolean withKeys) throws Exception {
+        keys = 1;
+        sendsKeys = withKeys;
+        javaBatch = 32;
+        deadLettersFail = false;
+        try (Connection opened = DriverManager.getConnection(database.url())) {
+            connection = opened;
+            prepare("--orderly", 1);
+            pendingFaults.put(INSIDE_A_BATCH, Fault.EFFECT_FAILS);
+            send(0, count);
+            awaitRelay();
+            serveUntil("the acknowledgements", () -> acknowledged.cardinality() == count);
+            assertEquals(count, checkEffects(), "effects");
+            return Integer.parseInt(database.execute(
+                    "SELECT count(DISTINCT applied_at) FROM inbox WHERE consumer_group = '%1$s' AND topic = '%1$s'"
+                            .formatted(name)));
+        } finally {
+            for (InboxMember member : members) {
+                member.kill();
+            }
+        }
+    }
+
+    /**
+     * Sends the message that always fails inside a backlog without order, and returns the numbers of the dead letters.
+     *
+     * @param commits whether its effect commits before it fails
+     */
+    Set<Integer> runAroundABadMessage(boolean withKeys, boolean commits) throws Exception {
+        keys = count;
+        sendsKeys = withKeys;
+        commitsFirst = commits ? count - 1 : -1;
+        try (Connection opened = DriverManager.getConnection(database.url());
+                Admin admin = new Admin(cluster.nameServerAddresses(), TIMEOUT)) {
+            connection = opened;
+            prepare("--no-orderly", 1);
+            send(0, INSIDE_A_BATCH);
+            awaitRelay();
+            send(count - 1, count);
+            awaitRelay();
+            send(INSIDE_A_BATCH, count - 2);
+            awaitRelay();
+            serveUntil(
+                    "an outcome of each message",
+                    () -> acknowledged.cardinality() + deadLetters(admin).size() >= count - 1);
+            return deadLetters(admin);
+        } finally {
+            for (InboxMember member : members) {
+                member.kill();
+            }
+        }
+    }
+
+    private void awaitRelay() {
+        String query = "SELECT count(*) FROM triad_outbox WHERE topic = '" + name + "'";
+        Waiter.within(TIMEOUT)
+                .until(() -> "the relay", () -> database.execute(query).equals("0"));
+    }
+
     /** Sends one healthy message, and returns the numbers of the dead letters. */
     Set<Integer> runOneMessage() throws Exception {
         try (Connection opened = DriverManager.getConnection(database.url());
@@ -199,12 +275,12 @@ final class InboxJudge {
             connection = opened;
             prepare("--orderly");
             pendingFaults.put(0, Fault.EFFECT_FAILS);
-            effectsCommitFirst = true;
+            commitsFirst = 0;
             send(0, 1);
             serveUntil("a dead letter", () -> !deadLetters(admin).isEmpty());
             assertTrue(new String(Files.readAllBytes(errors()), UTF_8).contains("committed by itself"), "the error");
 
-            effectsCommitFirst = false;
+            commitsFirst = -1;
             execute("DELETE FROM inbox WHERE consumer_group = '" + name + "' AND applied_at > '9000-01-01'");
             triad("dlq", "resend", name, "--open");
             serveUntil("the resent dead letter", () -> acknowledged.get(0));
@@ -217,7 +293,11 @@ final class InboxJudge {
     }
 
     private void prepare(String order) throws SQLException {
-        triad("topic", "create", name, "--queues=8");
+        prepare(order, 8);
+    }
+
+    private void prepare(String order, int queues) throws SQLException {
+        triad("topic", "create", name, "--queues=" + queues);
         triad("group", "create", name, order, "--retries=" + RETRIES, "--topic=" + name, "--from=begin");
         // RocketMQ's client would find this topic only after 30 s.
         triad("topic", "create", "%RETRY%" + name, "--queues=1");
@@ -231,7 +311,8 @@ final class InboxJudge {
 
     private void send(int from, int to) throws SQLException {
         execute(IntStream.range(from, to)
-                .mapToObj(n -> "('shop', '%s', '%d', '%s', '%d')".formatted(name, n % KEYS, messageId(n), n))
+                .mapToObj(n -> "('shop', '%s', %s, '%s', '%d')"
+                        .formatted(name, sendsKeys ? "'" + n % keys + "'" : "DEFAULT", messageId(n), n))
                 .collect(Collectors.joining(
                         ", ",
                         "INSERT INTO triad_outbox (producer_group, topic, sharding_key, message_id, body) VALUES ",
@@ -286,8 +367,13 @@ final class InboxJudge {
         String[] words = line.split(" ", -1);
         switch (words[0]) {
             case "received" -> onReceived(member, Integer.parseInt(words[1]), words[2]);
-            case "effect" -> onEffect(member);
-            case "ack" -> onAcknowledgement(member);
+            case "effect" -> {
+                if (words.length > 1) {
+                    beginEffect(member, Integer.parseInt(words[1]));
+                }
+                onEffect(member);
+            }
+            case "ack" -> onAcknowledgement(member, Integer.parseInt(words[1]));
             // Drivers print warnings too.
             default -> {
                 if (line.equals(LineProcess.ENDED) && member.state != State.GONE) {
@@ -303,20 +389,25 @@ final class InboxJudge {
         assertEquals(messageId(number), id, "the id that the SDK reports");
         deliveries++;
         member.number = number;
-        member.statements.clear();
-        member.statements.add(effectsCommitFirst ? InboxMember.statement("COMMIT") : effectOf(number));
-        if (number < ManualInserts.BODIES && !effectsCommitFirst) {
-            member.statements.add(
-                    subject.inserts().statement(number, name, subject.recipe().placeholder(isPostgres)));
-        }
+        member.held.set(number);
         String key = keyOf(number);
         if (strikes(member, Fault.KEY_IS_EMPTY)) {
             key = "";
         } else if (strikes(member, Fault.KEY_IS_TOO_LONG)) {
             key = "k".repeat(256);
         }
-        member.hasInvalidKey = !key.equals(keyOf(number));
+        member.invalidKeys.set(number, !key.equals(keyOf(number)));
         member.answer(key);
+    }
+
+    private void beginEffect(InboxMember member, int number) {
+        member.number = number;
+        member.statements.clear();
+        member.statements.add(number == commitsFirst ? InboxMember.statement("COMMIT") : effectOf(number));
+        if (number < ManualInserts.BODIES && number != commitsFirst) {
+            member.statements.add(
+                    subject.inserts().statement(number, name, subject.recipe().placeholder(isPostgres)));
+        }
     }
 
     private String effectOf(int number) {
@@ -326,7 +417,7 @@ final class InboxJudge {
 
     /** The faults strike after the effect's own statements, so that there is something to roll back. */
     private void onEffect(InboxMember member) throws InterruptedException {
-        assertFalse(member.hasInvalidKey, "the recipe has accepted an invalid key");
+        assertFalse(member.invalidKeys.get(member.number), "the recipe has accepted an invalid key");
         if (!member.statements.isEmpty()) {
             member.answer(member.statements.remove());
         } else if (strikes(member, Fault.KILL_BEFORE_COMMIT)) {
@@ -362,7 +453,9 @@ final class InboxJudge {
         long now = System.nanoTime();
         for (InboxMember member : members) {
             boolean hasRival = member.state == State.STALLED
-                    && members.stream().anyMatch(other -> other.state == State.ACTIVE && other.number == member.number);
+                    && members.stream()
+                            .anyMatch(other ->
+                                    other.state == State.ACTIVE && other.number >= 0 && member.held.get(other.number));
             if (hasRival && now - resumeNanos.computeIfAbsent(member, first -> now + OVERLAP.toNanos()) >= 0) {
                 resumeNanos.remove(member);
                 member.state = subject.recipe() == InboxRecipe.JAVA ? State.GONE : State.ACTIVE;
@@ -371,8 +464,10 @@ final class InboxJudge {
         }
     }
 
-    private void onAcknowledgement(InboxMember member) throws Exception {
-        assertFalse(member.hasInvalidKey, "the recipe has accepted an invalid key");
+    private void onAcknowledgement(InboxMember member, int number) throws Exception {
+        member.number = number;
+        member.held.clear(number);
+        assertFalse(member.invalidKeys.get(number), "the recipe has accepted an invalid key");
         if (strikes(member, Fault.KILL_AFTER_COMMIT)) {
             member.kill();
         } else if (strikes(member, Fault.ACKNOWLEDGEMENT_IS_LOST) || (deadLettersFail && member.number == count - 2)) {
@@ -386,8 +481,12 @@ final class InboxJudge {
         }
     }
 
-    /** Whether this fault is planned for the member's message. It strikes only once. */
+    /** Whether this fault is planned for the member's message. It strikes only once, unless it is {@link #REPEATED}. */
     private boolean strikes(InboxMember member, Fault fault) {
+        if (pendingFaults.get(member.number) == fault && REPEATED.contains(fault) && !struckOnce.get(member.number)) {
+            struckOnce.set(member.number);
+            return true;
+        }
         return pendingFaults.remove(member.number, fault);
     }
 
@@ -411,7 +510,7 @@ final class InboxJudge {
         }
     }
 
-    /** Returns the number of effects. A key's next effect begins after the previous one's commit, so the ids show their order. */
+    /** Returns the number of effects. A key's next effect begins after the previous one, so the ids show their order. */
     private int checkEffects() throws SQLException {
         BitSet applied = new BitSet();
         BitSet tooEarly = new BitSet();
@@ -421,7 +520,7 @@ final class InboxJudge {
                 int number = rows.getInt(1);
                 if (applied.get(number)) {
                     fail("a second effect of message " + number);
-                } else if (number >= KEYS && !applied.get(number - KEYS)) {
+                } else if (number >= keys && !applied.get(number - keys)) {
                     tooEarly.set(number);
                 }
                 applied.set(number);
@@ -463,6 +562,7 @@ final class InboxJudge {
                 "GROUP=" + name,
                 "TOPIC=" + name,
                 "LEASE_SECONDS=" + LEASE_SECONDS,
+                "JAVA_BATCH=" + javaBatch,
                 "RETRIES=" + RETRIES));
         String addresses = cluster.grpcEndpoints() + ";" + url.getHost() + ":" + url.getPort();
         command.addAll(subject.recipe().command(subject.project(), directory, addresses));

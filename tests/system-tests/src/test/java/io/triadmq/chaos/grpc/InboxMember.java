@@ -4,6 +4,7 @@ import io.triadmq.chaos.program.LineProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
@@ -17,9 +18,9 @@ import java.util.Queue;
  *   <caption>The lines</caption>
  *   <tr><th>question<th>asked by<th>answer
  *   <tr><td>{@code received BODY ID}<td>the function for the key<td>the key
- *   <tr><td>{@code effect}<td>the effect, repeatedly<td>a {@link #statement}, or an empty line at the end. Before
+ *   <tr><td>{@code effect BODY}, then {@code effect}<td>the effect, repeatedly<td>a {@link #statement}, or an empty line at the end. Before
  *       that answer, Java takes the line {@code unlock}, and gives up its queues while the call goes on.
- *   <tr><td>{@code ack}<td>the acknowledgement, after the commit<td>{@code send} or {@code drop}
+ *   <tr><td>{@code ack BODY}<td>the acknowledgement, after the commit<td>{@code send} or {@code drop}
  * </table>
  *
  * <p>Owned by the judge's thread.
@@ -39,11 +40,14 @@ final class InboxMember {
 
     State state = State.ACTIVE;
 
-    /** The number of the message that the member has received last. */
+    /** The number of the message that the member has named last. */
     int number = -1;
 
-    /** Whether the judge has given that message a key which the recipe must refuse. */
-    boolean hasInvalidKey;
+    /** The messages that the member has received, and has not tried to acknowledge. */
+    final BitSet held = new BitSet();
+
+    /** The messages to which the judge has last given a key that the recipe must refuse. */
+    final BitSet invalidKeys = new BitSet();
 
     /** The remaining answers to {@code effect}. */
     final Deque<String> statements = new ArrayDeque<>();

@@ -157,6 +157,44 @@ final class InboxRecipesIT {
         assertEquals(Set.of(19), judge.runBehindABadMessage());
     }
 
+    @ParameterizedTest(name = "{0} with {1}, message groups: {2}")
+    @CsvSource({
+        "JAVA,   pgjdbc,  true",
+        "PYTHON, psycopg, true",
+        "PYTHON, psycopg, false",
+        "NODE,   pg,      true",
+        "NODE,   pg,      false",
+        "GO,     pgx,     true",
+        "GO,     pgx,     false"
+    })
+    @Execution(ExecutionMode.CONCURRENT)
+    void backlog_sharesTransactions_andKeepsItsOrderThroughAFailure(InboxRecipe recipe, String driver, boolean withKeys)
+            throws Exception {
+        InboxJudge judge = judge(recipe, driver, Kind.POSTGRESQL, 300, UnaryOperator.identity());
+
+        int transactions = judge.runABacklogWithAFailure(withKeys);
+
+        System.out.println(recipe + ": " + transactions + " transactions for 300 messages");
+        assertTrue(transactions < 150, transactions + " transactions");
+    }
+
+    @ParameterizedTest(name = "{0} with {1}, message groups: {2}, commits: {3}")
+    @CsvSource({
+        "PYTHON, psycopg, true,  true",
+        "PYTHON, psycopg, false, false",
+        "NODE,   pg,      true,  true",
+        "NODE,   pg,      false, false",
+        "GO,     pgx,     true,  true",
+        "GO,     pgx,     false, false"
+    })
+    @Execution(ExecutionMode.CONCURRENT)
+    void badMessageInsideABatch_isTheOnlyDeadLetter(
+            InboxRecipe recipe, String driver, boolean withKeys, boolean commits) throws Exception {
+        InboxJudge judge = judge(recipe, driver, Kind.POSTGRESQL, 100, UnaryOperator.identity());
+
+        assertEquals(Set.of(99), judge.runAroundABadMessage(withKeys, commits));
+    }
+
     @ParameterizedTest(name = "{0} with {1} on {2}")
     @CsvSource({
         "JAVA,   pgjdbc,              POSTGRESQL",
@@ -206,15 +244,29 @@ final class InboxRecipesIT {
         assertEquals(Set.of(19), judge.runBehindABadMessage());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"connection.rollback(); idle.append(connection); return", "connection.commit(); return"})
+    @Execution(ExecutionMode.CONCURRENT)
+    void pythonTransactionThatHidesTheErrorOfABatch_acknowledgesOnlyCommittedMessages(String onError) throws Exception {
+        InboxJudge judge = judge(
+                InboxRecipe.PYTHON,
+                "psycopg",
+                Kind.POSTGRESQL,
+                100,
+                text -> text.replace("connection.close()", onError));
+
+        assertEquals(Set.of(99), judge.runAroundABadMessage(true, false));
+    }
+
     /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, two ways to miss a hidden rollback, and a text that is taken for bytes. */
     @ParameterizedTest(name = "{0} with {1} on {2}: {4}")
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            PYTHON; psycopg; POSTGRESQL; _claim_key(transaction, message.topic, key); _claim_key(transaction, message.topic, key) or True; a second effect
+            PYTHON; psycopg; POSTGRESQL; _claim_key(transaction, message.topic, key); _claim_key(transaction, message.topic, key) and False; a second effect
             GO; mysql; MARIADB; if !isNew {; if !isNew && false {; a second effect
             NODE; mysql2/promise; MARIADB; if (isNew) {; if (true) {; a second effect
             JAVA; pgjdbc; POSTGRESQL; getTopic(), bytes)); getTopic(), bytes) || true); a second effect
             PYTHON; django; MARIADB; '9999-01-01'); '9999-01-01') ON DUPLICATE KEY UPDATE topic = topic; a second effect
-            NODE; pg; POSTGRESQL; RELEASE SAVEPOINT inbox; SELECT 1; acknowledged messages without an effect
+            NODE; pg; POSTGRESQL; RELEASE SAVEPOINT inbox; SELECT 1; acknowledged messages without an effect|effects before the previous message
             GO; mysql; MARIADB; , autocommit = 0; , autocommit = 1; a second effect
             NODE; pg; POSTGRESQL; convert_to($1, 'UTF8'); $1; a changed body
             """)
@@ -229,7 +281,8 @@ final class InboxRecipesIT {
                 () -> judge(recipe, driver, kind, 200, text -> text.replace(right, wrong))
                         .run());
 
-        assertTrue(failure.getMessage().startsWith(verdict), failure::toString);
+        // A lost effect in a batch can show first as a gap in its key's order.
+        assertTrue(Pattern.compile(verdict).matcher(failure.getMessage()).lookingAt(), failure::toString);
         System.out.println(recipe + " with '" + wrong + "': " + failure.getMessage());
     }
 
