@@ -83,6 +83,12 @@ public final class TrafficReadings {
             "Messages that one member's filter left out, although a current or departed member wanted them.",
             "topic",
             "consumer_group");
+    private static final Metric CONSUMER_EXPIRED = Metric.counter(
+            Area.CONSUMERS,
+            "triad_consumer_expired_total",
+            "Messages that a consumer group's reads have passed, because their time to live was over.",
+            "topic",
+            "consumer_group");
     private static final Metric FILTER_CPU_SECONDS = Metric.counter(
             Area.CONSUMERS,
             "triad_filter_cpu_seconds_total",
@@ -174,6 +180,8 @@ public final class TrafficReadings {
         traffic.named().read(Kind.GROUP_OTHER_LANE, groupTopics, (key, count, size) -> add(otherLane, key, count));
         Family passedOver = readings.family(CONSUMER_PASSED_OVER);
         traffic.named().read(Kind.GROUP_PASSED_OVER, groupTopics, (key, count, size) -> add(passedOver, key, count));
+        Family expired = readings.family(CONSUMER_EXPIRED);
+        traffic.named().read(Kind.GROUP_EXPIRED, groupTopics, (key, count, size) -> add(expired, key, count));
         readings.set(FILTER_CPU_SECONDS, traffic.filterSeconds());
         Family failed = readings.family(CONSUMER_SENT_BACK);
         traffic.named().read(Kind.SEND_BACK, groupTopics, (key, count, size) -> add(failed, key, count));

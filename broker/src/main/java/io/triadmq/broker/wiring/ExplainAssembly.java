@@ -3,6 +3,7 @@ package io.triadmq.broker.wiring;
 import io.triadmq.broker.remoting.explain.ExplainHandlers;
 import io.triadmq.broker.remoting.explain.InspectionFrames;
 import io.triadmq.broker.service.access.Logins;
+import io.triadmq.broker.service.messaging.explain.ExpiryVerdicts;
 import io.triadmq.broker.service.messaging.explain.FilterVerdicts;
 import io.triadmq.broker.service.messaging.explain.IndexLookup;
 import io.triadmq.broker.service.messaging.explain.LaneVerdicts;
@@ -59,6 +60,12 @@ final class ExplainAssembly {
                 trails,
                 queueVerdicts(node, services, trails),
                 retries,
+                new ExpiryVerdicts(
+                        state.index(),
+                        replica.readHistories(),
+                        services.consumers.groupReads(),
+                        state.shared(),
+                        services.consuming.readNotes),
                 new LaneVerdicts(state.groups().lanes(), state.index(), replica.waitingReader()),
                 services.consuming.health.states::waitIn,
                 services.raftRead,

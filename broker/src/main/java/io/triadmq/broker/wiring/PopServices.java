@@ -80,6 +80,7 @@ final class PopServices {
                         leases,
                         deadLetters,
                         shared.traffic(),
+                        reading.notes,
                         shared.failures()::unwanted),
                 retries,
                 leaseLimit,

@@ -209,6 +209,10 @@ final class GoldenBytesTest {
                 "retry that keeps its deadline",
                 new DelayCommand.SendBack(Timer.redelivering(
                         failed, retries, log.now() + 10_000, new Retry(1, first), log.now() + 20_000)));
+        log.commands(
+                "read before expiry",
+                new ConsumerCommand.NoteRead("drivers", queue, 0, log.lastReset("drivers", queue), "TAG *"));
+        log.commands("note expired messages", new ConsumerCommand.NoteExpired("drivers", queue, 1, 3, log.now()));
     }
 
     private static void resends(Transcript log) {

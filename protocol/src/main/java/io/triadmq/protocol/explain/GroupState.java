@@ -54,6 +54,10 @@ public enum GroupState {
     ACKNOWLEDGED,
     /** The listener has failed, and the application's error handler has dropped the message. */
     DROPPED,
-    /** The consumer group or an operator has given the message up, and its dead letter was purged or has expired. */
+    /** The message's time to live has ended at {@link GroupStory#timeMillis}, and the broker does not deliver it any more. */
+    TTL_EXPIRED,
+    /** As {@link #DONE}, but the time to live is over now. The message may have expired before it reached the listener. */
+    DONE_OR_EXPIRED,
+    /** The consumer group or an operator has given the message up, and its dead letter was purged, or deleted by retention. */
     PURGED
 }

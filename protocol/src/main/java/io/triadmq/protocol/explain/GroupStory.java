@@ -254,14 +254,14 @@ public record GroupStory(
     /** What an operator can do. */
     public NextStep next() {
         return switch (state) {
-            case DONE -> letter == DeadLetterState.OPEN ? NextStep.DISCARD : NextStep.NONE;
+            case DONE, DONE_OR_EXPIRED -> letter == DeadLetterState.OPEN ? NextStep.DISCARD : NextStep.NONE;
             case OTHER_LANE, LANE_MISSING, RETRYING, BROADCAST, UNKNOWN, COMMITTED, ACKNOWLEDGED, DROPPED ->
                 NextStep.NONE;
             case FILTERED -> Boolean.TRUE.equals(wanted()) ? NextStep.REWIND : NextStep.INSPECT_MEMBERS;
             case FILTER_CONFLICT, PASSED, NO_MEMBER, ROLLOUT -> NextStep.INSPECT_MEMBERS;
             case STARTED_AFTER, RESET_PAST, PASSED_OVER, PURGED ->
                 Boolean.FALSE.equals(wanted()) ? NextStep.INSPECT_MEMBERS : NextStep.REWIND;
-            case WAITING -> NextStep.INSPECT_GROUP;
+            case WAITING, TTL_EXPIRED -> NextStep.INSPECT_GROUP;
             case PAUSED -> NextStep.RESUME_GROUP;
             case UNREADABLE -> NextStep.INSPECT_TOPIC;
             case BARRIER -> NextStep.INSPECT_BARRIERS;

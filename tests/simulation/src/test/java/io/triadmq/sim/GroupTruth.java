@@ -102,6 +102,7 @@ final class GroupTruth {
             case FAILING, RETRYING ->
                 cause(calls.stream().anyMatch(Call::hasFailed) || allowsTimeout(), "no call has failed");
             case BROADCAST -> cause(reader.style == Style.BROADCASTING, "no member broadcasts");
+            case TTL_EXPIRED, DONE_OR_EXPIRED -> cause(false, "the message has no time to live");
             case DROPPED -> cause(false, "no listener drops messages");
             case ACKNOWLEDGED -> cause(false, "no member is RocketMQ's");
             case COMMITTED -> cause(reader.pulls, "no member is a pull consumer");

@@ -29,6 +29,8 @@ enum Guarantee {
     MESSAGES_EXPIRE,
     YOUNG_MESSAGES_STAY,
     UNREAD_MESSAGES_STAY,
+    /** A message has outlived its time to live before a listener got it. */
+    TIME_TO_LIVE,
     ATOMIC_BATCH,
     /** A strict producer has sent a message behind one that failed. */
     STRICT_PRODUCER,

@@ -112,7 +112,9 @@ final class Run {
     static boolean enables(long seed, List<String> families) {
         return Stream.concat(
                         familiesOf(seed).stream(),
-                        Stream.ofNullable(SupportCases.has(seed) ? Family.SUPPORT_CASES : null))
+                        Stream.concat(
+                                Stream.ofNullable(SupportCases.has(seed) ? Family.SUPPORT_CASES : null),
+                                Stream.ofNullable(ExpiryJudge.has(seed) ? Family.EXPIRY : null)))
                 .map(Enum::name)
                 .toList()
                 .containsAll(families);
@@ -174,6 +176,9 @@ final class Run {
                     taker.take(new StepMenu(sources)
                             .without(Operator.TOPICS.get(1))
                             .pick(List.of(family), random));
+                }
+                if (ExpiryJudge.has(seed)) {
+                    taker.take(new StepMenu(sources).pick(List.of(Family.EXPIRY), random));
                 }
             });
         }
@@ -298,6 +303,7 @@ final class Run {
                 lanes,
                 new SickMemberJudge(cluster, oracle),
                 new HealthyConsumerJudge(cluster, oracle),
+                new ExpiryJudge(cluster, oracle),
                 skips,
                 further.apply(cluster));
 

@@ -47,6 +47,8 @@ final class StepMenu {
         RETENTION,
         /** The seeds that have it have no other family. */
         HEALTHY_CONSUMERS,
+        /** Its one step comes last in some seeds of everyday life. */
+        EXPIRY,
         /** Its steps come after the audit. */
         SUPPORT_CASES;
 

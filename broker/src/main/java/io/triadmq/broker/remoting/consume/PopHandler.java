@@ -34,10 +34,11 @@ final class PopHandler implements RequestHandler {
     public void handle(Connection connection, Command request, Responder responder) {
         HeaderFields fields = request.fields();
         PopRequest pop = decode(fields, fields.requiredInt("maxMsgNums"), fields.requiredLong("invisibleTime"));
+        HeldTime held = HeldTime.start();
         pops.pop(
                 new RemotingSession(connection),
                 pop,
-                outcome -> responder.respond(PopResponses.leased(request, pop, pops.isOrdered(pop), outcome)
+                outcome -> responder.respond(held.addTo(PopResponses.leased(request, pop, pops.isOrdered(pop), outcome))
                         .with(LaneNames.IN_USE_FIELD, pops.areLanesInUse() ? "true" : null)));
     }
 

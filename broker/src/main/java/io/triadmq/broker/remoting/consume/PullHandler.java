@@ -54,6 +54,7 @@ final class PullHandler implements RequestHandler {
 
     @Override
     public void handle(Connection connection, Command request, Responder responder) {
+        HeldTime held = HeldTime.start();
         PullRequest pull = decode(request);
         String replica = request.fields().get(PullField.REPLICA);
         if (replica != null && !replica.equals(nodeId)) {
@@ -70,7 +71,7 @@ final class PullHandler implements RequestHandler {
             } else if (outcome instanceof Outcome.NotLeader) {
                 onLeader.handle(connection, forLeader(connection, request, pull), responder);
             } else {
-                responder.respond(PullResponses.of(request, outcome)
+                responder.respond(held.addTo(PullResponses.of(request, outcome))
                         .with(OffsetField.QUEUE_EPOCH, outcome instanceof Outcome.Done ? epoch : null)
                         .with(LaneNames.IN_USE_FIELD, pulls.areLanesInUse() ? "true" : null));
             }

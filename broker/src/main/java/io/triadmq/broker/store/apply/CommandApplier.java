@@ -256,6 +256,7 @@ final class CommandApplier {
                 case NOTE_FAILURE -> notes.noteFailure((ConsumerCommand.NoteFailure) command, position, batch);
                 case COUNT_FAILURE -> notes.countFailure((ConsumerCommand.CountFailure) command, position, batch);
                 case NOTE_REREAD -> notes.noteReread((ConsumerCommand.NoteReread) command, batch);
+                case NOTE_EXPIRED -> notes.noteExpired((ConsumerCommand.NoteExpired) command, position, batch);
                 case RECORD_WIPE -> recordWipe();
                 case MARK_BROADCASTER -> markBroadcaster((ConsumerCommand.MarkBroadcaster) command);
                 case MARK_DEAD_LETTERS -> markDeadLetters((ConsumerCommand.MarkDeadLetters) command);

@@ -70,6 +70,13 @@ final class HistoryApplier {
         return DONE;
     }
 
+    CommandResult noteExpired(ConsumerCommand.NoteExpired note, long position, StoreBatch batch) {
+        if (topics.hasQueue(note.queue())) {
+            reads.expired(note, position, batch);
+        }
+        return DONE;
+    }
+
     CommandResult noteFailure(ConsumerCommand.NoteFailure failure, long position, StoreBatch batch) {
         failures.put(failure, position, batch);
         return DONE;

@@ -127,6 +127,14 @@ public enum CommandType {
                     ConsumerCommand.NoteReread.class,
                     ConsumerCommand.NoteReread::encode,
                     ConsumerCommand.NoteReread::decode)),
+    NOTE_EXPIRED(
+            141,
+            needs(Feature.MESSAGE_EXPIRY),
+            CommandType::sendsPass,
+            bytes(
+                    ConsumerCommand.NoteExpired.class,
+                    ConsumerCommand.NoteExpired::encode,
+                    ConsumerCommand.NoteExpired::decode)),
     RECORD_WIPE(
             89,
             needs(Feature.BROADCAST_POSITIONS),

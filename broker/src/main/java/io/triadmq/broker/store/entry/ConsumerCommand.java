@@ -242,6 +242,34 @@ public sealed interface ConsumerCommand extends GroupCommand {
     }
 
     /**
+     * Records that a read has passed expired messages. It changes no delivery.
+     *
+     * @param until the offset after the read
+     * @param millis the read has left out each message of these offsets that was expired at this time
+     */
+    record NoteExpired(String group, QueueId queue, long from, long until, long millis) implements ConsumerCommand {
+        byte[] encode() {
+            return new ByteSink(64)
+                    .putText(group)
+                    .putLong(queue.packed())
+                    .putVarint(from)
+                    .putVarint(until)
+                    .putLong(millis)
+                    .toArray();
+        }
+
+        static NoteExpired decode(byte[] fields) {
+            ByteCursor cursor = new ByteCursor().over(fields);
+            return new NoteExpired(
+                    cursor.getText(),
+                    QueueId.unpack(cursor.getLong()),
+                    cursor.getVarint(),
+                    cursor.getVarint(),
+                    cursor.getLong());
+        }
+    }
+
+    /**
      * Records a further failure with the error of the message's last {@link NoteFailure}. It changes no delivery.
      *
      * @param failures all failed attempts so far

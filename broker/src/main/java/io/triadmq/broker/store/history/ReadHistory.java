@@ -13,9 +13,10 @@ import java.util.stream.Stream;
  *
  * @param ranges by ascending offset; each ends where the next begins
  * @param restarts oldest first
+ * @param expiredReads oldest first
  */
-public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads rereads) {
-    static final ReadHistory EMPTY = new ReadHistory(List.of(), List.of(), Rereads.NONE);
+public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads rereads, List<ExpiredRead> expiredReads) {
+    static final ReadHistory EMPTY = new ReadHistory(List.of(), List.of(), Rereads.NONE, List.of());
 
     /** Older ranges become unknown. Part of the format. */
     static final int MAX_RANGES = 16;
@@ -23,9 +24,13 @@ public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads re
     /** Beyond this number, the two oldest restarts are merged. Part of the format. */
     static final int MAX_RESTARTS = 8;
 
+    /** Older reads of expired messages are forgotten. Part of the format. */
+    static final int MAX_EXPIRED_READS = 32;
+
     // These stand in a row where a range has its kind.
     private static final int RESTART = 4;
     private static final int REREAD = 5;
+    private static final int EXPIRED_READ = 7;
 
     public enum Kind {
         UNKNOWN(0),
@@ -74,6 +79,13 @@ public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads re
         }
     }
 
+    /**
+     * A read of the offsets from {@code from} to before {@code until}. It has left out each message that was expired at {@code millis}.
+     *
+     * @param position of the note in the log
+     */
+    public record ExpiredRead(long from, long until, long millis, long position) {}
+
     public Range at(long offset) {
         return ranges.stream()
                 .filter(range -> range.from() <= offset)
@@ -119,11 +131,18 @@ public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads re
             Restart oldest = kept.remove(0);
             kept.set(0, oldest.merge(kept.get(0)));
         }
-        return new ReadHistory(ranges, List.copyOf(kept), rereads);
+        return new ReadHistory(ranges, List.copyOf(kept), rereads, expiredReads);
     }
 
     ReadHistory reread(Rereads.Span span) {
-        return new ReadHistory(ranges, restarts, rereads.with(span));
+        return new ReadHistory(ranges, restarts, rereads.with(span), expiredReads);
+    }
+
+    ReadHistory expired(ExpiredRead read) {
+        List<ExpiredRead> kept = Stream.concat(
+                        expiredReads.stream().skip(expiredReads.size() < MAX_EXPIRED_READS ? 0 : 1), Stream.of(read))
+                .toList();
+        return new ReadHistory(ranges, restarts, rereads, kept);
     }
 
     /**
@@ -149,7 +168,10 @@ public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads re
             kept.add(new Range(from, kind, filter, millis));
         }
         return new ReadHistory(
-                List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_RANGES), kept.size())), restarts, rereads);
+                List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_RANGES), kept.size())),
+                restarts,
+                rereads,
+                expiredReads);
     }
 
     byte[] encode() {
@@ -168,6 +190,11 @@ public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads re
                         .putByte(REREAD)
                         .putVarint(span.until())
                         .putByte(span.otherFilter() ? 1 : 0));
+        expiredReads.forEach(read -> row.putVarint(read.from())
+                .putByte(EXPIRED_READ)
+                .putVarint(read.until())
+                .putVarint(read.position())
+                .putLong(read.millis()));
         return row.toArray();
     }
 
@@ -175,18 +202,24 @@ public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads re
         List<Range> ranges = new ArrayList<>();
         List<Restart> restarts = new ArrayList<>();
         List<Rereads.Span> spans = new ArrayList<>();
+        List<ExpiredRead> expired = new ArrayList<>();
         ByteCursor cursor = new ByteCursor().over(row);
         while (cursor.remaining() > 0) {
             long offset = cursor.getVarint();
             int kind = cursor.getByte();
             if (kind == RESTART) {
                 restarts.add(new Restart(offset, cursor.getVarint(), cursor.getVarint(), cursor.getLong()));
+            } else if (kind == EXPIRED_READ) {
+                long until = cursor.getVarint();
+                long position = cursor.getVarint();
+                expired.add(new ExpiredRead(offset, until, cursor.getLong(), position));
             } else if (kind == REREAD) {
                 spans.add(new Rereads.Span(offset, cursor.getVarint(), cursor.getByte() == 1));
             } else {
                 ranges.add(new Range(offset, Kind.of(kind), cursor.getText(), cursor.getLong()));
             }
         }
-        return new ReadHistory(List.copyOf(ranges), List.copyOf(restarts), new Rereads(List.copyOf(spans)));
+        return new ReadHistory(
+                List.copyOf(ranges), List.copyOf(restarts), new Rereads(List.copyOf(spans)), List.copyOf(expired));
     }
 }

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  * META  "READS/", topic 4, queue 4, group name -> for each range: first offset as a varint, kind 1, filter, log time 8;
- *       then for each restart: offset as a varint, 4, former offset and position as varints, log time 8
+ *       then for each restart: offset as a varint, 4, former offset and position as varints, log time 8;
+ *       and for each read of expired messages: offset as a varint, 7, end offset and position as varints, time 8
  * META  "ERASED/", 16 bits of the hash of a group name and a topic -> position 8 of the last deletion of such histories
  * </pre>
  */
@@ -115,6 +116,16 @@ public final class ReadHistoryTable {
                 note.group(),
                 note.queue(),
                 history -> history.ranges().isEmpty() ? history : history.reread(span),
+                batch);
+    }
+
+    /** Ignores a consumer group without a history, as {@link #reread} does. */
+    public void expired(ConsumerCommand.NoteExpired note, long position, StoreBatch batch) {
+        ReadHistory.ExpiredRead read = new ReadHistory.ExpiredRead(note.from(), note.until(), note.millis(), position);
+        change(
+                note.group(),
+                note.queue(),
+                history -> history.ranges().isEmpty() ? history : history.expired(read),
                 batch);
     }
 

@@ -14,14 +14,19 @@ public record ExpiryTime(long nowMillis, TimeSteps steps) {
 
     /** The time at which the message expires by the clock as it runs now, or {@link IndexRow#NEVER}. */
     public long deadlineOf(IndexRow row) {
-        long deadline = row.expiresAt();
-        for (int i = 0; row.expires() && i < steps.steps().size(); i++) {
+        return row.expires() ? corrected(row.expiresAt(), row.visibleAt()) : IndexRow.NEVER;
+    }
+
+    /** A time that the log has recorded at a position, by the clock as it runs now. */
+    public long corrected(long millis, long position) {
+        long time = millis;
+        for (int i = 0; i < steps.steps().size(); i++) {
             TimeSteps.Step step = steps.steps().get(i);
-            if (step.position() > row.visibleAt() && (step.running() || step.gap() < 0)) {
-                deadline += step.gap();
+            if (step.position() > position && (step.running() || step.gap() < 0)) {
+                time += step.gap();
             }
         }
-        return deadline;
+        return time;
     }
 
     public boolean isExpired(IndexRow row) {

@@ -52,7 +52,7 @@ public final class StoryText {
                         + (story.producerGroup() == null ? "" : " or rolled back") + "; it " + due;
             case CANCELLATION -> "a request to cancel the pending message with this name";
             case EXPIRED ->
-                "expired: the topic's retention has removed it, and it is unknown which consumer groups had read it";
+                "deleted: the topic's retention has removed it, and it is unknown which consumer groups had read it";
             case TOPIC_DELETED -> "its topic was deleted";
             case UNKNOWN -> "not in its queue; the cause is unknown";
         };
@@ -89,6 +89,8 @@ public final class StoryText {
                 "; a listener may have processed it by then; a clone and a move of a backlog are resets too, so check the other consumer groups first";
             case WAITING ->
                 "; a member may have fetched it from the former leader, and may be working or failing on it";
+            case TTL_EXPIRED ->
+                "; a member may have fetched it in time, before a restart or a failover, and processed it without a commit";
             case NO_MEMBER -> "; a member has fetched it before, and may have processed it without a commit";
             case DEAD_LETTER, SKIPPED ->
                 "; a listener may still have processed it: in another delivery, in a call that outlasted its timeout,"
@@ -151,7 +153,13 @@ public final class StoryText {
                         + attempts.failures()
                         + "; otherwise perhaps unseen, because beyond that limit it acknowledges without calling the listener";
             case DROPPED -> "dropped by the application" + failures + ": its error handler chose to skip the message";
-            case PURGED -> "given up" + failures + ", and its dead letter was purged or has expired";
+            case TTL_EXPIRED ->
+                "expired" + at + failures + ": its time to live is over, so the broker does not deliver it";
+            case DONE_OR_EXPIRED ->
+                "committed; no failure reported"
+                        + (attempts.failures() == 0 ? "" : " since its " + attempts.failures() + " failure(s)")
+                        + ", so it was handled, unless it expired" + at + " before it reached the listener";
+            case PURGED -> "given up" + failures + ", and its dead letter was purged, or deleted by retention";
             case WAITING ->
                 "waiting: not committed yet"
                         + (story.ahead() > 0 ? ", behind " + story.ahead() + " uncommitted message(s)" : "");

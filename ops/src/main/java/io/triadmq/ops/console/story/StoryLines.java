@@ -116,13 +116,13 @@ public final class StoryLines {
             case DEAD_LETTER, SKIPPED -> group.letter() == DeadLetterState.DISCARDED ? Urgency.NEUTRAL : Urgency.STUCK;
             case RETRYING, NO_MEMBER, PAUSED, ROLLOUT, BARRIER, STARTED_AFTER, RESET_PAST, FILTER_CONFLICT ->
                 Urgency.DOUBTFUL;
-            case ACKNOWLEDGED, DROPPED, PURGED -> Urgency.DOUBTFUL;
+            case ACKNOWLEDGED, DROPPED, PURGED, TTL_EXPIRED -> Urgency.DOUBTFUL;
             // The brokers cannot tell a call that hangs from one that is about to return.
             case IN_PROGRESS -> Urgency.DOUBTFUL;
             case WAITING -> urgencyOf(group.waiting());
             case DONE -> Urgency.DONE;
             case FILTERED -> isFilteredEverywhere() ? Urgency.DOUBTFUL : Urgency.NEUTRAL;
-            case OTHER_LANE, PASSED, COMMITTED, BROADCAST, UNKNOWN -> Urgency.NEUTRAL;
+            case OTHER_LANE, PASSED, COMMITTED, BROADCAST, DONE_OR_EXPIRED, UNKNOWN -> Urgency.NEUTRAL;
         };
     }
 

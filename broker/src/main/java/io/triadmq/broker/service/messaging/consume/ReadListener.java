@@ -9,4 +9,7 @@ public interface ReadListener {
 
     /** A pull has gone back to {@code from}, although its consumer group had pulled all offsets before {@code until}. */
     default void reread(String group, QueueId queue, long from, long until) {}
+
+    /** A read of these offsets has left out each message that was expired at {@code millis}, and there was one. */
+    default void expired(String group, QueueId queue, long from, long until, long millis) {}
 }

@@ -46,6 +46,7 @@ public final class StoryService {
     private final Trails trails;
     private final QueueVerdicts queues;
     private final RetryVerdicts retries;
+    private final ExpiryVerdicts expiry;
     private final LaneVerdicts lanes;
     private final ConsumerWaits waits;
     private final CoalescedCall raftRead;
@@ -58,6 +59,7 @@ public final class StoryService {
             Trails trails,
             QueueVerdicts queues,
             RetryVerdicts retries,
+            ExpiryVerdicts expiry,
             LaneVerdicts lanes,
             ConsumerWaits waits,
             CoalescedCall raftRead,
@@ -68,6 +70,7 @@ public final class StoryService {
         this.trails = trails;
         this.queues = queues;
         this.retries = retries;
+        this.expiry = expiry;
         this.lanes = lanes;
         this.waits = waits;
         this.raftRead = raftRead;
@@ -162,7 +165,7 @@ public final class StoryService {
             stories.add(
                     unsure
                             ? message.is(GroupState.PASSED)
-                            : queues.withWanted(messageAt(own, message.group(), trail), story));
+                            : queues.withWanted(messageAt(own, message.group(), trail), expiry.of(message, story)));
         }
         return stories;
     }

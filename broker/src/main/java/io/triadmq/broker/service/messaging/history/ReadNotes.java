@@ -25,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -34,6 +35,7 @@ import java.util.function.LongSupplier;
  * {@link #logRead} wait for a note. Thread-safe; never blocks.
  */
 public final class ReadNotes implements ReadListener {
+    private static final int MAX_EXPIRED_NOTES_PER_SECOND = 1_000;
     private static final CompletableFuture<Boolean> NOT_LOGGED = CompletableFuture.completedFuture(false);
 
     /**
@@ -89,6 +91,11 @@ public final class ReadNotes implements ReadListener {
     private final GroupDirectory directory;
     private final CommandProposer proposer;
     private final LongSupplier nanoClock;
+
+    /** The reads of expired messages in one second of {@link #nanoClock}. Guarded by this. */
+    private int expiredNotes;
+
+    private long expiredNotesSecond;
 
     public ReadNotes(
             TopicTable topics,
@@ -160,6 +167,21 @@ public final class ReadNotes implements ReadListener {
                 rereads.remove(reader);
             }
         });
+    }
+
+    @Override
+    public void expired(String group, QueueId queue, long from, long until, long millis) {
+        if (leadership.current().leading() && records(group) && mayNoteExpired()) {
+            proposer.propose(new ConsumerCommand.NoteExpired(group, queue, from, until, millis), outcome -> {});
+        }
+    }
+
+    /** A missing note only makes an explanation less certain, so a flood of them must not slow the log. */
+    private synchronized boolean mayNoteExpired() {
+        long second = TimeUnit.NANOSECONDS.toSeconds(nanoClock.getAsLong());
+        expiredNotes = second == expiredNotesSecond ? expiredNotes + 1 : 1;
+        expiredNotesSecond = second;
+        return expiredNotes <= MAX_EXPIRED_NOTES_PER_SECOND;
     }
 
     /**

@@ -86,12 +86,16 @@ public final class NewMessageReader {
                 from,
                 Long.MAX_VALUE,
                 validated.wanted().takesAll());
+        long beganMillis = reader.expiryMillis(key.queue());
         QueueReader.Batch batch =
                 reader.readThrough(validated.gate(), key.queue(), from, end, validated.wanted(), max, Offer.MAX_BYTES);
         if (batch == null || batch.nextOffset() <= next) {
             return null;
         }
-        traffic.expired(validated.topic().name(), key.group(), batch.expired());
+        if (batch.expired() > 0) {
+            traffic.expired(validated.topic().name(), key.group(), batch.expired());
+            reads.expired(key.group(), key.queue(), from, batch.nextOffset(), beganMillis);
+        }
         traffic.leftToOtherLanes(validated.topic().name(), key.group(), batch.ofOtherLanes());
 
         return batch;

@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.pop;
 
+import io.triadmq.broker.service.messaging.consume.ReadListener;
 import io.triadmq.broker.service.messaging.stats.TrafficMeter;
 import io.triadmq.broker.store.archived.ArchiveReadException;
 import io.triadmq.broker.store.model.IndexRow;
@@ -28,6 +29,7 @@ public final class RedeliveryReader {
     private final LeaseProposer proposer;
     private final DeadLetters deadLetters;
     private final TrafficMeter traffic;
+    private final ReadListener reads;
 
     /** Gets the consumer group and the row before the lease of an unwanted message ends. It must not block. */
     private final BiConsumer<String, IndexRow> noteUnwanted;
@@ -38,6 +40,7 @@ public final class RedeliveryReader {
             LeaseProposer proposer,
             DeadLetters deadLetters,
             TrafficMeter traffic,
+            ReadListener reads,
             BiConsumer<String, IndexRow> noteUnwanted) {
         this.noteUnwanted = noteUnwanted;
         this.index = index;
@@ -45,6 +48,7 @@ public final class RedeliveryReader {
         this.proposer = proposer;
         this.deadLetters = deadLetters;
         this.traffic = traffic;
+        this.reads = reads;
     }
 
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -67,6 +71,16 @@ public final class RedeliveryReader {
             }
             if (row != null && HeldMessages.isExpired(index, row, record)) {
                 traffic.expired(validated.topic().name(), key.group(), 1);
+                reads.expired(
+                        key.group(),
+                        key.queue(),
+                        lease.offset(),
+                        lease.offset() + 1,
+                        index.expiryTime().nowMillis());
+                if (!lease
+                        .isUndelivered()) { // The lease may have ended after a success whose acknowledgement was lost.
+                    reads.reread(key.group(), key.queue(), lease.offset(), lease.offset() + 1);
+                }
                 unwanted.add(id);
             } else if (row == null
                     || record.length == 0

@@ -310,6 +310,7 @@ public final class PullProcessor {
         }
         boolean readsAhead = decision.servesAll() && mayReadAhead(pull);
         int maxMessages = readsAhead ? scans.messagesAlone(pull) : Integer.MAX_VALUE;
+        long beganMillis = reader.expiryMillis(pull.queue());
         QueueReader.Batch batch;
         try {
             batch = reader.readThrough(
@@ -335,19 +336,25 @@ public final class PullProcessor {
             carryOut(rules.hold(/* isTemporary= */ false), pull, range);
             return;
         }
-        if (!batch.complete() && !leadership.current().leading()) {
+        // Without a leader, a late message is better than none.
+        boolean leaderJudges =
+                reader.cannotJudge(pull.queue()) && leadership.current().leaderAddress() != null;
+        if ((!batch.complete() || leaderJudges) && !leadership.current().leading()) {
             pull.notLeader(leadership.current());
             return;
         }
+        long from = pull.offset();
         if (batch.count() > 0) {
             if (readsAhead) {
                 readOn(pull, batch, range, maxMessages);
             }
             deliver(pull, range, batch);
+            recorder.recordExpired(pull, from, batch, beganMillis);
             return;
         }
         long suggestion = replicas.suggest(batch.firstPosition(), pull.queue().number());
         recorder.record(pull, batch, suggestion);
+        recorder.recordExpired(pull, from, batch, beganMillis);
         pull.advanceTo(Math.max(batch.nextOffset(), reader.range(pull.queue()).min()));
         if (decision.servesAll() && pull.offset() >= range.next() && mayWait(pull)) {
             waitForMessages(pull);

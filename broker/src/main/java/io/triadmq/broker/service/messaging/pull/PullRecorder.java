@@ -88,6 +88,23 @@ public final class PullRecorder {
         }
     }
 
+    /**
+     * Call it after {@link #record}.
+     *
+     * @param beganMillis see {@link QueueReader#expiryMillis}
+     */
+    void recordExpired(Pull pull, long from, QueueReader.Batch batch, long beganMillis) {
+        if (batch.expired() == 0) {
+            return;
+        }
+        String group = pull.consumerGroup();
+        long pulled = reads.pulled(group, pull.queue());
+        if (batch.count() == 0 && from < pulled) {
+            notes.reread(group, pull.queue(), from, pulled);
+        }
+        notes.expired(group, pull.queue(), from, batch.nextOffset(), beganMillis);
+    }
+
     private void recordFiltered(Pull pull, QueueReader.Batch batch) {
         String group = pull.consumerGroup();
         long first = firstOffset(batch);

@@ -290,6 +290,9 @@ public final class PullService {
     }
 
     private ReadGate gateOf(ClientSession session, PullRequest request, @Nullable ConsumerMember onSession) {
+        if (request.group().equals(SystemTopic.ADMIN_GROUP)) {
+            return ReadGate.BROWSING;
+        }
         ConsumerMember member = onSession == null && request.savedBy() != null
                 ? membership.member(request.group(), request.savedBy())
                 : onSession;

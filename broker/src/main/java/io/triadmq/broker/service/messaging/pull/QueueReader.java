@@ -31,6 +31,8 @@ public final class QueueReader {
 
     private static final int MAX_RECENT_BYTES = 64 << 10;
 
+    private static final Duration ENDLESS_GRACE = Duration.ofDays(365_000);
+
     private final ConsumeQueueIndex index;
     private final MessageReader messages;
 
@@ -118,6 +120,16 @@ public final class QueueReader {
         return index.hasExpiring(queue);
     }
 
+    /** Whether the queue's messages can expire, and this node does not know the broker group's time, as just after its start. */
+    boolean cannotJudge(QueueId queue) {
+        return index.hasExpiring(queue) && index.expiryTime().equals(ExpiryTime.UNKNOWN);
+    }
+
+    /** The time by which a queue's messages expire; 0 if none can. A read that begins later leaves out all that are expired now. */
+    public long expiryMillis(QueueId queue) {
+        return index.hasExpiring(queue) ? index.expiryTime().nowMillis() : 0;
+    }
+
     private boolean isExpired(IndexRow row) {
         if (!row.expires()) {
             return false;
@@ -152,6 +164,10 @@ public final class QueueReader {
     public @Nullable Batch readThrough(
             ReadGate gate, QueueId queue, long fromOffset, long end, Selection wanted, int maxMessages, int maxBytes)
             throws IOException {
+        if (gate.showsExpired() && index.hasExpiring(queue)) {
+            return new QueueReader(index, messages, ENDLESS_GRACE)
+                    .read(queue, fromOffset, end, wanted, maxMessages, maxBytes);
+        }
         // A waiting request repeats this several times a second, so it reads no whole batch.
         long live = pastExpired(queue, fromOffset, end);
         if (live == fromOffset && gate.firstReserved(queue, live, live + 1) == live) {
@@ -224,7 +240,8 @@ public final class QueueReader {
         List<IndexRow> rows = index.recentRows(queue, fromOffset, (int) count);
         long bytes = 0;
         for (int i = 0; i < rows.size(); i++) {
-            if (!wanted.tags().takes(rows.get(i).tagHash()) || isExpired(rows.get(i))) {
+            if (!wanted.tags().takes(rows.get(i).tagHash())
+                    || (rows.get(i).expires() && (isExpired(rows.get(i)) || cannotJudge(queue)))) {
                 return null;
             }
             bytes += rows.get(i).size();

@@ -18,6 +18,19 @@ public interface ReadGate {
     /** For a reader whose subscription is compared with no other. */
     ReadGate OPEN = new ReadGate() {};
 
+    /** For the tools, which show what is stored. */
+    ReadGate BROWSING = new ReadGate() {
+        @Override
+        public boolean showsExpired() {
+            return true;
+        }
+    };
+
+    /** Whether the reader gets expired messages too. */
+    default boolean showsExpired() {
+        return false;
+    }
+
     /** Whether this node must hand the request to the leader. Read the queue's end first, as for {@link OrderBarriers}. Never blocks. */
     default boolean needsLeader() {
         return false;

@@ -41,7 +41,13 @@ final class TestPops {
                         (group, queue, from, next, unfiltered) -> {},
                         new TrafficMeter()),
                 new RedeliveryReader(
-                        state.index(), replica.reader(), leases, deadLetters, new TrafficMeter(), (group, row) -> {}),
+                        state.index(),
+                        replica.reader(),
+                        leases,
+                        deadLetters,
+                        new TrafficMeter(),
+                        (group, queue, from, next, unfiltered) -> {},
+                        (group, row) -> {}),
                 retries,
                 leaseLimit,
                 leases);
