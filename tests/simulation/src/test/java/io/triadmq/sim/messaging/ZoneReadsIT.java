@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.StartPosition;
+import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.protocol.command.Command;
@@ -25,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The consumer group "near" reads in a follower's zone. The consumer group "far" names the same zone, but lacks the attribute. */
@@ -138,6 +141,60 @@ final class ZoneReadsIT extends MessagingFixture {
         });
     }
 
+    @Test
+    void narrowerMemberAtAFollower_passesOverNoMessageOfAWiderMember() {
+        simulate(1, () -> {
+            startReading();
+            consume("near", follower.host, "*");
+            sim.sleep(Duration.ofSeconds(1));
+
+            send(5, "unwanted");
+            send(5, "ok");
+
+            until("all messages", () -> delays.get("near").keySet().equals(sentAt.keySet()));
+        });
+    }
+
+    @Test
+    void seeksOfAPullConsumerAtAFollower_areExplainedAsAtTheLeader() {
+        simulate(1, () -> {
+            startReading();
+            succeed("triad group create nearPulls --read-in-zone");
+            List<PullConsumer> consumers = Stream.of("nearPulls", "farPulls")
+                    .map(group -> PullConsumer.builder(group)
+                            .nameServers(cluster.addresses())
+                            .zone(follower.host)
+                            .subscribe("Orders", "*")
+                            .startPosition(StartPosition.first())
+                            .build())
+                    .toList();
+            MessageQueue queue = new MessageQueue("Orders", BROKER_GROUP, 0);
+            List<String> keys = new ArrayList<>();
+            for (int seek : List.of(0, 0, 3, 0, -2, 0, 0)) {
+                int end = sentAt.size();
+                for (int i = 0; i < 5; i++) {
+                    keys.add(send(1, "ok"));
+                }
+                for (PullConsumer consumer : consumers) {
+                    if (seek != 0) {
+                        consumer.seek(queue, end + seek);
+                    }
+                    until(
+                            "the last message",
+                            () -> consumer.poll(Duration.ofMillis(100)).stream()
+                                    .anyMatch(message -> message.queueOffset() == end + 4));
+                    consumer.commit();
+                }
+            }
+            sim.sleep(Duration.ofSeconds(1));
+
+            assertEquals(follower.host, servedBy.get("nearPulls"));
+            for (String key : keys) {
+                assertEquals(verdict(key, "farPulls"), verdict(key, "nearPulls"), key);
+            }
+        });
+    }
+
     private String stateOf(String group) {
         return succeed("triad group show " + group)
                 .lines()
@@ -216,12 +273,16 @@ final class ZoneReadsIT extends MessagingFixture {
     }
 
     private void consume(String group, String zone) {
+        consume(group, zone, "ok || hangs");
+    }
+
+    private void consume(String group, String zone, String tags) {
         Map<String, Long> ofGroup = delays.computeIfAbsent(group, unused -> new LinkedHashMap<>());
         sim.newProcess(group, CONSUMER_HOST)
                 .run(() -> PushConsumer.builder(group)
                         .nameServers(cluster.addresses())
                         .zone(zone)
-                        .subscribe("Orders", "ok || hangs")
+                        .subscribe("Orders", tags)
                         .startPosition(StartPosition.first())
                         .startConcurrent(messages -> {
                             ReceivedMessage message = messages.getFirst();
