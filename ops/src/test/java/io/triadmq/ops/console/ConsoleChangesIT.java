@@ -307,7 +307,10 @@ final class ConsoleChangesIT {
                 Optional.of(new GroupSpec("audit", false, true, 3, true)), GroupChanges.settingsOf(admin, "audit"));
         operator.follow("Edit").fill("orderPerKey", "on").reviewAndConfirm().shows("Order per key");
         assertTrue(GroupChanges.settingsOf(admin, "audit").orElseThrow().orderPerKey());
-        operator.follow("Edit").fill("readInZone", "on").reviewAndConfirm().shows("Read in zone");
+        operator.follow("Edit")
+                .fill("readInZone", "on")
+                .reviewAndConfirm()
+                .shows("Read in zone", "read from a node there");
         assertEquals(
                 "true",
                 GroupChanges.settingsOf(admin, "audit")

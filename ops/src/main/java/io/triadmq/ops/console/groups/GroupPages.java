@@ -112,13 +112,18 @@ public final class GroupPages implements Page {
             return group.blocking().size() > blockers.size();
         }
 
-        /** The declared attributes that are set, without order per key, the retry limit and the team, which have their own places on the page. */
-        String attributes() {
+        boolean readsInZone() {
+            return settings != null && GroupAttributes.READ_IN_ZONE.read(settings.attributes());
+        }
+
+        /** The declared attributes that are set, without those that have their own places on the page. */
+        String otherAttributes() {
             if (settings == null) {
                 return "";
             }
             Map<String, String> others = new HashMap<>(settings.attributes());
             others.remove(GroupAttributes.ORDER_PER_KEY.name());
+            others.remove(GroupAttributes.READ_IN_ZONE.name());
             others.remove(GroupAttributes.TEAM.name());
             others.remove(GroupChoices.RETRIES);
             return Inputs.lines(others);
