@@ -52,6 +52,7 @@ final class TablesInMemory {
             "store.audit.AuditTable#ends",
             "store.apply.UniqueKeyTable$Share#earliestExpiry",
             "store.state.Trash#renamedBefore",
+            "store.state.Lanes",
             // Counted only on a node that has led since its start.
             "store.apply.RetryTimerCounter",
             // Holds outdated leases, of which only the key and the offset are read.

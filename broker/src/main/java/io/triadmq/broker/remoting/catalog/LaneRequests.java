@@ -3,11 +3,11 @@ package io.triadmq.broker.remoting.catalog;
 import io.triadmq.broker.service.catalog.copy.CatalogFailure;
 import io.triadmq.broker.service.catalog.copy.PeerCall;
 import io.triadmq.broker.service.catalog.copy.Peers;
+import io.triadmq.broker.service.catalog.topic.GroupValidator;
 import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.catalog.Catalog;
 import io.triadmq.broker.store.catalog.CatalogRecord;
 import io.triadmq.broker.store.model.Feature;
-import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BodyCodec;
@@ -35,17 +35,6 @@ public final class LaneRequests {
         this.peers = peers;
     }
 
-    /** The consumer group of which the settings declare a lane; empty if they declare none. */
-    public static String parentIn(SubscriptionGroupConfig config) {
-        return valueIn(config, GroupAttributes.LANE_OF);
-    }
-
-    /** RocketMQ's tools put a plus before the name. The name without it wins, as in {@code GroupValidator}. */
-    private static String valueIn(SubscriptionGroupConfig config, Attribute<?> attribute) {
-        return config.attributes()
-                .getOrDefault(attribute.name(), config.attributes().getOrDefault("+" + attribute.name(), ""));
-    }
-
     /** Whether the request creates a lane, or switches lanes on. */
     boolean addsLanes(Command request) {
         return groupsIn(request).stream().anyMatch(config -> {
@@ -71,11 +60,11 @@ public final class LaneRequests {
     }
 
     private static boolean declaresLanes(SubscriptionGroupConfig config) {
-        return !parentIn(config).isEmpty() || switchesOn(config);
+        return !GroupValidator.requested(config, GroupAttributes.LANE_OF).isEmpty() || switchesOn(config);
     }
 
     private static boolean switchesOn(SubscriptionGroupConfig config) {
-        return Boolean.parseBoolean(valueIn(config, GroupAttributes.LANES));
+        return Boolean.parseBoolean(GroupValidator.requested(config, GroupAttributes.LANES));
     }
 
     private record GroupList(@Nullable List<SubscriptionGroupConfig> groupConfigList) implements Body {}

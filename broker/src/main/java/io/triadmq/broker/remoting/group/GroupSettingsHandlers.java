@@ -14,11 +14,12 @@ import static io.triadmq.broker.service.access.Need.Action.SUB;
 import io.triadmq.broker.remoting.access.Rights;
 import io.triadmq.broker.remoting.base.Audits;
 import io.triadmq.broker.remoting.base.RequestType;
-import io.triadmq.broker.remoting.catalog.LaneRequests;
 import io.triadmq.broker.service.access.Requirement;
 import io.triadmq.broker.service.access.Resources;
 import io.triadmq.broker.service.catalog.topic.GroupSettingsService;
+import io.triadmq.broker.service.catalog.topic.GroupValidator;
 import io.triadmq.broker.store.state.GroupTable;
+import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.command.RequestCode;
@@ -78,7 +79,7 @@ public final class GroupSettingsHandlers {
     /** A lane takes messages from its parent, so it needs the right to change that consumer group too. */
     private static Requirement createRights(SubscriptionGroupConfig config) {
         Requirement own = Resources.group(config.groupName(), CREATE);
-        String parent = LaneRequests.parentIn(config);
+        String parent = GroupValidator.requested(config, GroupAttributes.LANE_OF);
         return parent.isEmpty() ? own : Requirement.all(List.of(own, Resources.group(parent, CREATE)));
     }
 

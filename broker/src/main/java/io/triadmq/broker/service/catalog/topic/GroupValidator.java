@@ -157,7 +157,7 @@ public final class GroupValidator {
     }
 
     private static void apply(Map<String, String> changes, Map<String, String> attributes) {
-        // Sorted, so that a name without a sign wins. The check of rights relies on that.
+        // Sorted, so that a name without a sign wins. The method requested relies on that.
         new TreeMap<>(changes).forEach((name, value) -> {
             if (name.startsWith("-")) {
                 attributes.remove(name.substring(1));
@@ -165,6 +165,12 @@ public final class GroupValidator {
                 attributes.put(name.startsWith("+") ? name.substring(1) : name, value);
             }
         });
+    }
+
+    /** The value that a request sets; empty if it sets none. RocketMQ's tools put a plus before the name. */
+    public static String requested(SubscriptionGroupConfig config, Attribute<?> attribute) {
+        Map<String, String> given = config.attributes();
+        return given.getOrDefault(attribute.name(), given.getOrDefault("+" + attribute.name(), ""));
     }
 
     /** The refusal to delete a consumer group, or to switch its lanes off. */
