@@ -317,6 +317,14 @@ final class CatalogCalls {
         }
     }
 
+    /** Passes if a request for several objects was refused. Otherwise it throws, and names the objects that may have changed. */
+    static void requireRefusal(RequestFailedException failure, String objects) {
+        if (UNAVAILABLE.contains(failure.code())) {
+            throw new RequestFailedException(
+                    failure.code(), failure.getMessage() + "; " + objects + " may have been changed");
+        }
+    }
+
     private static boolean isUnavailable(RequestFailedException failure) {
         return UNAVAILABLE.contains(failure.code()) && !Thread.currentThread().isInterrupted();
     }

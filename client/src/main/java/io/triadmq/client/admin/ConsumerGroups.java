@@ -3,6 +3,7 @@ package io.triadmq.client.admin;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.protocol.attribute.GroupAttributes;
+import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ClientConnection;
 import io.triadmq.protocol.body.ConsumeStats;
@@ -38,8 +39,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,6 +213,55 @@ public final class ConsumerGroups {
     private Command changeAt(String brokerName, SubscriptionGroupConfig settings, FieldChange fields) {
         requireLaneSupport(settings);
         return calls.call(brokerName, () -> fields.addTo(putting(settings)), "group " + settings.groupName());
+    }
+
+    /**
+     * Creates consumer groups in order, up to the first failure. They share one request if the brokers accept that.
+     *
+     * @param created gets each consumer group once it is stored
+     */
+    public void createAll(
+            List<SubscriptionGroupConfig> groups,
+            Collection<String> brokerNames,
+            Consumer<SubscriptionGroupConfig> created) {
+        calls.requireKnown(brokerNames);
+        boolean together = groups.size() > 1
+                && calls.answersUnknownRequests()
+                && groups.stream().noneMatch(ConsumerGroups::declaresLanes)
+                && putTogether(groups, brokerNames);
+        for (SubscriptionGroupConfig group : groups) {
+            if (!together) {
+                update(null, group, brokerNames);
+            }
+            created.accept(group);
+        }
+    }
+
+    /** Such a request can fail after its change is stored, and a repeat would hide that failure. */
+    private static boolean declaresLanes(SubscriptionGroupConfig group) {
+        return Stream.of(GroupAttributes.LANE_OF.name(), GroupAttributes.LANES.name())
+                .anyMatch(name -> group.attributes().containsKey(name)
+                        || group.attributes().containsKey("+" + name));
+    }
+
+    /** The body of UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST. */
+    record GroupList(List<SubscriptionGroupConfig> groupConfigList) implements Body {}
+
+    /** Returns false after a refusal. Single requests then find the refused consumer group. */
+    private boolean putTogether(List<SubscriptionGroupConfig> groups, Collection<String> brokerNames) {
+        Command request = CatalogCalls.awaiting(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST))
+                .withBody(new GroupList(groups).toJson());
+        try {
+            calls.catalog()
+                    .changeIn(brokerNames, brokerName -> calls.call(brokerName, request::copy, "the consumer groups"));
+            return true;
+        } catch (RequestFailedException e) {
+            CatalogCalls.requireRefusal(
+                    e,
+                    "consumer groups " + groups.getFirst().groupName() + " to "
+                            + groups.getLast().groupName());
+            return false;
+        }
     }
 
     private static Command putting(SubscriptionGroupConfig settings) {

@@ -6,6 +6,7 @@ import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.FieldChange;
 import io.triadmq.protocol.catalog.ObjectFields;
 import io.triadmq.protocol.catalog.TopicUpdate;
+import io.triadmq.protocol.catalog.TopicUpdates;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -201,8 +203,73 @@ public final class TopicPlan {
      */
     public void apply(Set<Problem> accepted) {
         check(accepted);
-        FieldChange fields = namedFields();
-        send(accepted.contains(Problem.HIDES_QUEUES) ? fields : withPlannedQueues(fields), /* ifAbsent= */ false);
+        send(fieldsFor(accepted), /* ifAbsent= */ false);
+    }
+
+    private FieldChange fieldsFor(Set<Problem> accepted) {
+        return accepted.contains(Problem.HIDES_QUEUES) ? namedFields() : withPlannedQueues(namedFields());
+    }
+
+    /**
+     * {@linkplain #apply Applies} the plans of one {@link Admin} in order, up to the first failure. Up to 100 neighbours that move no
+     * keys share a request.
+     *
+     * @param applied gets each plan once it is applied
+     */
+    public static void applyAll(List<TopicPlan> plans, Set<Problem> accepted, Consumer<TopicPlan> applied) {
+        plans.forEach(plan -> plan.check(accepted));
+        List<List<String>> owners =
+                plans.stream().map(TopicPlan::membersForSharedRequest).toList();
+        for (int begin = 0, end = 1; begin < plans.size(); begin = end++) {
+            List<String> members = owners.get(begin);
+            while (end < plans.size()
+                    && end - begin < TopicUpdates.MAX_TOPICS
+                    && !members.isEmpty()
+                    && members.equals(owners.get(end))) {
+                end++;
+            }
+            List<TopicPlan> part = plans.subList(begin, end);
+            boolean together = part.size() > 1 && sendTogether(part, members, accepted);
+            for (TopicPlan plan : part) {
+                if (!together) {
+                    plan.apply(accepted);
+                }
+                applied.accept(plan);
+            }
+        }
+    }
+
+    /** The broker groups that lead to this topic's owner; empty if the change needs a request of its own. */
+    private List<String> membersForSharedRequest() {
+        List<TopicSites.Cluster> clusters = List.copyOf(sites.clusters());
+        boolean oneOwner = clusters.size() == 1
+                && clusters.getFirst().targets().containsAll(change.parts().keySet());
+        return oneOwner && !movesKeys() ? clusters.getFirst().running() : List.of();
+    }
+
+    /**
+     * Returns false if the owner is too old for the request, or has refused a change. Single requests then find that change, and
+     * repeating the earlier ones is safe.
+     */
+    private static boolean sendTogether(List<TopicPlan> plans, List<String> members, Set<Problem> accepted) {
+        byte[] body = new TopicUpdates(plans.stream()
+                        .map(plan ->
+                                new TopicUpdates.Item(plan.topic, plan.updateOf(plan.parts), plan.fieldsFor(accepted)))
+                        .toList())
+                .toJson();
+        CatalogCalls catalog = plans.getFirst().calls.catalog();
+        try {
+            Optional<Command> answer = catalog.askAny(
+                    members,
+                    () -> CatalogCalls.awaiting(Command.request(ClusterCode.CHANGE_TOPICS))
+                            .withBody(body),
+                    "the topics");
+            answer.ifPresent(catalog::report);
+            return answer.isPresent();
+        } catch (RequestFailedException e) {
+            CatalogCalls.requireRefusal(e, "topics " + plans.getFirst().topic + " to " + plans.getLast().topic);
+            return false;
+        }
     }
 
     /**
@@ -275,10 +342,7 @@ public final class TopicPlan {
 
     /** Returns false if the catalog has no owner, or does not hold this kind of topic. */
     private boolean sendToOwner(List<Part> own, List<String> members, FieldChange fields, boolean ifAbsent) {
-        Map<String, TopicConfig> configs = new TreeMap<>();
-        own.forEach(part -> configs.put(part.brokerName(), withAttributeChanges(part)));
-        Duration pause = Objects.requireNonNullElse(change.pause(), Layouts.DEFAULT_PAUSE);
-        byte[] body = new TopicUpdate(configs, change.keyOrder(), pause.toMillis(), change.orderEntry()).toJson();
+        byte[] body = updateOf(own).toJson();
         Optional<Command> answer = CatalogCalls.ifPermitted(() -> calls.catalog()
                 .askAny(
                         members,
@@ -289,6 +353,13 @@ public final class TopicPlan {
                         "topic " + topic));
         answer.ifPresent(calls.catalog()::report);
         return answer.isPresent();
+    }
+
+    private TopicUpdate updateOf(List<Part> own) {
+        Map<String, TopicConfig> configs = new TreeMap<>();
+        own.forEach(part -> configs.put(part.brokerName(), withAttributeChanges(part)));
+        Duration pause = Objects.requireNonNullElse(change.pause(), Layouts.DEFAULT_PAUSE);
+        return new TopicUpdate(configs, change.keyOrder(), pause.toMillis(), change.orderEntry());
     }
 
     private static TopicConfig withAttributeChanges(Part part) {

@@ -1,28 +1,46 @@
 package io.triadmq.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.admin.TopicChange;
+import io.triadmq.client.admin.TopicPlan;
+import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.audit.AuditQuery;
 import io.triadmq.protocol.audit.AuditRecord;
+import io.triadmq.protocol.body.TopicConfig;
+import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.deadletter.DeadLetterState;
 import io.triadmq.protocol.json.JsonMappers;
 import io.triadmq.protocol.message.SystemTopic;
+import io.triadmq.protocol.transport.RpcClient;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A command for many items needs few log entries, each of which costs an fsync, and does not collect its output. */
 @Tag("system")
@@ -141,5 +159,116 @@ final class BulkCommandsIT extends OneBrokerFixture {
         long entries = logIndex() - before;
         assertTrue(entries < 2 * 128, entries + " log entries");
         assertEquals(128, admin.consumerGroups().progress("starting", null).size());
+    }
+
+    private static String fileOf(Path directory, int count, IntFunction<String> entry) throws Exception {
+        return Files.writeString(
+                        Files.createTempFile(directory, "settings", ".json"),
+                        IntStream.range(0, count).mapToObj(entry).collect(Collectors.joining(",", "[", "]")))
+                .toString();
+    }
+
+    private static String topic(String name, int queues, int permission) {
+        return "{\"topicName\":\"" + name + "\",\"readQueueNums\":" + queues + ",\"writeQueueNums\":" + queues
+                + ",\"perm\":" + permission + "}";
+    }
+
+    private long topicsWith(String prefix, Predicate<TopicConfig> settings) {
+        return admin.topicSettings("broker-a").values().stream()
+                .filter(topic -> topic.topicName().startsWith(prefix) && settings.test(topic))
+                .count();
+    }
+
+    @Test
+    void import_createsAndChangesTopicsTogether(@TempDir Path directory) throws Exception {
+        assertAtMostEntries(20, "config", "import", fileOf(directory, 200, i -> topic("Imported" + i, 2, 6)));
+        assertEquals(200, topicsWith("Imported", topic -> topic.writeQueueNums() == 2));
+
+        // The keys of one topic move, and every tenth topic stays as it is.
+        assertAtMostEntries(
+                20,
+                "config",
+                "import",
+                fileOf(directory, 200, i -> topic("Imported" + i, i == 100 ? 4 : 2, i % 10 == 0 ? 6 : 4)));
+
+        assertEquals(180, topicsWith("Imported", topic -> topic.perm() == 4));
+        assertEquals(1, topicsWith("Imported", topic -> topic.writeQueueNums() == 4));
+        assertEquals(
+                IntStream.range(0, 200)
+                        .mapToObj(i -> (i % 10 == 0 && i != 100 ? "left" : "put") + " topic Imported" + i)
+                        .toList(),
+                cluster.out()
+                        .lines()
+                        .filter(line -> line.contains(" in broker-a"))
+                        .map(line -> line.substring(0, line.indexOf(" in ")))
+                        .toList());
+    }
+
+    @Test
+    void import_createsConsumerGroupsTogether(@TempDir Path directory) throws Exception {
+        String file = fileOf(directory, 200, i -> "{\"groupName\":\"imported" + i + "\",\"retryMaxTimes\":3}");
+
+        assertAtMostEntries(20, "config", "import", file);
+
+        assertEquals(
+                200,
+                admin.consumerGroups().settings("broker-a").values().stream()
+                        .filter(group -> group.groupName().startsWith("imported") && group.retryMaxTimes() == 3)
+                        .count());
+    }
+
+    @Test
+    void plansAppliedTogether_stopAtOneThatIsOutdated_andReportTheEarlierOnes() {
+        List<TopicPlan> plans = Stream.of("Planned0", "Planned1", "Planned2")
+                .map(name -> admin.planTopic(
+                        TopicChange.of(new TopicSpec(name, 2, 2, null, null, Map.of()), List.of("broker-a"))))
+                .toList();
+        done("topic", "create", "Planned1", "--queues", "8");
+        List<TopicPlan> applied = new ArrayList<>();
+
+        var refusal =
+                assertThrows(RequestFailedException.class, () -> TopicPlan.applyAll(plans, Set.of(), applied::add));
+
+        assertTrue(refusal.getMessage().contains("Planned1 has changed"), refusal.getMessage());
+        assertEquals(plans.subList(0, 1), applied);
+        assertEquals(1, topicsWith("Planned", topic -> topic.readQueueNums() == 2));
+        assertEquals(1, topicsWith("Planned", topic -> topic.readQueueNums() == 8));
+    }
+
+    @Test
+    void topicListOfMqadmin_sharesLogEntries_andTheLastEntryOfANameApplies() throws Exception {
+        String list = IntStream.range(0, 201)
+                .mapToObj(i -> i == 150 ? topic("Listed149", 2, 4) : topic("Listed" + i, 2, 6))
+                .collect(Collectors.joining(",", "{\"topicConfigList\":[", "]}"));
+        Command request = Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST)
+                .withBody(list.getBytes(StandardCharsets.UTF_8));
+        long before = logIndex();
+
+        try (RpcClient rpc = RpcClients.create()) {
+            Command answer = rpc.invoke(
+                            Objects.requireNonNull(admin.groups().getFirst().leader()), request, TIMEOUT)
+                    .get();
+            assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+        }
+
+        long entries = logIndex() - before;
+        assertTrue(entries <= 20, entries + " log entries");
+        assertEquals(199, topicsWith("Listed", topic -> topic.perm() == 6));
+        assertEquals(1, topicsWith("Listed", topic -> topic.perm() == 4));
+    }
+
+    @Test
+    void forwardReset_isOneChangeForAllQueues() {
+        done("topic", "create", "Wide", "--queues", "32");
+        done("group", "create", "skipping");
+        producer.queues("Wide").forEach(queue -> producer.send(message("Wide", "old"), queue));
+
+        assertAtMostEntries(6, "group", "reset", "skipping", "--topic", "Wide", "--to", "now", "--forward-only");
+
+        assertEquals(
+                32,
+                admin.consumerGroups().progress("skipping", null).stream()
+                        .filter(queue -> queue.savedOffset() == 1)
+                        .count());
     }
 }

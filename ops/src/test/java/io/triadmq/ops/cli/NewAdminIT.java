@@ -338,6 +338,15 @@ final class NewAdminIT {
         call("Messages.availableSpans", admin -> admin.messages().availableSpans(TOPIC, BROKER, 0, Long.MAX_VALUE));
         call("Messages.deliveryState", admin -> admin.messages().deliveryState(message, GROUP));
         call("Messages.firstOffsetAt", admin -> assertEquals(0, admin.messages().firstOffsetAt(QUEUE, 0)));
+        call(
+                "ConsumerGroups.createAll",
+                admin -> admin.consumerGroups()
+                        .createAll(
+                                List.of(
+                                        SubscriptionGroupConfig.defaults("first"),
+                                        SubscriptionGroupConfig.defaults("second")),
+                                List.of("broker-a"),
+                                _ -> {}));
         call("Messages.browse", admin -> admin.messages().browse(QUEUE, 0, 1, "paid", each -> true));
         call("Messages.browse", admin -> admin.messages().browse(TOPIC, 0, each -> true));
         call("Messages.browse", admin -> {

@@ -77,6 +77,12 @@ public final class ClusterCode {
      */
     public static final int CHANGE_TOPIC = 21161;
 
+    /**
+     * Up to 100 CHANGE_TOPIC, which share log entries. Body: {@code TopicUpdates}. The owner makes the changes in order, and stops at the
+     * first that it refuses.
+     */
+    public static final int CHANGE_TOPICS = 21167;
+
     /** Makes the broker group {@code brokerName}, which has a node at {@code address}, a member. The remark says what became of its topics. */
     public static final int ADD_MEMBER = 21162;
 

@@ -17,6 +17,7 @@ import io.triadmq.protocol.body.Quota;
 import io.triadmq.protocol.body.RequestModeRequest;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.TopicConfig;
+import io.triadmq.protocol.catalog.TopicUpdates;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.HeaderFields;
@@ -220,6 +221,9 @@ public final class Audits {
     }
 
     private static List<String> topicsOf(Command request) {
+        if (request.code() == ClusterCode.CHANGE_TOPICS) {
+            return BodyCodec.decode(request.body(), TopicUpdates.class).topics();
+        }
         return BodyCodec.decode(request.body(), TopicConfigList.class).topicConfigList().stream()
                 .map(TopicConfig::topicName)
                 .toList();

@@ -44,6 +44,7 @@ import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogStatus;
 import io.triadmq.protocol.catalog.CatalogTopics;
 import io.triadmq.protocol.catalog.FieldChange;
+import io.triadmq.protocol.catalog.TopicUpdates;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
@@ -76,6 +77,13 @@ public final class CatalogHandlers {
                     .handledBy(it -> it.link::answer),
             change(Audits.topic("topic.put"), ClusterCode.CHANGE_TOPIC)
                     .requires(Rights.topic("topic", CREATE))
+                    .retry(UNSAFE_WHEN_LATE)
+                    .runs(LEADER)
+                    .handledBy(it -> CatalogHandlers::notInCatalog),
+            change(Audits.PUT_TOPICS, ClusterCode.CHANGE_TOPICS)
+                    .requires(Rights.ofBody(
+                            TopicUpdates.class,
+                            updates -> Rights.each(updates.topics(), topic -> Resources.topic(topic, CREATE))))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
                     .handledBy(it -> CatalogHandlers::notInCatalog),

@@ -23,6 +23,7 @@ import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogDelivery;
 import io.triadmq.protocol.catalog.FieldChange;
 import io.triadmq.protocol.catalog.TopicUpdate;
+import io.triadmq.protocol.catalog.TopicUpdates;
 import io.triadmq.protocol.catalog.TrashParts;
 import io.triadmq.protocol.cluster.ClusterSetting;
 import io.triadmq.protocol.command.ClusterCode;
@@ -180,6 +181,7 @@ public final class OwnerRequests {
                 (group, request) -> putTopic(request.fields().required("brokerName"), request));
         on(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, this::putTopics);
         on(ClusterCode.CHANGE_TOPIC, (group, request) -> changeTopic(request));
+        on(ClusterCode.CHANGE_TOPICS, (group, request) -> changeTopics(request));
         on(
                 ClusterCode.CHANGE_LAYOUT,
                 (group, request) -> owner.topics()
@@ -328,6 +330,21 @@ public final class OwnerRequests {
                         request.fields().booleanOr("ifAbsent", false));
     }
 
+    private void changeTopics(Command request) {
+        TopicUpdates updates = BodyCodec.decode(request.body(), TopicUpdates.class);
+        if (updates.topics().size() > TopicUpdates.MAX_TOPICS
+                || !updates.topics().stream().allMatch(membershipState::isCatalogTopic)) {
+            throw RefusedException.invalid("expected at most " + TopicUpdates.MAX_TOPICS
+                    + " topics, and none that is local to a broker group");
+        }
+        owner.topics()
+                .updateAll(updates.topicUpdates().stream()
+                        .map(item -> new TopicDecisions.Update(
+                                item.topic(),
+                                now -> ConditionalChanges.resolve(item.topic(), now, item.update(), item.fields())))
+                        .toList());
+    }
+
     private void putTopic(String group, Command request) {
         HeaderFields fields = request.fields();
         TopicConfig config = TopicConfigs.requested(fields);
@@ -353,9 +370,11 @@ public final class OwnerRequests {
         List<TopicConfig> configs =
                 BodyCodec.decode(request.body(), TopicConfigList.class).topicConfigList();
         SettingWarnings.TOPICS.log(request.body());
-        configs.forEach(config -> owner.topics().validate(group, config));
-        configs.forEach(config ->
-                owner.topics().update(config.topicName(), updateOf(group, config, /* keepOrder= */ true), List.of()));
+        owner.topics()
+                .updateAll(configs.stream()
+                        .map(config -> new TopicDecisions.Update(
+                                config.topicName(), _ -> updateOf(group, config, /* keepOrder= */ true)))
+                        .toList());
     }
 
     private void deleteTopic(@Nullable String group, Command request) {

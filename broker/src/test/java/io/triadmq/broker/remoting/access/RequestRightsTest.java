@@ -94,7 +94,7 @@ final class RequestRightsTest {
             LIST_TRASH = T.Delete | C.Get
             UNDELETE = T.Delete+T.Create
             PURGE_TRASH = T.Delete
-            CHANGE_TOPIC = T.Create
+            CHANGE_TOPIC CHANGE_TOPICS = T.Create
             MOVE_OWNER = C.Update
             CHANGE_LAYOUT = T.Create | C.Update
             GET_LAYOUT = T.Get | C.Update
@@ -114,6 +114,7 @@ final class RequestRightsTest {
     /** One body that every request can decode. */
     private static final String BODY = """
             {"groupName":"G","consumerGroup":"G","topic":"T","mqSet":[{"topic":"T"}],"acks":[{"c":"G","t":"T"}],
+             "topicUpdates":[{"topic":"T","update":{"parts":{},"keyOrder":"NEVER"},"fields":{}}],
              "topicConfigList":[{"topicName":"T"}],"groupConfigList":[{"groupName":"G"}],"commits":[{"topic":"T"}],
              "consumerDataSet":[{"groupName":"G","subscriptionDataSet":[{"topic":"T"}]}]}
             """;

@@ -12,9 +12,12 @@ import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.ImportFile;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.input.OnlyClusterOption;
+import io.triadmq.ops.cli.input.StopSignal;
 import io.triadmq.ops.cli.output.BarrierWarnings;
 import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.ExitCode;
+import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.imports.Findings;
 import io.triadmq.ops.imports.SettingsFile;
 import io.triadmq.ops.imports.SettingsFile.Entry;
@@ -23,14 +26,20 @@ import io.triadmq.protocol.attribute.TopicAttributes;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.TopicConfig;
+import io.triadmq.protocol.catalog.TopicUpdates;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -38,7 +47,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -121,29 +132,125 @@ final class ConfigImportCommand implements Callable<Integer> {
             Map<String, List<Step<TopicConfig>>> byTopic = topicSteps.stream()
                     .collect(Collectors.groupingBy(Step::name, LinkedHashMap::new, Collectors.toList()));
             Map<String, TopicPlan> plans = new LinkedHashMap<>();
-            byTopic.forEach((topic, steps) ->
-                    checkedPlan(admin, brokers, steps, findings).ifPresent(plan -> plans.put(topic, plan)));
+            CountProgress progress = new CountProgress(command, "checking", byTopic.size(), "topics");
+            long checked = 0;
+            for (List<Step<TopicConfig>> steps : byTopic.values()) {
+                checkedPlan(admin, brokers, steps, findings).ifPresent(plan -> plans.put(steps.getFirst().name, plan));
+                progress.update(++checked);
+            }
             warnOfDifferentCopies(groups, findings);
             groupSteps.forEach(step -> checkGroup(step, findings));
             input.requireValid();
             plans.values().forEach(plan -> plan.check(CHECKED_ALREADY));
             input.printWarnings(command.commandLine().getErr());
-            byTopic.forEach((topic, steps) -> {
-                Optional.ofNullable(plans.get(topic)).ifPresent(plan -> apply(admin, topic, plan));
-                steps.forEach(step -> say("topic", step));
-            });
             // A lane needs its parent.
             Comparator<Step<SubscriptionGroupConfig>> lanesLast = Comparator.comparing(step ->
                     !GroupAttributes.LANE_OF.isDefault(step.change.wanted().attributes()));
-            for (Step<SubscriptionGroupConfig> step :
-                    groupSteps.stream().sorted(lanesLast).toList()) {
-                if (!step.change.isNothing() && !dryRun.isGiven()) {
-                    admin.consumerGroups().update(step.change.now(), SettingsChange.request(step.change), step.brokers);
+            return applyAll(
+                    admin, byTopic, plans, groupSteps.stream().sorted(lanesLast).toList());
+        }
+    }
+
+    /** Prints each change once it is made. Ctrl-C stops the import between two requests, so the output is complete. */
+    private int applyAll(
+            Admin admin,
+            Map<String, List<Step<TopicConfig>>> byTopic,
+            Map<String, TopicPlan> plans,
+            List<Step<SubscriptionGroupConfig>> groups) {
+        CountProgress progress =
+                new CountProgress(command, "importing", (long) byTopic.size() + groups.size(), "entries");
+        Predicate<String> movesKeys =
+                topic -> plans.containsKey(topic) && plans.get(topic).movesKeys();
+        List<IntSupplier> requests = new ArrayList<>();
+        for (List<String> run : runsOf(byTopic.keySet(), (a, b) -> !movesKeys.test(a) && !movesKeys.test(b))) {
+            requests.add(() -> applyTopics(admin, run, byTopic, plans));
+        }
+        for (List<Step<SubscriptionGroupConfig>> run :
+                runsOf(groups, (a, b) -> isNew(a) && isNew(b) && a.brokers.equals(b.brokers))) {
+            requests.add(() -> applyGroups(admin, run));
+        }
+        long done = 0;
+        // After Ctrl-C, the JVM lives only until the signal is closed. So a thrown failure might not be printed.
+        try (StopSignal stop = new StopSignal()) {
+            for (IntSupplier request : requests) {
+                if (stop.hasArrived()) {
+                    Terminal.fail(command.commandLine().getErr(), "interrupted; only the listed changes were made");
+                    return ExitCode.FAILED;
                 }
-                say("group", step);
+                done += request.getAsInt();
+                progress.update(done);
             }
         }
         return ExitCode.OK;
+    }
+
+    /** Splits the items into runs of up to 100 neighbours that can share a request. */
+    private static <T> List<List<T>> runsOf(Collection<T> items, BiPredicate<T, T> share) {
+        List<List<T>> runs = new ArrayList<>();
+        for (T item : items) {
+            if (runs.isEmpty()
+                    || runs.getLast().size() == TopicUpdates.MAX_TOPICS
+                    || !share.test(runs.getLast().getLast(), item)) {
+                runs.add(new ArrayList<>());
+            }
+            runs.getLast().add(item);
+        }
+        return runs;
+    }
+
+    private static boolean isNew(Step<?> step) {
+        return step.change.now() == null;
+    }
+
+    /** Returns the number of topics. */
+    private int applyTopics(
+            Admin admin,
+            List<String> topics,
+            Map<String, List<Step<TopicConfig>>> byTopic,
+            Map<String, TopicPlan> plans) {
+        Deque<String> unreported = new ArrayDeque<>(topics);
+        Runnable reportNext =
+                () -> byTopic.getOrDefault(unreported.removeFirst(), List.of()).forEach(step -> say("topic", step));
+        List<TopicPlan> changes =
+                topics.stream().map(plans::get).filter(Objects::nonNull).toList();
+        if (changes.size() == 1 || dryRun.isGiven()) {
+            topics.forEach(topic -> {
+                Optional.ofNullable(plans.get(topic)).ifPresent(plan -> apply(admin, topic, plan));
+                reportNext.run();
+            });
+        } else {
+            TopicPlan.applyAll(changes, CHECKED_ALREADY, _ -> {
+                while (!plans.containsKey(unreported.getFirst())) {
+                    reportNext.run();
+                }
+                reportNext.run();
+            });
+            while (!unreported.isEmpty()) {
+                reportNext.run();
+            }
+        }
+        return topics.size();
+    }
+
+    /** Returns the number of steps. Only new consumer groups come several at a time. */
+    private int applyGroups(Admin admin, List<Step<SubscriptionGroupConfig>> steps) {
+        Step<SubscriptionGroupConfig> first = steps.getFirst();
+        if (dryRun.isGiven() || first.change.isNothing()) {
+            steps.forEach(step -> say("group", step));
+        } else if (isNew(first)) {
+            Iterator<Step<SubscriptionGroupConfig>> unreported = steps.iterator();
+            admin.consumerGroups()
+                    .createAll(
+                            steps.stream()
+                                    .map(step -> SettingsChange.request(step.change))
+                                    .toList(),
+                            first.brokers,
+                            _ -> say("group", unreported.next()));
+        } else {
+            admin.consumerGroups().update(first.change.now(), SettingsChange.request(first.change), first.brokers);
+            say("group", first);
+        }
+        return steps.size();
     }
 
     /** A consumer group that the user may not see is missing in the brokers' lists, and would be planned as a new one. */

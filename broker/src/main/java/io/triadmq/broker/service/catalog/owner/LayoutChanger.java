@@ -16,17 +16,20 @@ import io.triadmq.broker.store.replica.StateBudget;
 import io.triadmq.broker.store.state.Trash;
 import io.triadmq.protocol.body.OrderedTopicEntry;
 import io.triadmq.protocol.catalog.TopicUpdate;
+import io.triadmq.protocol.catalog.TopicUpdates;
 import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.layout.LayoutChange;
 import io.triadmq.protocol.layout.LayoutStatus;
 import io.triadmq.protocol.layout.QueueLayout;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,34 +94,78 @@ public final class LayoutChanger {
      * @param edit changes the topic's record and order entry. It runs more than once, first on a trial draft
      */
     void change(String name, TopicUpdate.KeyOrder order, long pauseMillis, Consumer<Draft> edit) {
-        if (pauseMillis < 0 || pauseMillis > LayoutChange.MAX_PAUSE_MILLIS) {
-            throw new RefusedException(
-                    Cause.INVALID_PARAMETER,
-                    "the pause is 0 to " + LayoutChange.MAX_PAUSE_MILLIS + " ms, got " + pauseMillis);
+        changeAll(List.of(new Change(name, order, pauseMillis, edit)));
+    }
+
+    /** The arguments of {@link #change}. */
+    record Change(String name, TopicUpdate.KeyOrder order, long pauseMillis, Consumer<Draft> edit) {
+        Change {
+            if (pauseMillis < 0 || pauseMillis > LayoutChange.MAX_PAUSE_MILLIS) {
+                throw new RefusedException(
+                        Cause.INVALID_PARAMETER,
+                        "the pause is 0 to " + LayoutChange.MAX_PAUSE_MILLIS + " ms, got " + pauseMillis);
+            }
         }
-        runSerially(name, () -> {
-            Topic before = catalog.topic(name);
-            Draft trial = new Draft(catalog);
-            edit.accept(trial);
-            Topic after = trial.topic(name);
-            boolean undeletes = before == null
-                    && after != null
-                    && after.parts().values().stream().anyMatch(part -> part.restores() != 0);
-            String refusal = after == null || undeletes ? null : budget.topicRefusal(after);
-            if (refusal != null) {
-                throw new RefusedException(Cause.OVERLOADED, refusal);
-            }
-            if (before == null || after == null || after.id() != before.id()) {
-                // The topic is created, deleted or replaced, so there is no order to keep.
-                decide(edit.andThen(draft -> relayout(draft, name, null)));
-            } else if (wantedLayout(trial, after).equals(wantedLayout(catalog, before))
-                    && before.parts().keySet().containsAll(after.parts().keySet())) {
-                // The layout stays, and no broker group gains the topic.
-                decide(edit);
-            } else {
-                move(before, after, wantedLayout(trial, after), order, pauseMillis, edit);
-            }
-        });
+    }
+
+    /**
+     * Makes changes in order, up to the first that is refused. Neighbours that leave their topic's layout alone, or create the topic, are
+     * one decision, so they share log entries.
+     */
+    void changeAll(List<Change> changes) {
+        for (List<Change> part : changes.stream()
+                .gather(Gatherers.windowFixed(TopicUpdates.MAX_TOPICS))
+                .toList()) {
+            // In sorted order, so that two callers cannot wait for each other.
+            List<String> names =
+                    part.stream().map(Change::name).distinct().sorted().toList();
+            runSerially(names, () -> {
+                Map<String, Consumer<Draft>> undecided = new LinkedHashMap<>();
+                try {
+                    part.forEach(change -> prepare(change, undecided));
+                } finally {
+                    decideTogether(undecided);
+                }
+            });
+        }
+    }
+
+    /** Adds the change to the undecided edits. A change that may move keys is instead made now, after those edits. */
+    private void prepare(Change change, Map<String, Consumer<Draft>> undecided) {
+        String name = change.name();
+        if (undecided.containsKey(name)) {
+            decideTogether(undecided);
+        }
+        Topic before = catalog.topic(name);
+        Draft trial = new Draft(catalog);
+        change.edit().accept(trial);
+        Topic after = trial.topic(name);
+        boolean undeletes = before == null
+                && after != null
+                && after.parts().values().stream().anyMatch(part -> part.restores() != 0);
+        String refusal = after == null || undeletes ? null : budget.topicRefusal(after);
+        if (refusal != null) {
+            throw new RefusedException(Cause.OVERLOADED, refusal);
+        }
+        if (before == null || after == null || after.id() != before.id()) {
+            // The topic is created, deleted or replaced, so there is no order to keep.
+            undecided.put(name, change.edit().andThen(draft -> relayout(draft, name, null)));
+        } else if (wantedLayout(trial, after).equals(wantedLayout(catalog, before))
+                && before.parts().keySet().containsAll(after.parts().keySet())) {
+            // The layout stays, and no broker group gains the topic.
+            undecided.put(name, change.edit());
+        } else {
+            decideTogether(undecided);
+            move(before, after, wantedLayout(trial, after), change.order(), change.pauseMillis(), change.edit());
+        }
+    }
+
+    private void decideTogether(Map<String, Consumer<Draft>> undecided) {
+        List<Consumer<Draft>> edits = List.copyOf(undecided.values());
+        undecided.clear();
+        if (!edits.isEmpty()) {
+            decide(draft -> edits.forEach(edit -> edit.accept(draft)));
+        }
     }
 
     /** Moves a topic to its {@link Topic#wantedLayout}, for example after a member was banned, drained or forgotten. */
@@ -323,6 +370,14 @@ public final class LayoutChanger {
 
     private void decide(Consumer<Draft> change) {
         CatalogFailure.await(writer.decide(change));
+    }
+
+    private void runSerially(List<String> topics, Runnable work) {
+        if (topics.isEmpty()) {
+            work.run();
+        } else {
+            runSerially(topics.getFirst(), () -> runSerially(topics.subList(1, topics.size()), work));
+        }
     }
 
     private void runSerially(String topic, Runnable work) {

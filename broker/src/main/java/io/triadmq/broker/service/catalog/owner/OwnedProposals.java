@@ -15,6 +15,7 @@ import io.triadmq.broker.store.sequencer.Proposals;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.raftlog.AppendOutcome;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -60,7 +61,11 @@ public final class OwnedProposals implements Proposals {
             log.propose(command, done);
             return;
         }
-        String refusal = log.commandRefusal(command);
+        String refusal = parts.stream()
+                .map(log::commandRefusal)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
         if (refusal != null) {
             done.accept(new AppendOutcome.Refused<>(AppendOutcome.Reason.BUSY, refusal, null));
             return;

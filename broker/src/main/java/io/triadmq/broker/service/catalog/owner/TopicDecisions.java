@@ -100,11 +100,26 @@ public final class TopicDecisions {
      */
     public void update(
             String name, Function<@Nullable Topic, TopicUpdate> resolve, List<String> awaitedBy, boolean ifAbsent) {
+        layoutChanger.changeAll(List.of(checked(name, resolve, awaitedBy, ifAbsent)));
+    }
+
+    /** One change of {@link #updateAll}, with the arguments of {@link #update(String, Function, List, boolean)}. */
+    public record Update(String name, Function<@Nullable Topic, TopicUpdate> resolve) {}
+
+    /** Validates all changes, and then makes them in order, with shared log entries. It stops at the first that is refused. */
+    public void updateAll(List<Update> updates) {
+        layoutChanger.changeAll(updates.stream()
+                .map(update -> checked(update.name(), update.resolve(), List.of(), /* ifAbsent= */ false))
+                .toList());
+    }
+
+    private LayoutChanger.Change checked(
+            String name, Function<@Nullable Topic, TopicUpdate> resolve, List<String> awaitedBy, boolean ifAbsent) {
         awaitedBy.forEach(GroupValidator::checkName);
         TopicUpdate expected = resolve.apply(catalog.topic(name));
         awaitJoining(expected.parts().keySet());
         expected.parts().forEach(this::validate);
-        layoutChanger.change(name, expected.keyOrder(), expected.pauseMillis(), draft -> {
+        return new LayoutChanger.Change(name, expected.keyOrder(), expected.pauseMillis(), draft -> {
             Topic topic = liveOrNew(draft, name, expected.parts().keySet());
             if (ifAbsent && !topic.parts().isEmpty()) {
                 return;

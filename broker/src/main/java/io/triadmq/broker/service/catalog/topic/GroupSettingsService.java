@@ -3,6 +3,7 @@ package io.triadmq.broker.service.catalog.topic;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
+import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.state.GroupTable;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
@@ -12,12 +13,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 
 /**
  * Creates, changes and deletes consumer groups. Runs on the leader and never blocks. Each method calls its callback exactly once,
  * either directly or on an internal thread. Thread-safe.
  */
 public final class GroupSettingsService {
+    /** The consumer groups of one change share log entries. Other changes of the catalog can run between two such changes. */
+    private static final int GROUPS_PER_CHANGE = 100;
+
     private final GroupTable stored;
     private final CommandProposer proposer;
     private final Supplier<CompletableFuture<Void>> flushOffsets;
@@ -44,7 +49,13 @@ public final class GroupSettingsService {
             done.accept(refusal.outcome());
             return;
         }
-        proposer.proposeAll(commands, done);
+        proposer.proposeAll(
+                commands.stream()
+                        .<GroupCommand>map(put -> put)
+                        .gather(Gatherers.windowFixed(GROUPS_PER_CHANGE))
+                        .map(part -> part.size() == 1 ? part.getFirst() : new GroupCommand.Together(part))
+                        .toList(),
+                done);
     }
 
     /**
