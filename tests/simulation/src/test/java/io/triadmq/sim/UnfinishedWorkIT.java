@@ -78,6 +78,37 @@ final class UnfinishedWorkIT extends AdviceFixture {
     }
 
     @Test
+    void backlogWhoseTimeToLiveIsOver_holdsNoSegment_andCausesNoWarning() {
+        run(History.Archive.NONE, () -> {
+            succeed("triad topic create Orders --ttl 1h");
+            runOnce("billing", "Orders");
+            sendSegments("Orders", 4);
+            expireTheLog();
+
+            String status = succeed("triad status");
+            assertFalse(status.contains("not read") || status.contains("unread"), status);
+            consume("billing", "Orders", "*", received);
+            send("live");
+            assertReceived(received, "live");
+        });
+    }
+
+    @Test
+    void timeToLive_isRefused_untilTheUpgradeIsFinalized() {
+        simulate(1, () -> {
+            foundAtLevel(8, configure("broker-a", 1).nodes.get(0));
+            cluster.start();
+            sim.sleep(Duration.ofSeconds(10));
+            succeed("triad topic create Orders --queues 1");
+
+            assertPrints("triad topic create Orders --ttl 30s", 1, "triad upgrade finalize");
+            assertPrints("triad message send Orders offer --ttl 30s", 1, "triad upgrade finalize");
+            succeed("triad upgrade finalize");
+            succeed("triad topic create Orders --ttl 30s");
+        });
+    }
+
+    @Test
     void discardedDeadLetter_expires() {
         run(History.Archive.NONE, () -> {
             deadLetter("billing", "letter");
