@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.Assert;
@@ -31,6 +32,9 @@ import org.springframework.util.ClassUtils;
  */
 public class TriadTemplate {
     private static final Logger LOG = LoggerFactory.getLogger(TriadTemplate.class);
+
+    /** An index key has no spaces. The length limit keeps the copy from filling the room for properties. */
+    private static final Pattern INDEX_KEY = Pattern.compile("[^\\p{javaWhitespace}]{1,255}");
 
     private static final String ARGUMENT_ORDER =
             "The order of the arguments is (topic, key, payload), unlike in rocketmq-spring";
@@ -194,7 +198,11 @@ public class TriadTemplate {
         Message message = message(topic, payload);
         boolean looksSwapped = !looksLikeKey(key) && looksLikeKey(payload);
         try {
-            message.withShardingKey(OutgoingHeaders.text("key", key));
+            String text = OutgoingHeaders.text("key", key);
+            message.withShardingKey(text);
+            if (message.keys() == null && INDEX_KEY.matcher(text).matches()) {
+                message.withKeys(List.of(text)); // brokers do not index sharding keys
+            }
         } catch (IllegalArgumentException e) {
             throw looksSwapped ? new IllegalArgumentException(e.getMessage() + ". " + ARGUMENT_ORDER, e) : e;
         }

@@ -8,6 +8,7 @@ import io.triadmq.client.Message;
 import io.triadmq.spring.json.JsonConverter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -26,6 +27,18 @@ final class TriadTemplateTest {
     record Order(int id) {}
 
     static final class WithoutToString {}
+
+    @Test
+    void key_isAlsoTheIndexKey_unlessTheMessageHasOneOrTheKeyIsUnfit() {
+        triad.send("T", "order-1", new Order(1));
+        triad.send("T", "order-1", new GenericMessage<>(new Order(1), Map.of(TriadHeaders.KEYS, "own")));
+        triad.send("T", "two words", new Order(1));
+        triad.send("T", "x".repeat(256), new Order(1));
+
+        assertEquals(
+                Arrays.asList("order-1", "own", null, null),
+                sent.stream().map(Message::keys).toList());
+    }
 
     @Test
     void keyThatCannotBeOne_isRefusedWithTheOrderOfTheArguments() {
