@@ -103,7 +103,7 @@ final class GrpcSeveralTopicsIT {
                                 .getSubscription())
                         .build());
         send(0, "m", "");
-        var unused = idle.client.telemetry(settings.build()).next();
+        var _ = idle.client.telemetry(settings.build()).next();
 
         Waits.until("the Settings at the leader", () -> !isHeld(idle));
     }

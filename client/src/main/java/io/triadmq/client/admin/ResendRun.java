@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -120,15 +121,22 @@ public final class ResendRun {
 
         private final Set<Identity> toSend = new HashSet<>();
         private long bytes;
+        private BooleanSupplier isStopped = () -> false;
 
         private Batch(boolean again, Consumer<ReceivedMessage> finished) {
             this.again = again;
             this.finished = finished;
         }
 
+        /** Sends no further request once the condition holds. The dead letters that still wait then stay open. */
+        public Batch until(BooleanSupplier stopped) {
+            isStopped = stopped;
+            return this;
+        }
+
         /** Adds a dead letter. If the batch is full, this call first resends the earlier ones. */
         public void add(ReceivedMessage letter) {
-            long size = letter.storedBody().length
+            long size = (long) letter.storedBody().length
                     + MessageContent.of(letter).propertiesText().length();
             if (toSend.size() == ResendBatch.MAX_LETTERS
                     || bytes + size > MAX_BATCH_BYTES
@@ -163,7 +171,7 @@ public final class ResendRun {
                         || (own
                                 && toSend.size() > 1
                                 && takesBatches.computeIfAbsent(first.queue(), deadLetters::takesBatches));
-                while (!waiting.isEmpty()) {
+                while (!waiting.isEmpty() && !isStopped.getAsBoolean()) {
                     send(sender, nextToSend(together ? ResendBatch.MAX_LETTERS : 1), together && !again);
                     finishFirstOnes(own && !dryRun);
                 }

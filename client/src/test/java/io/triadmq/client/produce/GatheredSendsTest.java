@@ -63,7 +63,7 @@ final class GatheredSendsTest extends ProducerFixture {
             cluster.leaderNode().ignore(RequestCode.SEND_MESSAGE_V2);
             for (int i = 0; i < 200; i++) {
                 Message delayed = new Message(TOPIC, bytes("later")).withDelay(Duration.ofMinutes(1));
-                var unused = producer.sendAsync(delayed, new MessageQueue(TOPIC, FakeCluster.GROUP, 0));
+                var _ = producer.sendAsync(delayed, new MessageQueue(TOPIC, FakeCluster.GROUP, 0));
             }
 
             Waiter.within(Duration.ofSeconds(10))

@@ -48,7 +48,7 @@ public final class ZoneReporter {
         Command request = Command.request(TriadCode.ZONE_REPORT)
                 .withBody(follower.takeReport().toJson());
         inFlight = true;
-        var unused = rpc.invoke(leader, request, TIMEOUT).whenComplete((response, failure) -> {
+        var _ = rpc.invoke(leader, request, TIMEOUT).whenComplete((response, failure) -> {
             inFlight = false;
             if (response != null && response.code() == ResponseCode.SUCCESS) {
                 follower.confirmed(response.fields().requiredLong(ZoneReport.APPLIED_INDEX), now);

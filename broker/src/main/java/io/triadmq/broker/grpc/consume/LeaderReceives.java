@@ -62,7 +62,7 @@ final class LeaderReceives implements CallHandler<ReceiveMessageRequest, List<Re
                 return found.thenApply(isFound -> isFound ? ConsumeStatuses.OTHER_TOPIC_HAS_MESSAGES : first);
             }
             var answer = pop(call, request, rest);
-            var unused = found.thenAccept(isFound -> {
+            var _ = found.thenAccept(isFound -> {
                 if (isFound && answer.complete(ConsumeStatuses.OTHER_TOPIC_HAS_MESSAGES)) {
                     pops.endPolls(call.asSession(), pop.group());
                 }

@@ -129,7 +129,7 @@ final class TopicWatches {
             if (pop.waitMillis() > 0) {
                 waiting.merge(own, 1, Integer::sum);
             }
-            var unused = found.whenComplete((result, failure) -> {
+            var _ = found.whenComplete((result, failure) -> {
                 if (pop.waitMillis() > 0) {
                     waiting.computeIfPresent(own, (same, count) -> count == 1 ? null : count - 1);
                 }

@@ -41,7 +41,7 @@ public final class GroupSettingsHandlers {
                                     GroupList.class,
                                     list -> Rights.each(list.groupConfigList(), GroupSettingsHandlers::createRights))
                             .orClusterUpdate())
-                    .retry(IDEMPOTENT)
+                    .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
                     .handledBy(it -> new PutGroupListHandler(it.service)),
             change(Audits.DELETE_GROUP, RequestCode.DELETE_SUBSCRIPTIONGROUP)

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Selects the dead letters of {@code triad dlq resend}, and resends them in batches. The queues' ends are fixed before the first
- * resend, so a message that fails again meanwhile stays open. Ctrl-C stops the work between two batches, so the count is exact.
+ * resend, so a message that fails again meanwhile stays open. Ctrl-C stops the work between two requests, so the count is exact.
  *
  * <p>Each selection returns why it has not resent all its dead letters, or null. Not thread-safe.
  */
@@ -78,12 +78,13 @@ final class LetterResend {
         Set<String> wanted = Set.copyOf(left);
         Set<String> found = new HashSet<>();
         ResendRun.Batch batch = run.batch(again, letter -> {
-            if (run.hasSent(letter) || run.stateOf(letter) != DeadLetterState.DISCARDED) {
-                left.remove(letter.msgId());
-            } else if (wanted.contains(letter.msgId())) {
-                left.add(letter.msgId()); // an earlier dead letter of the message may be resent
-            }
-        });
+                    if (run.hasSent(letter) || run.stateOf(letter) != DeadLetterState.DISCARDED) {
+                        left.remove(letter.msgId());
+                    } else if (wanted.contains(letter.msgId())) {
+                        left.add(letter.msgId()); // an earlier dead letter of the message may be resent
+                    }
+                })
+                .until(stop::hasArrived);
         List<QueueSpan> spans = spansSince(0);
         CountProgress progress = new CountProgress(command, "searching", lettersIn(spans));
         browse(spans, letter -> {
@@ -105,7 +106,7 @@ final class LetterResend {
 
     private ResendRun.Batch counting(long total) {
         CountProgress progress = new CountProgress(command, "resending", total);
-        return run.batch(again, _ -> progress.update(++finished));
+        return run.batch(again, _ -> progress.update(++finished)).until(stop::hasArrived);
     }
 
     private List<QueueSpan> spansSince(long fromMillis) {
@@ -132,10 +133,7 @@ final class LetterResend {
     }
 
     private @Nullable String finish(ResendRun.Batch batch) {
-        if (stop.hasArrived()) {
-            return INTERRUPTED;
-        }
         batch.flush();
-        return null;
+        return stop.hasArrived() ? INTERRUPTED : null;
     }
 }

@@ -91,7 +91,7 @@ final class CommitNotices {
     }
 
     private void send(Endpoint follower, AppendEntriesRequest notice) {
-        var unused = sender.send(follower, notice, DEFAULT_TIMEOUT, new RpcResponseClosureAdapter<>() {
+        var _ = sender.send(follower, notice, DEFAULT_TIMEOUT, new RpcResponseClosureAdapter<>() {
             @Override
             public void run(Status status) {
                 ended();

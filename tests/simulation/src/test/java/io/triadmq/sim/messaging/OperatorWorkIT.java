@@ -257,6 +257,25 @@ final class OperatorWorkIT extends MessagingFixture {
         });
     }
 
+    @Test
+    void stoppedBatch_sendsNothingMore() {
+        run(1, () -> {
+            List<ReceivedMessage> letters = giveUp(6, 6);
+            try (Admin admin = admin()) {
+                ResendRun run = admin.deadLetters().startResend("billing", /* dryRun= */ false);
+                ResendRun.Batch batch = run.batch(/* again= */ false, _ -> {}).until(() -> run.sent() > 0);
+                letters.subList(0, 2).forEach(batch::add);
+                batch.flush();
+
+                letters.subList(2, 6).forEach(batch::add);
+                batch.flush();
+
+                assertEquals(2, run.sent());
+            }
+            assertEquals(2, resentMessages());
+        });
+    }
+
     /** The leader crashes at another step of the request each time. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 4, 6, 8, 10, 14, 20})

@@ -277,7 +277,7 @@ final class ZoneReadsIT extends MessagingFixture {
     }
 
     private void consume(String group, String zone, String tags) {
-        Map<String, Long> ofGroup = delays.computeIfAbsent(group, unused -> new LinkedHashMap<>());
+        Map<String, Long> ofGroup = delays.computeIfAbsent(group, _ -> new LinkedHashMap<>());
         sim.newProcess(group, CONSUMER_HOST)
                 .run(() -> PushConsumer.builder(group)
                         .nameServers(cluster.addresses())

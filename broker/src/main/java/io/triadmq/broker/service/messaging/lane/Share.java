@@ -23,7 +23,7 @@ public record Share(boolean isLane, List<Long> marked, long scannedTo) {
         if (from >= end) {
             return 0;
         }
-        long count = indexOf(end) - indexOf(from);
+        long count = (long) indexOf(end) - indexOf(from);
         return isLane ? end - from - count : count;
     }
 
