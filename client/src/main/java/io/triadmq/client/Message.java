@@ -162,9 +162,9 @@ public final class Message {
     }
 
     /**
-     * Gives a delayed message a name. The message replaces the pending message of that name in its topic, and a {@link
-     * #cancellation} removes it. The name chooses the queue as a sharding key does, so the message may have no other
-     * key.
+     * Gives a delayed message a name. The message replaces the pending message of that name in its topic and {@linkplain #withLane
+     * lane}, and a {@link #cancellation} removes it. The name chooses the queue as a sharding key does, so the message may have no
+     * other key.
      *
      * @param name 1 to 255 bytes in UTF-8, without control characters
      * @throws IllegalArgumentException if a name is invalid

@@ -11,6 +11,7 @@ import io.triadmq.broker.service.messaging.group.ClientService;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
 import io.triadmq.broker.service.messaging.history.ReadNotes;
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.service.messaging.pop.AssignmentService;
 import io.triadmq.broker.service.messaging.pop.DeadLetterService;
 import io.triadmq.broker.service.messaging.pop.DeadLetters;
@@ -69,9 +70,17 @@ final class ConsumerServices {
         rollouts = new RolloutServices(node, shared, selections, young);
         ReadSelection selection = new ReadSelection(selections, rollouts.gates);
 
-        offsetServices = new OffsetServices(node, shared, others, rollouts, young);
+        LaneScans lanes = new LaneScans(
+                state.groups().lanes(),
+                state.topics(),
+                state.index(),
+                replica.reader(),
+                state.offsets(),
+                state.starts(),
+                state.losses());
+        offsetServices = new OffsetServices(node, shared, others, rollouts, lanes, young);
         lockServices = new LockServices(node, shared, offsetServices.offsetBuffer);
-        readServices = new ReadServices(node, shared, rollouts, filters, lockServices.duplicates);
+        readServices = new ReadServices(node, shared, rollouts, lanes, filters, lockServices.duplicates);
         readNotes = readServices.notes;
         pullServices = new PullServices(node, shared, others, readServices, selection, offsetServices, coldBytes);
 
@@ -96,7 +105,7 @@ final class ConsumerServices {
                 shared.raftRead(),
                 shared.traffic(),
                 pools.sendBacks());
-        badMessages = new DeadLetterAssembly(node, shared, lockServices.stalls, popServices.popProcessor);
+        badMessages = new DeadLetterAssembly(node, shared, lockServices.stalls, popServices.popProcessor, lanes);
         health = new HealthAssembly(node, shared, readServices.progress, badMessages);
         assignments = new AssignmentService(
                 new RequestModes(state.settings()), membership, others::routeToAssign, shared.throughOwner());

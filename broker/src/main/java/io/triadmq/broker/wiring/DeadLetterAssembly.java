@@ -14,6 +14,7 @@ import io.triadmq.broker.service.messaging.deadletter.SkipService;
 import io.triadmq.broker.service.messaging.deadletter.SkippedBatches;
 import io.triadmq.broker.service.messaging.deadletter.StallDetector;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.service.messaging.offset.StalledListeners;
 import io.triadmq.broker.service.messaging.pop.PopProcessor;
 import io.triadmq.broker.store.state.ReplicaState;
@@ -30,7 +31,8 @@ final class DeadLetterAssembly {
     final MemberCalls members;
     final DeadLetterTracker tracker;
 
-    DeadLetterAssembly(NodeBase node, ServiceLayer.Shared shared, StalledListeners stalls, PopProcessor pops) {
+    DeadLetterAssembly(
+            NodeBase node, ServiceLayer.Shared shared, StalledListeners stalls, PopProcessor pops, LaneScans lanes) {
         ReplicaState state = node.state();
         Executor pool = node.threads().pools().sendBacks();
         LongSupplier logTime = node.replica().logClock()::millis;
@@ -54,6 +56,7 @@ final class DeadLetterAssembly {
                         pool),
                 new PullSkips(
                         state.index(),
+                        lanes,
                         state.offsets(),
                         state.locks(),
                         membership,

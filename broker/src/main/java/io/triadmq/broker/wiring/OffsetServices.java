@@ -7,6 +7,7 @@ import io.triadmq.broker.service.messaging.consume.YoungQueues;
 import io.triadmq.broker.service.messaging.deadletter.SkipNotices;
 import io.triadmq.broker.service.messaging.group.GroupDirectory;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.service.messaging.offset.OffsetBuffer;
 import io.triadmq.broker.service.messaging.offset.OffsetQueries;
 import io.triadmq.broker.service.messaging.offset.OffsetResetService;
@@ -50,6 +51,7 @@ final class OffsetServices {
             ServiceLayer.Shared shared,
             ServiceLayer.OtherNodes others,
             RolloutServices rollouts,
+            LaneScans lanes,
             YoungQueues young) {
         Replica replica = node.replica();
         ReplicaState state = node.state();
@@ -130,6 +132,7 @@ final class OffsetServices {
         survivorOffsets = new SurvivorOffsets(offsetQueries, starts, queueOffsets);
         resets = new OffsetResetService(
                 state.topics(),
+                state.groups().lanes(),
                 state.index(),
                 state.offsets(),
                 rollouts.recorded,
@@ -145,6 +148,8 @@ final class OffsetServices {
                 retries, shared.topicMaker(), directory, state.featureLevel(), proposer, pools.queries()::tryExecute);
         workResets = new WorkResets(
                 state.topics(),
+                state.groups().lanes(),
+                lanes,
                 state.index(),
                 state.offsets(),
                 rollouts.recorded,

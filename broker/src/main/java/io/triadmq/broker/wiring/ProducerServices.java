@@ -75,7 +75,8 @@ final class ProducerServices {
         sends = new ClientSends(replica.proposals());
         deadlines = new SendDeadlines(config.sends().outcomeTimeout(), Environment.current()::nanoTime);
 
-        DelayedSends delays = new DelayedSends(node.clock(), node::delayLevels, brokerName);
+        DelayedSends delays =
+                new DelayedSends(node.clock(), node::delayLevels, state.groups().lanes()::areInUse, brokerName);
         MessageIds ids = new MessageIds(node.storeHost(), replica.lookup(), pool);
         ReusedHalfPositions halfPositions =
                 new ReusedHalfPositions(state.halves(), state.losses(), replica.waitingLookup(), pool::tryExecute);

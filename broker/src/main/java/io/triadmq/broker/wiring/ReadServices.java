@@ -50,6 +50,7 @@ final class ReadServices {
             NodeBase node,
             ServiceLayer.Shared shared,
             RolloutServices rollouts,
+            LaneScans lanes,
             PropertyFilters filters,
             DuplicateClientIds duplicates) {
         NodeConditions conditions = shared.conditions();
@@ -99,14 +100,7 @@ final class ReadServices {
                 groupReads,
                 Environment.current()::nanoTime);
 
-        lanes = new LaneScans(
-                state.groups().lanes(),
-                state.topics(),
-                state.index(),
-                replica.reader(),
-                state.offsets(),
-                state.starts(),
-                state.losses());
+        this.lanes = lanes;
         progress = new GroupProgress(
                 state.topics(),
                 state.groups(),

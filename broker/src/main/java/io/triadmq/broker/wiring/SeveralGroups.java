@@ -72,6 +72,7 @@ final class SeveralGroups {
                 state.halves(),
                 state.timers(),
                 services.consuming.readServices.progress,
+                services.consuming.readServices.lanes,
                 node.identity(),
                 placements::orderEntries);
         catalog = new CatalogAssembly(node, cluster, services, drain, this::reporter);

@@ -42,6 +42,10 @@ public record DrainStatus(String state, long graceLeftMillis, List<Item> items) 
         public static final String RETRIES = "retries";
         public static final String IN_FLIGHT = "in-flight";
         public static final String NO_CONSUMER = "no-consumer";
+
+        /** Messages that name a lane which the consumer group lacks, or that the broker has not yet scanned for their lane. */
+        public static final String NO_LANE = "no-lane";
+
         public static final String DEAD_LETTERS = "dead-letters";
         public static final String DELAYED = "delayed";
         public static final String UNRESOLVED = "unresolved";

@@ -5,7 +5,7 @@ import io.triadmq.protocol.body.Body;
 /**
  * The result of a skip.
  *
- * @param skipped false if the consumer group had already finished the message, so that nothing changed
+ * @param skipped false if the consumer group had already finished the message, or if the message belongs to another lane
  * @param heldBehind how many later messages a POP or gRPC consumer received in the same batch and still holds. The queue continues
  *     when that consumer finishes them, lets their leases expire, or restarts
  */

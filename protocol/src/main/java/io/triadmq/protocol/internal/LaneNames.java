@@ -22,6 +22,12 @@ public final class LaneNames {
         return NAME.matcher(lane).matches();
     }
 
+    /** Why offsets are not copied between two lanes, or between a parent and its lane. */
+    public static String cloneRefusal(String from, String to) {
+        return "cannot clone " + from + " to " + to
+                + ": a lane shares no messages with its parent or with another lane; use triad group reset";
+    }
+
     /** @throws IllegalArgumentException if the name is null or invalid */
     public static String require(@Nullable String lane) {
         if (lane == null || !isValid(lane)) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.store.entry.GroupCommand;
+import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
 import io.triadmq.client.OrderlyListener;
@@ -13,6 +15,7 @@ import io.triadmq.client.StartPosition;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.sim.kernel.Servers;
 import io.triadmq.sim.kernel.SimProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,6 +83,21 @@ abstract class AdviceFixture extends ClusterFixture {
     /** A page of the manual, without its dry runs. */
     static String page(String name) throws IOException {
         return Files.readString(Path.of("../../docs", name)).replaceAll("(?m)^triad [^#\\n]*--dry-run$", "");
+    }
+
+    void foundAtLevel(int level, Cluster.Node node) {
+        SimProcess release = sim.newProcess("earlier release", node.host);
+        release.run(() -> {
+            try (Replica replica = Servers.startReplica(node.config(), node.address(), cluster.logs::open)) {
+                until("feature level " + level, () -> {
+                    replica.proposals().propose(new GroupCommand.RaiseFeatureLevel(level), outcome -> {});
+                    return replica.state().featureLevel().current() == level;
+                });
+            }
+        });
+        release.crash();
+        // A node raises the level of a broker group that was founded up to 3 s before its start.
+        sim.sleep(Duration.ofSeconds(4));
     }
 
     String status() {

@@ -6,12 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.Message;
+import io.triadmq.client.MessageQueue;
 import io.triadmq.client.OrderlyListener;
+import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.SharedListener;
 import io.triadmq.client.TriadClientException;
+import io.triadmq.client.admin.Admin;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.SharedConsumer;
+import io.triadmq.client.internal.intercept.PassedLane;
 import io.triadmq.client.produce.Producer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -269,6 +275,215 @@ final class LanesIT extends AdviceFixture {
                         return OrderlyListener.Result.SUCCESS;
                     }));
             assertReceived(canary, "wanted");
+        });
+    }
+
+    @Test
+    void lanes_areRefused_untilTheUpgradeIsFinalized() {
+        simulate(1, () -> {
+            foundAtLevel(8, configure("broker-a", 1).nodes.get(0));
+            cluster.start();
+            sim.sleep(Duration.ofSeconds(10));
+            succeed("triad group create billing");
+            assertRefused(CREATE, "triad upgrade finalize");
+            assertRefused("triad group create billing --lanes", "triad upgrade finalize");
+            succeed("triad upgrade finalize");
+            succeed(CREATE);
+        });
+    }
+
+    @Test
+    void brokerGroupThatJoinsAtALowerLevel_holdsMessagesBack_andAppliesTheLanesToThemLater() {
+        simulate(1, () -> {
+            add("broker-a", 1);
+            sim.sleep(Duration.ofSeconds(5));
+            createLane();
+            Cluster.Group late = configure("broker-b", 1);
+            foundAtLevel(8, late.nodes.get(0));
+            late.start();
+            sim.sleep(Duration.ofSeconds(20));
+            succeed("triad topic create Orders --queues 1 --group broker-b");
+            sendInLane("Orders", "test", "marked");
+            send("real");
+            consume("billing", "Orders", "*", production);
+            consume("billing-test", "Orders", "*", canary);
+            sim.sleep(Duration.ofSeconds(15));
+            assertEquals(8, late.nodes.get(0).status().featureLevel());
+            assertEquals(List.of(), production);
+            assertEquals(List.of(), canary);
+
+            succeed("triad upgrade finalize");
+            assertReceived(production, "real");
+            assertReceived(canary, "marked");
+        });
+    }
+
+    @Test
+    void clone_carriesNothingAcrossLanes() {
+        run(1, () -> {
+            createLane();
+            succeed("triad group create billing-blue --lane-of billing --lane blue");
+            runOnce("billing", "Orders");
+            runOnce("billing-test", "Orders");
+            assertPrints("triad group clone billing-test billing --dry-run", 1, "shares no messages");
+            assertPrints("triad group clone billing-test billing-blue", 1, "shares no messages");
+            try (Admin admin = new Admin(cluster.addresses(), TIMEOUT)) {
+                assertContains(
+                        assertThrows(
+                                        TriadClientException.class,
+                                        () -> admin.consumerGroups().cloneOffsets("billing", "billing-test", null))
+                                .getMessage(),
+                        "shares no messages");
+            }
+
+            sendInLane("Orders", "test", "marked");
+            send("real");
+            List<String> failed = new ArrayList<>();
+            Runnable stop = start(() -> member("audit", "Orders", "*").startConcurrent(all -> {
+                all.forEach(message -> failed.add(text(message)));
+                return ConcurrentListener.Result.RETRY_LATER;
+            }));
+            await(() -> failed.size() >= 2);
+            stop.run();
+            assertContains(succeed("triad group clone audit billing"), "leaves out the waiting retries");
+            succeed("triad group clone audit billing-test");
+            sim.sleep(Duration.ofSeconds(40));
+            consume("billing", "Orders", "*", production);
+            consume("billing-test", "Orders", "*", canary);
+            assertReceived(production, "real");
+            assertReceived(canary, "marked");
+        });
+    }
+
+    @Test
+    void drain_waitsForTheMessagesOfAMissingLane() {
+        run(2, () -> {
+            createLane();
+            consume("billing", "Orders", "*", production);
+            withProducer(producer -> producer.send(
+                    new Message("Orders", "unclaimed".getBytes(UTF_8)).withLane("blue"),
+                    new MessageQueue("Orders", "broker-b", 0)));
+            assertPrints("triad broker drain broker-b --grace 0 --wait 20", 1, "1 no-lane");
+
+            succeed("triad group create billing-blue --lane-of billing --lane blue");
+            consume("billing-blue", "Orders", "*", canary);
+            assertReceived(canary, "unclaimed");
+            succeed("triad broker drain broker-b --wait 60");
+        });
+    }
+
+    private void withProducer(Consumer<Producer> sends) {
+        sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
+            try (Producer producer =
+                    Producer.builder("shop").nameServers(cluster.addresses()).build()) {
+                sends.accept(producer);
+            }
+        });
+        sim.sleep(Duration.ofSeconds(2));
+    }
+
+    private static Message named(String name, String body) {
+        return new Message("Orders", body.getBytes(UTF_8)).withName(name).withDelay(Duration.ofSeconds(20));
+    }
+
+    @Test
+    void namesOfDelayedMessages_belongToTheirLane_onceALaneIsDeclared() {
+        run(2, () -> {
+            List<ReceivedMessage> causes = new ArrayList<>();
+            start(() -> member("relay", "Orders", "*").startOrderly(all -> {
+                causes.addAll(all);
+                return OrderlyListener.Result.SUCCESS;
+            }));
+            List<String> audit = new ArrayList<>();
+            consume("audit", "Orders", "*", audit);
+            withProducer(producer -> {
+                producer.send(named("17", "replaced"));
+                producer.send(named("17", "ordinary").withLane("test"));
+            });
+            assertReceived(audit, "ordinary");
+
+            createLane();
+            String longest = "n".repeat(255);
+            withProducer(producer -> {
+                for (String name : List.of("17", "18", "19", longest)) {
+                    producer.send(named(name, "real-" + name.length()));
+                    producer.send(named(name, "cancelled").withLane("test"));
+                }
+                producer.send(named("17", "marked").withLane("test"));
+                // As the Spring starter does for a listener's message.
+                try (PassedLane _ = PassedLane.of(causes.getFirst().withLanesInUse())) {
+                    producer.send(Message.cancellation("Orders", "18"));
+                }
+                producer.send(Message.cancellation("Orders", longest).withLane("test"));
+            });
+            succeed("triad message cancel Orders 19 --lane test");
+            sim.sleep(Duration.ofSeconds(30));
+            assertEquals(
+                    List.of("marked", "ordinary", "real-2", "real-2", "real-2", "real-255"),
+                    audit.stream().sorted().toList());
+        });
+    }
+
+    @Test
+    void deletedLane_keepsItsMessagesInATopicOfItsOwn_andTakesNoOffsets() {
+        run(1, () -> {
+            createLane();
+            succeed("triad topic create Drafts --queues 1");
+            runOnce("billing-test", "Drafts");
+            consume("billing", "Orders", "*", production);
+            sendInLane("Drafts", "test", "draft");
+            succeed("triad group delete billing-test");
+            awaitStatus("no consumer gets 1 message of Drafts");
+            assertPrints("triad group clone billing billing-test", 1, "lane");
+            assertPrints("triad group reset billing-test --topic Drafts --to now", 1, "was a lane, and is deleted");
+            runOnce("audit", "Orders");
+            assertPrints("triad group clone audit billing-test", 1, "was a lane, and is deleted");
+            succeed("triad group delete audit");
+            expireTheLog();
+
+            succeed(CREATE);
+            consume("billing-test", "Drafts", "*", canary);
+            assertReceived(canary, "draft");
+        });
+    }
+
+    @Test
+    void skipAndResetPlan_leaveOtherLanesMessagesOut() {
+        run(1, () -> {
+            createLane();
+            send("first");
+            runOnce("billing", "Orders");
+            sendInLane("Orders", "test", "marked");
+            send("real");
+            assertContains(succeed("triad group reset billing --topic Orders --to now --dry-run"), "Skipped: 1,");
+            assertContains(succeed("triad group reset billing-test --topic Orders --to now --dry-run"), "Skipped: 1,");
+
+            assertContains(succeed("triad group skip billing --topic Orders --queue 0 --offset 1"), "another lane");
+            assertContains(
+                    succeed("triad group skip billing --topic Orders --queue 0 --offset 2"), "to the dead letters");
+            List<String> letters = new ArrayList<>();
+            consume("inspector", "%DLQ%billing", "*", letters);
+            assertReceived(letters, "real");
+
+            runOnce("billing-test", "Orders");
+            assertContains(
+                    succeed("triad group reset billing --topic Orders --to begin --dry-run"), "Delivered again: 2 ");
+            assertContains(
+                    succeed("triad group reset billing-test --topic Orders --to begin --dry-run"),
+                    "Delivered again: 1 ");
+        });
+    }
+
+    @Test
+    void messageWithAnInvalidLane_endsWithItsRetentionTime() {
+        run(1, () -> {
+            createLane();
+            consume("billing", "Orders", "*", production);
+            withProducer(producer ->
+                    producer.send(new Message("Orders", "lost".getBytes(UTF_8)).putUserProperty("lane", "test ")));
+            awaitStatus("retention deletes these messages");
+            expireTheLog();
+            awaitStatusWithout("has no lane");
         });
     }
 

@@ -5,13 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.triadmq.broker.store.entry.GroupCommand;
-import io.triadmq.broker.store.replica.Replica;
 import io.triadmq.client.Message;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.produce.Producer;
-import io.triadmq.sim.kernel.Servers;
 import io.triadmq.sim.kernel.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -250,21 +247,6 @@ final class UnfinishedWorkIT extends AdviceFixture {
             succeed("triad group delete forgotten");
             succeed("triad upgrade finalize");
         });
-    }
-
-    private void foundAtLevel(int level, Cluster.Node node) {
-        SimProcess release = sim.newProcess("earlier release", node.host);
-        release.run(() -> {
-            try (Replica replica = Servers.startReplica(node.config(), node.address(), cluster.logs::open)) {
-                until("feature level " + level, () -> {
-                    replica.proposals().propose(new GroupCommand.RaiseFeatureLevel(level), outcome -> {});
-                    return replica.state().featureLevel().current() == level;
-                });
-            }
-        });
-        release.crash();
-        // A node raises the level of a broker group that was founded up to 3 s before its start.
-        sim.sleep(Duration.ofSeconds(4));
     }
 
     @Test

@@ -503,6 +503,10 @@ final class CommandApplier {
             if (featureLevel < pending && c.level() >= pending && c.level() <= FeatureLevel.KNOWN) {
                 losses.keepPending(logTime, batch);
             }
+            int withLanes = Feature.LANES.level();
+            if (featureLevel < withLanes && c.level() >= withLanes && c.level() <= FeatureLevel.KNOWN) {
+                lanes.catchUp(groups.all(), at());
+            }
             return raiseFeatureLevel(c, batch);
         }
 

@@ -10,6 +10,8 @@ import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.Lanes;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +39,15 @@ final class LaneApplier {
         this.index = index;
     }
 
+    /**
+     * Writes the rules of the consumer groups that were stored below the feature level of lanes. They came with the catalog of a cluster
+     * that this broker group has joined, and have read nothing since. So their rules hold from the start of the log.
+     */
+    void catchUp(Collection<GroupSettings> groups, TrashApplier.At at) {
+        TrashApplier.At start = new TrashApplier.At(at.logIndex(), 0, at.logTime(), at.ledTime(), at.batch());
+        groups.stream().sorted(Comparator.comparing(GroupSettings::name)).forEach(group -> putting(group, start));
+    }
+
     /** Call it before the consumer group is stored, so that no read finds a lane without its rule. */
     void putting(GroupSettings group, TrashApplier.At at) {
         if (!group.laneOf().isEmpty() && !group.lane().isEmpty()) {
@@ -56,7 +67,9 @@ final class LaneApplier {
     /** A new lane continues where the last one of its name has stopped, wherever its consumers would start. */
     private void inheritOffsets(GroupSettings lane, TrashApplier.At at) {
         lanes.finishedBefore(lane.laneOf(), lane.lane()).forEach((queue, offset) -> {
-            if (topics.hasQueue(queue) && offsets.get(lane.name(), queue).isEmpty()) {
+            if (offset != Lanes.NOT_STARTED
+                    && topics.hasQueue(queue)
+                    && offsets.get(lane.name(), queue).isEmpty()) {
                 offsets.save(
                         lane.name(),
                         queue,
@@ -84,7 +97,7 @@ final class LaneApplier {
 
     /** Wraps a consumer group's deletion. The unfinished messages of a lane then wait for the next lane of that name. */
     CommandResult deleting(String group, TrashApplier.At at, Supplier<CommandResult> deletion) {
-        finish(group, offsets.ofGroup(group), at);
+        finish(group, offsets.ofGroup(group), offsets.starts.topicsOf(group), at);
         CommandResult result = deletion.get();
         set(Lanes.LANE + group, "", at);
         return result;
@@ -98,14 +111,21 @@ final class LaneApplier {
             QueueId queue = new QueueId(topic.id(), number);
             ends.put(queue, index.next(queue));
         }
-        finish(command.group(), ends, at);
+        finish(command.group(), ends, List.of(), at);
     }
 
-    private void finish(String group, Map<QueueId, Long> ends, TrashApplier.At at) {
+    /** @param subscribed topics whose messages keep waiting, although {@code ends} may lack them */
+    private void finish(String group, Map<QueueId, Long> ends, Collection<String> subscribed, TrashApplier.At at) {
         LaneRule rule = settings.get(Lanes.LANE + group) == null ? null : lanes.ruleOf(group);
         if (rule != null) {
             Map<QueueId, Long> finished = new TreeMap<>(lanes.finishedBefore(rule.parent(), rule.lane()));
             finished.putAll(ends);
+            for (String name : subscribed) {
+                TopicSettings topic = topics.get(name);
+                if (topic != null) {
+                    finished.putIfAbsent(new QueueId(topic.id(), 0), Lanes.NOT_STARTED);
+                }
+            }
             set(
                     Lanes.START + rule.parent() + "/" + rule.lane(),
                     finished.entrySet().stream()

@@ -5,7 +5,6 @@ import io.triadmq.broker.store.bytes.ByteSink;
 import io.triadmq.broker.store.model.FeatureLevel;
 import io.triadmq.broker.store.model.NameChange;
 import io.triadmq.broker.store.model.ProducerStamp;
-import io.triadmq.protocol.message.MessageNames;
 import io.triadmq.protocol.message.MessageRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -128,7 +127,7 @@ public final class MessageBatchEncoder {
     }
 
     /** The second byte of flags, the name's length and the name. */
-    private static final int MAX_NAME_BYTES = 3 + MessageNames.MAX_BYTES;
+    private static final int MAX_NAME_BYTES = 3 + NameChange.MAX_BYTES;
 
     private static final int MAX_HEAD_BYTES = 40;
     private static final int MAX_LATER_BYTES = 20;

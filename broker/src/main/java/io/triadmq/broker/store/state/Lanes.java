@@ -3,6 +3,7 @@ package io.triadmq.broker.store.state;
 import io.triadmq.broker.store.catalog.CatalogRecord;
 import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.QueueId;
+import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * lanes/PARENT            -> the log positions at which its lanes were switched on, off, on and so on
  * lane/GROUP              -> PARENT LANE, while that consumer group exists in this broker group
- * lane-start/PARENT/LANE  -> QUEUE:OFFSET ..., up to which a deleted lane or a dropped topic has finished the lane's messages
+ * lane-start/PARENT/LANE  -> QUEUE:OFFSET ..., up to which a deleted lane or a dropped topic has finished the lane's messages;
+ *                            the offset is NOT_STARTED if the lane had subscribed, but saved no offset
  * lane-name/GROUP         -> PARENT LANE, also after the deletion; a rule of the catalog
  * </pre>
  *
@@ -32,6 +34,9 @@ public final class Lanes {
     public static final String SWITCHES = "lanes/";
     public static final String LANE = "lane/";
     public static final String START = "lane-start/";
+
+    /** In a {@link #START} row, marks a topic that the lane has subscribed to. */
+    public static final long NOT_STARTED = -1;
 
     /** For a table of consumer groups without settings. */
     public static final Lanes NONE = new Lanes(null, _ -> true);
@@ -71,6 +76,11 @@ public final class Lanes {
         return row == null ? null : parseLane(row, parsed().rules());
     }
 
+    /** Whether a lane has had this name, and no consumer group has it now. */
+    public boolean isDeletedLane(String group) {
+        return !groupExists.test(group) && formerLane(group) != null;
+    }
+
     /** The rules of the existing consumer groups that have lanes now. */
     public List<LaneRule> parents() {
         List<LaneRule> parents = parsed().parents();
@@ -102,7 +112,7 @@ public final class Lanes {
         return found;
     }
 
-    /** The ids of the topics that a parent or one of its lanes reads, without their retry and dead-letter topics. */
+    /** The ids of the topics that a parent or one of its lanes reads, or that a deleted lane has read. Omits retry and dead-letter topics. */
     public Set<Integer> topicsOf(String parent, TopicTable topics, ConsumerOffsets offsets, GroupStarts starts) {
         Set<Integer> ids = new TreeSet<>();
         for (String group : Stream.concat(Stream.of(parent), lanesOf(parent).values().stream())
@@ -110,12 +120,27 @@ public final class Lanes {
             Stream.concat(
                             offsets.ofGroup(group).keySet().stream().map(queue -> topics.get(queue.topicId())),
                             starts.topicsOf(group).stream().map(name -> topics.get(name)))
-                    .filter(topic -> topic != null
-                            && !SystemTopic.isRetry(topic.name())
-                            && !SystemTopic.isDeadLetter(topic.name()))
+                    .filter(Lanes::isShared)
                     .forEach(topic -> ids.add(topic.id()));
         }
+        String prefix = START + parent + "/";
+        for (String key : settings == null
+                ? Set.<String>of()
+                : settings.startingWith(prefix).keySet()) {
+            String lane = key.substring(prefix.length());
+            boolean exists = lanesOf(parent).containsKey(lane);
+            // An existing lane has inherited the row's offsets, unless it has dropped their topic.
+            finishedBefore(parent, lane).forEach((queue, offset) -> {
+                if ((!exists || offset == NOT_STARTED) && isShared(topics.get(queue.topicId()))) {
+                    ids.add(queue.topicId());
+                }
+            });
+        }
         return ids;
+    }
+
+    private static boolean isShared(@Nullable TopicSettings topic) {
+        return topic != null && !SystemTopic.isRetry(topic.name()) && !SystemTopic.isDeadLetter(topic.name());
     }
 
     /** By queue, the offset before which a lane's messages are finished, whatever consumer group the lane has now. */

@@ -25,7 +25,7 @@ public final class PassedLane implements AutoCloseable {
     /** Returns a copy with the thread's lane; the message itself if it has its own lane, or the thread has none. */
     public static Message applyTo(Message message) {
         String lane = CURRENT.get();
-        return lane == null || message.isCancellation() || message.properties().containsKey(LaneNames.PROPERTY)
+        return lane == null || message.properties().containsKey(LaneNames.PROPERTY)
                 ? message
                 // Also a name that no lane can have: such a message must not turn into one for production.
                 : message.copy().putUserProperty(LaneNames.PROPERTY, lane);

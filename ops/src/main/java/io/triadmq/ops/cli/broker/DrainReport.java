@@ -29,6 +29,8 @@ final class DrainReport {
     private static final Map<String, String> ADVICE = Map.of(
             Item.NO_CONSUMER,
             "no consumer group has committed an offset; consume the topic, or abandon it with --ignore TOPIC",
+            Item.NO_LANE,
+            "they wait for a missing lane, or are not scanned yet; create the lane that triad status names, or abandon the topic with --ignore TOPIC",
             Item.DEAD_LETTERS,
             "save them with triad dlq export GROUP FILE; then abandon the topic with --ignore TOPIC",
             Item.ORDERED_TOPIC,
@@ -40,7 +42,7 @@ final class DrainReport {
 
     /** The messages of these kinds can still become dead letters, which an earlier export would lack. */
     private static final Set<String> STILL_DELIVERED =
-            Set.of(Item.UNREAD, Item.RETRIES, Item.IN_FLIGHT, Item.DELAYED, Item.UNRESOLVED);
+            Set.of(Item.UNREAD, Item.NO_LANE, Item.RETRIES, Item.IN_FLIGHT, Item.DELAYED, Item.UNRESOLVED);
 
     private final String group;
     private final DrainStatus status;

@@ -380,11 +380,13 @@ public final class GroupCommand {
             }
             long retries = admin.consumerGroups().waitingRetries(from, topic);
             warnOfWorkThatACloneLoses(admin, from, to, topic, output);
-            GroupLanes.of(admin, from).warnOfClone(GroupLanes.of(admin, to), output);
+            GroupLanes target = GroupLanes.of(admin, to);
+            GroupLanes.of(admin, from).checkClone(target, output);
             if (!dryRun) {
                 admin.consumerGroups().cloneOffsets(from, to, topic);
                 output.note("copied the offsets of " + source.size() + " queue(s) from " + from + " to " + to
-                        + ", with " + retries + " waiting retries");
+                        + ", with " + (target.isInvolved() && retries > 0 ? "at most " : "") + retries
+                        + " waiting retries");
                 return ExitCode.OK;
             }
             requireNoMembers(admin, to);

@@ -7,6 +7,7 @@ import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.internal.LaneNames;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -85,13 +86,20 @@ record GroupLanes(String group, String parent, String lane, boolean hasLanes, So
                         + " does not get them";
     }
 
-    void warnOfClone(GroupLanes target, OutputOption output) {
+    /** Refuses as the brokers do, but also in a dry run. Otherwise warns if the target gets other messages than this consumer group. */
+    void checkClone(GroupLanes target, OutputOption output) {
+        boolean bothAreLanes = !parent.isEmpty() && !target.parent().isEmpty() && !group.equals(target.group());
+        if (bothAreLanes || parent.equals(target.group()) || target.parent().equals(group)) {
+            throw new CommandFailure(LaneNames.cloneRefusal(group, target.group()));
+        }
         if (isInvolved() && !target.isInvolved()) {
             output.warn("Warning: a clone copies no lanes, so " + target.group()
                     + " gets all messages, with and without a lane. "
                     + describe().orElseThrow());
         } else {
-            target.describe().ifPresent(output::warn);
+            target.describe()
+                    .ifPresent(text ->
+                            output.warn(text + " The clone leaves out the waiting retries of all other messages."));
         }
     }
 }

@@ -72,7 +72,8 @@ final class GroupSkipCommand implements Callable<Integer> {
             output.show(
                     result.skipped()
                             ? "moved " + message + " to the dead letters of " + group
-                            : "nothing to skip: " + group + " has already consumed or skipped " + message,
+                            : "nothing to skip: " + group + " has already consumed or skipped " + message
+                                    + ", or it belongs to another lane",
                     new Details()
                             .with("group", group)
                             .with("topic", topic)

@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Cancels a pending delayed message by the name that its producer gave it. */
@@ -37,9 +38,15 @@ final class MessageCancelCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "NAME", description = "Name of the message.")
     private String name;
 
+    @Option(names = "--lane", paramLabel = "LANE", description = "Cancel the message of this lane.")
+    private @Nullable String lane;
+
     @Override
     public Integer call() {
         Message cancel = Message.cancellation(topic, name);
+        if (lane != null) {
+            cancel.withLane(lane);
+        }
         Boolean wasPending;
         try (Admin admin = nameServers.admin();
                 Producer producer = Producer.builder("triad-admin")
@@ -49,7 +56,7 @@ final class MessageCancelCommand implements Callable<Integer> {
             if (admin.topic(topic).isEmpty()) {
                 throw new CommandFailure(admin.catalog().whyNoRoute(topic));
             }
-            wasPending = isPending(admin);
+            wasPending = lane == null ? isPending(admin) : null; // The brokers look up only names without a lane.
             producer.send(cancel);
         }
         output.show(

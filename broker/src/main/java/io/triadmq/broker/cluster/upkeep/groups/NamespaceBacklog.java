@@ -20,7 +20,7 @@ public final class NamespaceBacklog {
 
     private static final int MAX_NAMED = 10;
     private static final Set<String> KINDS =
-            Set.of(Item.UNREAD, Item.RETRIES, Item.NO_CONSUMER, Item.DELAYED, Item.UNRESOLVED);
+            Set.of(Item.UNREAD, Item.RETRIES, Item.NO_CONSUMER, Item.NO_LANE, Item.DELAYED, Item.UNRESOLVED);
 
     private NamespaceBacklog() {}
 

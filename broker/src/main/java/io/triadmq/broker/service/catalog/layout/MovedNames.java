@@ -75,7 +75,7 @@ public final class MovedNames {
     }
 
     private static boolean belongsTo(String group, QueueLayout layout, String name) {
-        QueueLayout.Slot slot = layout.slotOf(name);
+        QueueLayout.Slot slot = layout.slotOf(NameChange.withoutLane(name));
         return slot != null && slot.brokerGroup().equals(group);
     }
 

@@ -179,7 +179,7 @@ public final class SendFence {
         SendRequest.Later later = send.later();
         NameChange named = later == null ? null : later.named();
         if (named != null && !(choice instanceof QueueChoice.MovedName)) {
-            requireOwnName(topic, named.name());
+            requireOwnName(topic, NameChange.withoutLane(named.name()));
         }
         LocalRecord.Hold hold = catalog.hasHolds() ? catalog.hold(topic.id()) : null;
         SendRequest.Half half = send.half();

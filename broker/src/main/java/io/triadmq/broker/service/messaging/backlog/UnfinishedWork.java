@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * <ul>
  *   <li>a message at or after a consumer group's offset or recorded start, also in its retry topic
  *   <li>a message that a consumer group has passed over, until it is replayed or dismissed
- *   <li>a message that waits for a lane, whether that lane exists or not
+ *   <li>a message that waits for a lane, whether that lane exists or not, unless no lane can have its name
  *   <li>an open dead letter
  *   <li>a pending delayed message or retry, an unacknowledged POP message, and an unresolved half message. Each row in
  *       their tables is unfinished, so this class need not list them
@@ -130,7 +130,7 @@ public final class UnfinishedWork {
     /** Replaces the backlogs of a parent's lanes in a topic, which would hold all messages after their offsets. */
     private void addLanes(LaneScans.Waiting waiting, List<TopicBacklog> found) {
         TopicSettings topic = waiting.topic();
-        Map<String, Map<QueueId, List<Long>>> unclaimed = new TreeMap<>(waiting.byLane());
+        Map<String, Map<QueueId, List<Long>>> unclaimed = waiting.deliverable();
         groups.lanes().lanesOf(waiting.parent()).forEach((lane, group) -> {
             boolean reads = found.removeIf(backlog -> backlog.kind() == TopicBacklog.Kind.UNREAD
                     && backlog.group().equals(group)

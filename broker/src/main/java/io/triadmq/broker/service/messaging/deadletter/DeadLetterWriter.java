@@ -57,6 +57,13 @@ public final class DeadLetterWriter {
         return created.thenComposeAsync(creation -> propose(group, name, creation, row, ending), pool);
     }
 
+    /** Stores only the command that passes a message. */
+    CompletableFuture<Outcome<CommandResult>> storeWithoutLetter(GroupCommand ending) {
+        CompletableFuture<Outcome<CommandResult>> applied = new CompletableFuture<>();
+        proposer.propose(ending, applied::complete);
+        return applied;
+    }
+
     private CompletableFuture<Outcome<CommandResult>> propose(
             String group, String name, Outcome<CommandResult> creation, IndexRow row, GroupCommand ending) {
         TopicSettings topic = topics.find(name);

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.triadmq.broker.service.messaging.group.ConsumerMember;
 import io.triadmq.broker.service.messaging.group.GroupMembership;
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.service.messaging.offset.StalledListeners;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
@@ -17,6 +18,7 @@ import io.triadmq.broker.store.state.QueueLocks;
 import io.triadmq.protocol.body.FinishedOffsets;
 import io.triadmq.protocol.deadletter.SkipAnswer;
 import io.triadmq.protocol.deadletter.SkipResult;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +58,7 @@ public final class PullSkips {
     private static final int MAX_BATCH_SPAN = 500_000;
 
     private final ConsumeQueueIndex index;
+    private final LaneScans lanes;
     private final ConsumerOffsets offsets;
     private final QueueLocks locks;
     private final GroupMembership membership;
@@ -69,6 +72,7 @@ public final class PullSkips {
     /** @param pool reads the index */
     public PullSkips(
             ConsumeQueueIndex index,
+            LaneScans lanes,
             ConsumerOffsets offsets,
             QueueLocks locks,
             GroupMembership membership,
@@ -79,6 +83,7 @@ public final class PullSkips {
             ScheduledExecutorService timer,
             Executor pool) {
         this.index = index;
+        this.lanes = lanes;
         this.offsets = offsets;
         this.locks = locks;
         this.membership = membership;
@@ -245,6 +250,16 @@ public final class PullSkips {
         if (row == null) {
             return completedFuture(SkipService.refused("retention has deleted " + message.describe()
                     + ", so it cannot become a dead letter; restart the consumer to drop its copy"));
+        }
+        try {
+            if (lanes.countOthers(message.group(), message.topic(), message.queue(), List.of(row)) > 0) {
+                // A resend of the dead letter would deliver another lane's message to this consumer group.
+                return letters.storeWithoutLetter(ending)
+                        .thenApply(outcome -> outcome.map(result -> SkipResult.ALREADY_FINISHED));
+            }
+        } catch (IOException e) {
+            return completedFuture(Outcome.refused(
+                    Cause.READ_FAILED, "cannot read the lane of " + message.describe() + ": " + e.getMessage()));
         }
         return letters.store(message.group(), row, ending)
                 .thenApply(outcome -> outcome.map(result -> SkipResult.SKIPPED));

@@ -56,6 +56,9 @@ public final class LaneScans implements Share.Source {
     private static final int BYTES_PER_STEP = 1 << 20;
     private static final int ROWS_PER_STEP = 1_024;
 
+    /** Limits {@link #othersAmongPassed}, for which an operator waits. */
+    private static final long BYTES_PER_COUNT = 8L << 20;
+
     private static final PropertyKey LANE = new PropertyKey(LaneNames.PROPERTY);
 
     /** Stands for all values that no lane can have as its name. */
@@ -73,7 +76,14 @@ public final class LaneScans implements Share.Source {
             String parent,
             TopicSettings topic,
             SortedMap<String, Map<QueueId, List<Long>>> byLane,
-            Map<QueueId, Long> unscannedFrom) {}
+            Map<QueueId, Long> unscannedFrom) {
+        /** As {@link #byLane}, without the messages whose name no lane can have. Nothing waits for those. */
+        public SortedMap<String, Map<QueueId, List<Long>>> deliverable() {
+            SortedMap<String, Map<QueueId, List<Long>>> valid = new TreeMap<>(byLane);
+            valid.remove(INVALID_NAME);
+            return valid;
+        }
+    }
 
     private final Lanes lanes;
     private final TopicTable topics;
@@ -250,6 +260,70 @@ public final class LaneScans implements Share.Source {
                 .filter(topic -> queuesOf(topic).stream()
                         .anyMatch(queue -> !of(group, topic, queue).marked().isEmpty()))
                 .toList();
+    }
+
+    /** Counts the messages that wait for a missing lane, and those that are not scanned yet. */
+    public long countUnclaimed(Waiting waiting) {
+        Map<String, Map<QueueId, List<Long>>> missing = waiting.deliverable();
+        missing.keySet().removeAll(lanes.lanesOf(waiting.parent()).keySet());
+        return missing.values().stream()
+                        .flatMap(byQueue -> byQueue.values().stream())
+                        .mapToLong(List::size)
+                        .sum()
+                + waiting.unscannedFrom().entrySet().stream()
+                        .mapToLong(
+                                from -> Math.max(0, index.range(from.getKey()).next() - from.getValue()))
+                        .sum();
+    }
+
+    /** Reads messages, and counts those that the consumer group's lane rule does not take. */
+    public int countOthers(String group, String topic, QueueId queue, List<IndexRow> rows) throws IOException {
+        LaneRule rule = lanes.ruleOf(group, topic);
+        if (rule == null || rows.isEmpty()) {
+            return 0;
+        }
+        byte[] records = messages.read(queue, rows);
+        RecordProperties properties = new RecordProperties();
+        int others = 0;
+        for (int at = 0; at < records.length; at += MessageRecord.totalSize(records, at)) {
+            if (!rule.takes(
+                    MessageRecord.physicalOffset(records, at),
+                    properties.moveTo(records, at).get(LANE))) {
+                others++;
+            }
+        }
+        return others;
+    }
+
+    /**
+     * As {@link Share#others}, for offsets that the consumer group has passed and that a scan may have forgotten. Reads only the first
+     * {@link #BYTES_PER_COUNT} bytes, so the count can be too low.
+     */
+    public long othersAmongPassed(String group, String topic, QueueId queue, long from, long to) {
+        if (from >= to || lanes.ruleOf(group, topic) == null) {
+            return 0;
+        }
+        List<IndexRow> rows = new ArrayList<>();
+        long bytes = 0;
+        List<IndexRow> page = index.scan(queue, from, ROWS_PER_STEP);
+        while (!page.isEmpty()) {
+            int before = rows.size();
+            for (IndexRow row : page) {
+                bytes += row.size();
+                if (row.queueOffset() < to && bytes <= BYTES_PER_COUNT) {
+                    rows.add(row);
+                }
+            }
+            page = rows.size() - before < page.size()
+                    ? List.of()
+                    : index.scan(queue, page.getLast().queueOffset() + 1, ROWS_PER_STEP);
+        }
+        try {
+            return countOthers(group, topic, queue, rows);
+        } catch (IOException e) {
+            LOG.debug("cannot count the messages of other lanes in {} now", queue, e);
+            return 0;
+        }
     }
 
     /** One element for each topic of each consumer group with lanes. Reads the index, but not the log. */

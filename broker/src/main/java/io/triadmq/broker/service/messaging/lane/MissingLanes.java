@@ -85,6 +85,7 @@ public final class MissingLanes {
                         + Plurals.count(missing.messages(), "message") + " of " + String.join(", ", missing.topics()),
                 missing.lane().equals(LaneScans.INVALID_NAME)
                         ? "correct the producer: a lane's name has " + LaneNames.RULE
+                                + "; retention deletes these messages when their time is over"
                         : "correct the producer, or create the lane with triad group create "
                                 + ShellWords.quote(
                                         missing.parent() + "-" + missing.lane().replace('.', '-')) + " --lane-of "

@@ -14,6 +14,7 @@ import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.broker.store.state.Lanes;
 import io.triadmq.broker.store.state.SharedQueues;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.message.SystemTopic;
@@ -51,6 +52,7 @@ public final class OffsetResetService {
     }
 
     private final TopicTable topics;
+    private final Lanes lanes;
     private final ConsumeQueueIndex index;
     private final ConsumerOffsets offsets;
     private final RecordedStarts recorded;
@@ -63,6 +65,7 @@ public final class OffsetResetService {
 
     public OffsetResetService(
             TopicTable topics,
+            Lanes lanes,
             ConsumeQueueIndex index,
             ConsumerOffsets offsets,
             RecordedStarts recorded,
@@ -73,6 +76,7 @@ public final class OffsetResetService {
             ProposalOutcomes outcomes,
             Listener listener) {
         this.topics = topics;
+        this.lanes = lanes;
         this.index = index;
         this.offsets = offsets;
         this.recorded = recorded;
@@ -127,6 +131,10 @@ public final class OffsetResetService {
         Optional<List<ConsumerMember>> members = membership.members(group);
         if (topic == null) {
             done.accept(noSuchTopic(topicName));
+            return;
+        }
+        if (lanes.isDeletedLane(group)) {
+            done.accept(deletedLane(group));
             return;
         }
         if (members.isEmpty()) {
@@ -194,6 +202,10 @@ public final class OffsetResetService {
             done.accept(noSuchTopic(topicName));
             return;
         }
+        if (lanes.isDeletedLane(to)) {
+            done.accept(deletedLane(to));
+            return;
+        }
         if (!directory.members(to).isEmpty()) {
             done.accept(Outcome.refused(
                     Cause.INVALID_REQUEST,
@@ -225,6 +237,13 @@ public final class OffsetResetService {
             }
         }
         return wanted;
+    }
+
+    /** Apply stores no offsets under that name. */
+    static <T> Outcome<T> deletedLane(String group) {
+        return Outcome.refused(
+                Cause.INVALID_REQUEST,
+                "consumer group " + group + " was a lane, and is deleted; create or undelete it first");
     }
 
     static <T> Outcome<T> noSuchTopic(String name) {

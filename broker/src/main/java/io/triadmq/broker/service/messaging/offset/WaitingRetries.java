@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.messaging.offset;
 
 import io.triadmq.broker.store.model.IndexRow;
+import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.Lease;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
@@ -15,6 +16,7 @@ import io.triadmq.broker.store.state.SharedQueues;
 import io.triadmq.broker.store.state.Timers;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.body.FinishedOffsets;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.message.MessageProperties;
 import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.PropertyName;
@@ -94,6 +96,14 @@ public final class WaitingRetries {
             found.put(List.of(retry.timer().position(), retry.attempts()), retry);
         }
         return List.copyOf(found.values());
+    }
+
+    /** Whether the message that a retry stands for belongs to the lane, or the parent, that has this rule. */
+    boolean isTakenBy(LaneRule rule, Waiting retry) throws IOException {
+        byte[] record = messages.readIntact(retry.timer().position());
+        String lane =
+                record == null ? null : MessageProperties.get(MessageRecord.properties(record, 0), LaneNames.PROPERTY);
+        return rule.takes(retry.attempts().origin(), lane);
     }
 
     /** The retries that wait for their time. */

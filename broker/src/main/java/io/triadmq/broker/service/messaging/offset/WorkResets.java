@@ -1,18 +1,23 @@
 package io.triadmq.broker.service.messaging.offset;
 
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.service.messaging.offset.OffsetResetService.Reset;
 import io.triadmq.broker.service.messaging.start.RecordedStarts;
+import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.store.entry.ConsumerCommand.SaveOffsets;
+import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.QueueRange;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.broker.store.state.Lanes;
 import io.triadmq.broker.store.state.MessageLookup;
 import io.triadmq.broker.store.state.SharedQueues;
 import io.triadmq.broker.store.state.TopicTable;
 import io.triadmq.protocol.body.FinishedOffsets;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.internal.ResetEffect;
 import io.triadmq.protocol.message.SystemTopic;
 import java.io.IOException;
@@ -39,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkResets {
     private final TopicTable topics;
+    private final Lanes lanes;
+    private final LaneScans scans;
     private final ConsumeQueueIndex index;
     private final ConsumerOffsets offsets;
     private final RecordedStarts recorded;
@@ -56,6 +63,8 @@ public final class WorkResets {
 
     public WorkResets(
             TopicTable topics,
+            Lanes lanes,
+            LaneScans scans,
             ConsumeQueueIndex index,
             ConsumerOffsets offsets,
             RecordedStarts recorded,
@@ -65,6 +74,8 @@ public final class WorkResets {
             RetryChanges changes,
             SkipListener skips) {
         this.topics = topics;
+        this.lanes = lanes;
+        this.scans = scans;
         this.index = index;
         this.offsets = offsets;
         this.recorded = recorded;
@@ -171,10 +182,13 @@ public final class WorkResets {
             return OffsetResetService.noSuchTopic(reset.topic());
         }
         String group = reset.group();
+        if (lanes.isDeletedLane(group)) {
+            return OffsetResetService.deletedLane(group);
+        }
         Decision decision = decide(reset, forwardOnly, topic);
         List<ResetEffect.Queue> queues = new ArrayList<>();
         decision.moves()
-                .forEach((number, target) -> queues.add(effect(group, new QueueId(topic.id(), number), target)));
+                .forEach((number, target) -> queues.add(effect(group, topic, new QueueId(topic.id(), number), target)));
         try {
             if (isOwnRetryTopic(reset)) {
                 long scheduled = retries.scheduled(group).size();
@@ -211,7 +225,7 @@ public final class WorkResets {
                 .toList();
     }
 
-    private ResetEffect.Queue effect(String group, QueueId queue, long target) {
+    private ResetEffect.Queue effect(String group, TopicSettings topic, QueueId queue, long target) {
         QueueRange range = index.range(queue);
         OptionalLong known = recorded.knownPosition(group, queue);
         if (known.isEmpty()) {
@@ -224,7 +238,16 @@ public final class WorkResets {
         long skipped = target <= first
                 ? 0
                 : target - first - (finishedAtTarget - finishedBefore(group, queue, position, first));
-        return new ResetEffect.Queue(queue.number(), position, target, range.next(), again, skipped);
+        // The consumer group has passed the messages of other lanes up to here, and they count as finished.
+        long passed = Math.max(
+                position,
+                shared.next(group, queue)
+                        .orElseGet(
+                                () -> new FinishedOffsets(position, offsets.finished(group, queue, position)).end()));
+        again -= scans.othersAmongPassed(group, topic.name(), queue, target, passed);
+        skipped -= scans.of(group, topic, queue).others(Math.max(first, passed), target);
+        return new ResetEffect.Queue(
+                queue.number(), position, target, range.next(), Math.max(0, again), Math.max(0, skipped));
     }
 
     /** Counts the finished offsets before {@code end}. The consumer offset waits at the first unfinished message, and later ones may be finished. */
@@ -249,23 +272,33 @@ public final class WorkResets {
 
     /**
      * Copies the saved offsets and the recorded starts of one consumer group to another. The source's waiting retries replace the
-     * target's, because the copied offsets have passed their messages.
+     * target's, because the copied offsets have passed their messages. A target with a {@link LaneRule} gets only the retries of its own
+     * messages, because no rule applies to a retry topic.
      *
      * @param topic null for all topics
      */
     public void copy(String from, String to, @Nullable String topic, Consumer<Outcome<?>> done) {
+        if (!from.equals(to) && crossesLanes(lanes.ruleOf(from), lanes.ruleOf(to))) {
+            done.accept(Outcome.refused(Cause.INVALID_REQUEST, LaneNames.cloneRefusal(from, to)));
+            return;
+        }
         // A consumer sends a message back before it commits. So the retries that are read after the offsets cover all
         // passed messages.
         List<SaveOffsets.Offset> wanted = resets.offsetsToCopy(from, to, topic);
         Set<String> copiedTopics = new HashSet<>();
-        List<WaitingRetries.Waiting> copied;
+        List<WaitingRetries.Waiting> copied = new ArrayList<>();
         try {
-            copied = retriesOf(from, topic);
+            for (WaitingRetries.Waiting retry : retriesOf(from, topic)) {
+                copiedTopics.add(retry.original().topic());
+                LaneRule rule = lanes.ruleOf(to, retry.original().topic());
+                if (rule == null || retries.isTakenBy(rule, retry)) {
+                    copied.add(retry);
+                }
+            }
         } catch (IOException e) {
             done.accept(RetryChanges.unreadable(e));
             return;
         }
-        copied.forEach(retry -> copiedTopics.add(retry.original().topic()));
         wanted.stream()
                 .flatMap(offset -> Stream.ofNullable(topics.get(offset.queue().topicId())))
                 .forEach(each -> copiedTopics.add(each.name()));
@@ -273,5 +306,12 @@ public final class WorkResets {
         Runnable replaceRetries = () -> changes.drop(
                 to, original -> copiedTopics.contains(original.topic()), RetryChanges.then(addCopies, done));
         resets.copy(wanted, to, topic, from.equals(to) ? done : RetryChanges.then(replaceRetries, done));
+    }
+
+    /** Whether the rules are those of two lanes, or of a parent and its lane. The source's offsets have passed the target's messages. */
+    private static boolean crossesLanes(@Nullable LaneRule from, @Nullable LaneRule to) {
+        return from != null
+                && to != null
+                && ((from.isLane() && to.isLane()) || from.parent().equals(to.parent()));
     }
 }

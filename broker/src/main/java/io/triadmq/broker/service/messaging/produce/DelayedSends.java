@@ -6,6 +6,7 @@ import io.triadmq.broker.service.outcome.RefusedException;
 import io.triadmq.broker.store.entry.SendRequest;
 import io.triadmq.broker.store.model.NameChange;
 import io.triadmq.broker.store.model.Timer;
+import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.message.DelayLevels;
 import io.triadmq.protocol.message.MessageNames;
 import io.triadmq.protocol.message.MessageProperties;
@@ -15,6 +16,7 @@ import io.triadmq.protocol.message.SystemTopic;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +37,14 @@ public final class DelayedSends {
 
     private final InstantSource clock;
     private final Supplier<DelayLevels> levels;
+    private final BooleanSupplier lanesInUse;
     private final String brokerName;
 
-    public DelayedSends(InstantSource clock, Supplier<DelayLevels> levels, String brokerName) {
+    public DelayedSends(
+            InstantSource clock, Supplier<DelayLevels> levels, BooleanSupplier lanesInUse, String brokerName) {
         this.clock = clock;
         this.levels = levels;
+        this.lanesInUse = lanesInUse;
         this.brokerName = brokerName;
     }
 
@@ -85,8 +90,8 @@ public final class DelayedSends {
         return new SendRequest.Later(later.dueMillis(), Timer.NONE, /* waits= */ true, change);
     }
 
-    /** Reads and validates the name of a send that must have one. */
-    static NameChange nameOf(SendHeader header, SendProperties properties) {
+    /** Reads and validates the name of a send that must have one. While any consumer group has lanes, each lane has its own names. */
+    NameChange nameOf(SendHeader header, SendProperties properties) {
         String name = Objects.requireNonNullElse(MessageProperties.get(properties.text, PropertyName.MESSAGE_NAME), "");
         String problem = MessageNames.problem(name);
         if (header.batch()) {
@@ -99,7 +104,10 @@ public final class DelayedSends {
         }
         boolean cancels = header.choice() instanceof QueueChoice.MovedName
                 || Boolean.parseBoolean(MessageProperties.get(properties.text, PropertyName.CANCELS_NAME));
-        return new NameChange(name, cancels);
+        NameChange change = new NameChange(name, cancels);
+        return lanesInUse.getAsBoolean()
+                ? change.inLane(MessageProperties.get(properties.text, LaneNames.PROPERTY))
+                : change;
     }
 
     /** Returns the delivery time for a delay level, counted from now. */
@@ -123,12 +131,11 @@ public final class DelayedSends {
         } catch (NumberFormatException e) {
             throw illegal(name, text, "a number");
         }
-        long delay =
-                switch (name) {
-                    case PropertyName.TIMER_DELAY_SEC -> TimeUnit.SECONDS.toMillis(value);
-                    case PropertyName.TIMER_DELAY_MS -> value;
-                    default -> value - now;
-                };
+        long delay = switch (name) {
+            case PropertyName.TIMER_DELAY_SEC -> TimeUnit.SECONDS.toMillis(value);
+            case PropertyName.TIMER_DELAY_MS -> value;
+            default -> value - now;
+        };
         if (delay > LONGEST_MILLIS) {
             throw illegal(name, text, "a time within " + LONGEST_DAYS + " days");
         }

@@ -87,7 +87,7 @@ public final class SendRecords {
     SendRequest build(Envelope envelope, byte[] body, SendProperties properties) {
         QueueId queue = new QueueId(envelope.topic.id(), envelope.queueId);
         SendHeader header = envelope.header;
-        NameChange named = header.kind() == SendHeader.Kind.NAMED ? DelayedSends.nameOf(header, properties) : null;
+        NameChange named = header.kind() == SendHeader.Kind.NAMED ? delays.nameOf(header, properties) : null;
         if (header.batch()) {
             return batch(envelope, queue, body, properties);
         }

@@ -5,6 +5,7 @@ import io.triadmq.broker.config.Restrictions;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
 import io.triadmq.broker.service.outcome.RefusedException;
+import io.triadmq.broker.store.model.Feature;
 import io.triadmq.broker.store.model.GroupSettings;
 import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.model.TopicSettings;
@@ -86,6 +87,12 @@ public final class ConsumeChecks {
         if (group != null && !group.consumeEnable()) {
             throw new RefusedException(Cause.FORBIDDEN, "subscription group no permission, " + groupName);
         }
+        if (group != null && lacksLaneRule(group)) {
+            throw new RefusedException(
+                    Cause.FORBIDDEN,
+                    "consumer group " + groupName + " uses lanes, which need feature level " + Feature.LANES.level()
+                            + " in this broker group; start all its nodes, and run triad upgrade finalize");
+        }
         TopicSettings existing = Queues.requireTopic(topic, topicName);
         if (!existing.readable()) {
             throw new RefusedException(Cause.FORBIDDEN, "the topic[" + topicName + "] pulling message is forbidden");
@@ -117,6 +124,12 @@ public final class ConsumeChecks {
                 && config.restrictions().readable()
                 && (group == null
                         ? config.topics().autoCreateGroups() && groups.lanes().formerLane(groupName) == null
-                        : group.consumeEnable());
+                        : group.consumeEnable() && !lacksLaneRule(group));
+    }
+
+    /** A broker group can join a cluster with lanes before it has their feature level. A read would then ignore the lanes. */
+    private boolean lacksLaneRule(GroupSettings group) {
+        return groups.lanes().ruleOf(group.name()) == null
+                && (group.hasLanes() || !group.laneOf().isEmpty());
     }
 }

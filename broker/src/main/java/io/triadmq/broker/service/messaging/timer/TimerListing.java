@@ -1,5 +1,6 @@
 package io.triadmq.broker.service.messaging.timer;
 
+import io.triadmq.broker.store.model.NameChange;
 import io.triadmq.broker.store.model.Timer;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.CommitOrder;
@@ -90,7 +91,12 @@ public final class TimerListing {
     private TimerPage.Row rowOf(Timer timer) {
         String name = timer.name();
         boolean held = name != null && order.sizeOfName(timer.queue().topicId(), name) > 0;
-        return new TimerPage.Row(positionOf(timer), timer.queue().number(), name, held, recordOf(timer));
+        return new TimerPage.Row(
+                positionOf(timer),
+                timer.queue().number(),
+                name == null ? null : NameChange.withoutLane(name),
+                held,
+                recordOf(timer));
     }
 
     /** One unreadable record must not hide the other messages, so its row has no record. */

@@ -1,6 +1,7 @@
 package io.triadmq.broker.service.upkeep.drain;
 
 import io.triadmq.broker.config.NodeIdentity;
+import io.triadmq.broker.service.messaging.lane.LaneScans;
 import io.triadmq.broker.service.messaging.offset.GroupProgress;
 import io.triadmq.broker.store.model.HalfMessage;
 import io.triadmq.broker.store.model.QueueId;
@@ -46,6 +47,7 @@ public final class Remains {
     private final HalfMessages halfMessages;
     private final Timers timerTable;
     private final GroupProgress progress;
+    private final LaneScans lanes;
     private final NodeIdentity identity;
     private final Supplier<Map<String, String>> orderEntries;
 
@@ -57,6 +59,7 @@ public final class Remains {
             HalfMessages halfMessages,
             Timers timerTable,
             GroupProgress progress,
+            LaneScans lanes,
             NodeIdentity identity,
             Supplier<Map<String, String>> orderEntries) {
         this.topics = topics;
@@ -65,6 +68,7 @@ public final class Remains {
         this.halfMessages = halfMessages;
         this.timerTable = timerTable;
         this.progress = progress;
+        this.lanes = lanes;
         this.identity = identity;
         this.orderEntries = orderEntries;
     }
@@ -75,6 +79,7 @@ public final class Remains {
         Set<String> neverIgnored = addUnresolved(items);
         addDelayed(items);
         addUnread(items);
+        addUnclaimed(items);
         addInFlight(items);
         addOrdered(items);
         addTrash(items);
@@ -140,6 +145,16 @@ public final class Remains {
             long count = matters && !consumed.contains(topic.name()) ? stored(topic) : 0;
             if (count > 0) {
                 items.add(new Item(kind, topic.name(), null, count, /* blocks= */ true));
+            }
+        }
+    }
+
+    /** The messages for a missing lane are in no consumer group's lag. */
+    private void addUnclaimed(List<Item> items) {
+        for (LaneScans.Waiting waiting : lanes.waiting()) {
+            long count = lanes.countUnclaimed(waiting);
+            if (count > 0) {
+                items.add(new Item(Item.NO_LANE, waiting.topic().name(), waiting.parent(), count, /* blocks= */ true));
             }
         }
     }

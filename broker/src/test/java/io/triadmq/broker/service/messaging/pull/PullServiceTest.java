@@ -185,6 +185,7 @@ final class PullServiceTest {
                 pool);
         resets = new OffsetResetService(
                 state.topics(),
+                state.groups().lanes(),
                 state.index(),
                 state.offsets(),
                 TestConsumers.recorded(node),
