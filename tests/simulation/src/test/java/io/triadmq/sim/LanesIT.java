@@ -307,8 +307,14 @@ final class LanesIT extends AdviceFixture {
             send("real");
             consume("billing", "Orders", "*", production);
             consume("billing-test", "Orders", "*", canary);
+            List<String> passedOn = new ArrayList<>();
+            start(() -> member("relay", "Orders", "*").startOrderly(all -> {
+                all.forEach(message -> passedOn.add(String.valueOf(message.lane())));
+                return OrderlyListener.Result.SUCCESS;
+            }));
             sim.sleep(Duration.ofSeconds(15));
             assertEquals(8, late.nodes.get(0).status().featureLevel());
+            assertEquals(List.of("test", "null"), passedOn);
             assertEquals(List.of(), production);
             assertEquals(List.of(), canary);
 

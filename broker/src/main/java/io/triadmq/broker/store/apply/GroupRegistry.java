@@ -29,11 +29,12 @@ final class GroupRegistry implements GroupTable {
     private final Map<String, Long> deletions = new ConcurrentHashMap<>();
     private volatile ConcurrentHashMap<String, GroupSettings> groups = new ConcurrentHashMap<>();
     private volatile long version;
+    private volatile boolean anyHasLanes;
 
     private final Lanes lanes;
 
     GroupRegistry(Settings settings) {
-        lanes = new Lanes(settings, name -> get(name) != null);
+        lanes = new Lanes(settings, name -> get(name) != null, () -> anyHasLanes);
     }
 
     @Override
@@ -51,6 +52,7 @@ final class GroupRegistry implements GroupTable {
             }
         }
         groups = loaded;
+        findLanes();
         version = MetaRow.GROUPS_VERSION.get(store, 0);
     }
 
@@ -61,11 +63,18 @@ final class GroupRegistry implements GroupTable {
         }
         batch.put(Table.GROUPS, key(wanted.name()), ROWS.encode(GroupRow.of(wanted)));
         groups.put(wanted.name(), wanted);
+        if (wanted.hasLanes() || (known != null && known.hasLanes())) {
+            findLanes();
+        }
         changed(logIndex, batch);
     }
 
     void delete(String name, long logIndex, StoreBatch batch) {
-        if (groups.remove(name) != null) {
+        GroupSettings deleted = groups.remove(name);
+        if (deleted != null) {
+            if (deleted.hasLanes()) {
+                findLanes();
+            }
             deletions.put(name, logIndex);
             if (deletions.size() > REMEMBERED_DELETIONS) {
                 deletions.values().remove(Collections.min(deletions.values()));
@@ -73,6 +82,10 @@ final class GroupRegistry implements GroupTable {
             batch.delete(Table.GROUPS, key(name));
             changed(logIndex, batch);
         }
+    }
+
+    private void findLanes() {
+        anyHasLanes = groups.values().stream().anyMatch(GroupSettings::hasLanes);
     }
 
     private void changed(long logIndex, StoreBatch batch) {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,18 +40,21 @@ public final class Lanes {
     public static final long NOT_STARTED = -1;
 
     /** For a table of consumer groups without settings. */
-    public static final Lanes NONE = new Lanes(null, _ -> true);
+    public static final Lanes NONE = new Lanes(null, _ -> true, () -> false);
 
     private record Parsed(long revision, Map<String, LaneRule> rules, List<LaneRule> parents) {}
 
     private final @Nullable Settings settings;
     private final Predicate<String> groupExists;
+    private final BooleanSupplier anyDeclared;
 
     private volatile Parsed parsed = new Parsed(Long.MIN_VALUE, Map.of(), List.of());
 
-    public Lanes(@Nullable Settings settings, Predicate<String> groupExists) {
+    /** @param anyDeclared whether the settings of any consumer group switch lanes on */
+    public Lanes(@Nullable Settings settings, Predicate<String> groupExists, BooleanSupplier anyDeclared) {
         this.settings = settings;
         this.groupExists = groupExists;
+        this.anyDeclared = anyDeclared;
     }
 
     /**
@@ -91,14 +95,9 @@ public final class Lanes {
                         .toList();
     }
 
-    /** Whether any consumer group has lanes now. */
+    /** Whether any consumer group has lanes now, even if this broker group's feature level allows no rules yet. */
     public boolean areInUse() {
-        for (LaneRule rule : parsed().parents()) {
-            if (groupExists.test(rule.parent())) {
-                return true;
-            }
-        }
-        return false;
+        return anyDeclared.getAsBoolean() || !parents().isEmpty();
     }
 
     /** The consumer groups of a parent's lanes, by the lanes' names. */
