@@ -49,6 +49,8 @@ final class BatchedOnceIT extends ClusterFixture {
     /** No batch of these tests ends by time, even on a loaded machine. */
     private static final int UNLIMITED = 600_000;
 
+    private static final Duration SHORT_LIFE = Duration.ofSeconds(1);
+
     private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
 
     private String name;
@@ -229,6 +231,50 @@ final class BatchedOnceIT extends ClusterFixture {
             }
             shop.database.update("UPDATE hot SET n = n + 1");
             shop.apply(text, message);
+        }
+    }
+
+    static final class OutlastsTheNextMessage {
+        private final Shop shop;
+
+        OutlastsTheNextMessage(Shop shop) {
+            this.shop = shop;
+        }
+
+        @TriadListener(
+                topic = "${name}",
+                group = "${name}",
+                once = true,
+                batched = true,
+                batchMillis = UNLIMITED,
+                orderly = true,
+                fromBeginning = true)
+        void receive(String text, ReceivedMessage message) throws IOException, InterruptedException {
+            if (text.equals("slow")) {
+                Thread.sleep(SHORT_LIFE.plusMillis(200));
+            }
+            shop.apply(text, message);
+        }
+    }
+
+    @Test
+    void messageThatExpiresDuringAnEarlierCall_sharesNoTransaction() {
+        DataSource source = database();
+        try (var context = application(source, OutlastsTheNextMessage.class, beans -> {});
+                Producer producer = Producer.builder("input")
+                        .nameServers(cluster.nameServers())
+                        .sendTimeout(Duration.ofSeconds(60))
+                        .build()) {
+            store("first");
+            assertApplied(source, "first");
+
+            producer.send(List.of(
+                    new Message(name, "slow".getBytes(UTF_8)),
+                    new Message(name, "stale".getBytes(UTF_8)).withTimeToLive(SHORT_LIFE),
+                    new Message(name, "last".getBytes(UTF_8))));
+
+            assertApplied(source, "first", "slow", "last");
+            assertEquals(List.of(), shop(context).retried());
         }
     }
 

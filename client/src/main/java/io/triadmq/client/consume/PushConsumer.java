@@ -290,10 +290,12 @@ public final class PushConsumer implements AutoCloseable {
         if (listener == null) {
             throw new IllegalArgumentException("a listener is needed");
         }
+        ExpiredMessages expired = new ExpiredMessages(config.tracing, config.group);
         OrderlyConsumption consumption = new OrderlyConsumption(
                 causes.observe(
                         new TracedListeners(config.tracing, config.group, runtime.clientId()).of(listener),
-                        this::isActive),
+                        this::isActive,
+                        expired),
                 watchOf(listener, config.keysInParallel ? CallProgress.Order.KEY : CallProgress.Order.QUEUE),
                 listener instanceof BatchingListener batching
                         ? () -> Math.max(1, Math.min(batchMessages, batching.messagesPerCall()))
@@ -301,7 +303,7 @@ public final class PushConsumer implements AutoCloseable {
                 pool,
                 runtime,
                 new SendBack(runtime, config.group, config.maxReconsumeTimes, errors),
-                new ExpiredMessages(config.tracing, config.group),
+                expired,
                 skips,
                 config.maxReconsumeTimes,
                 config.suspendTime.toMillis());

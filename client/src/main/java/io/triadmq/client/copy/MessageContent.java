@@ -54,7 +54,9 @@ public record MessageContent(byte[] body, int sysFlag, int flag, Map<String, Str
     private static final int USUAL_MAX_BODY_BYTES = 4 << 20;
 
     public MessageContent {
-        properties = Collections.unmodifiableMap(new LinkedHashMap<>(properties));
+        Map<String, String> kept = new LinkedHashMap<>(properties);
+        kept.remove(PropertyName.WAITED_MILLIS); // It describes the first send, and an older broker may have stored it.
+        properties = Collections.unmodifiableMap(kept);
     }
 
     /** Takes the stored body, so the content fits wherever the original has fitted. */

@@ -26,6 +26,9 @@ public final class ListenerCall implements AutoCloseable {
     /** Null until the application drops a message. */
     private @Nullable Set<Object> dropped;
 
+    /** Null until the listener leaves out an expired message. */
+    private @Nullable Set<Object> expired;
+
     private ListenerCall(BooleanSupplier wanted, Runnable waiting) {
         this.wanted = wanted;
         this.waiting = waiting;
@@ -89,6 +92,18 @@ public final class ListenerCall implements AutoCloseable {
 
     public boolean isDropped(Object message) {
         return dropped != null && dropped.contains(message);
+    }
+
+    /** Tells the consumer that the listener has kept a message from the application, because it has expired during the call. */
+    public void expired(Object message) {
+        if (expired == null) {
+            expired = Collections.newSetFromMap(new IdentityHashMap<>());
+        }
+        expired.add(message);
+    }
+
+    public boolean isExpired(Object message) {
+        return expired != null && expired.contains(message);
     }
 
     public boolean hasFailures() {

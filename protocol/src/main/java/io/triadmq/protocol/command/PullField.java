@@ -14,5 +14,8 @@ public final class PullField {
     /** In the response to a pull or a pop with messages: for how many milliseconds the broker has had the request, if that was long. */
     public static final String HELD_MILLIS = "heldMillis";
 
+    /** A response omits a shorter {@link #HELD_MILLIS}, which is not worth a field. */
+    public static final long MIN_HELD_MILLIS = 100;
+
     private PullField() {}
 }

@@ -95,8 +95,11 @@ public final class PropertyName {
     /** The message's time to live, such as {@code 30s}. It is not reserved, so that any client can set it as a user property. */
     public static final String TIME_TO_LIVE = "TRIAD_TTL";
 
-    /** Milliseconds of its time to live that a message has spent before its send, as in an outbox table. Brokers do not store it. */
-    public static final String WAITED_MILLIS = "TRIAD_WAITED_MS";
+    /**
+     * Milliseconds of its time to live that a message has spent before its send, as in an outbox table. Only brokers without expiry
+     * store it. It is not in {@link #RESERVED}, because the outbox relay sets it through the public API.
+     */
+    public static final String WAITED_MILLIS = "__TRIAD_WAITED";
 
     /** In a delivered message only: when it expires. Brokers remove it from a sent message. */
     public static final String EXPIRY = "__TRIAD_EXPIRY";

@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
  * @param arrivedNanos by the monotonic clock
  */
 record HeldTime(long arrivedNanos) {
-    /** Shorter times are not worth a field in each response. */
-    private static final long MIN_MILLIS = 100;
 
     static HeldTime start() {
         return new HeldTime(Environment.current().nanoTime());
@@ -21,7 +19,7 @@ record HeldTime(long arrivedNanos) {
 
     Command addTo(Command response) {
         long millis = TimeUnit.NANOSECONDS.toMillis(Environment.current().nanoTime() - arrivedNanos);
-        return millis >= MIN_MILLIS && response.code() == ResponseCode.SUCCESS
+        return millis >= PullField.MIN_HELD_MILLIS && response.code() == ResponseCode.SUCCESS
                 ? response.with(PullField.HELD_MILLIS, millis)
                 : response;
     }

@@ -8,6 +8,7 @@ import io.triadmq.client.consume.dedup.BatchLimit;
 import io.triadmq.client.internal.ErrorText;
 import io.triadmq.client.internal.ListenerCall;
 import io.triadmq.client.internal.batch.CallProgress;
+import io.triadmq.client.internal.batch.ExpiryChecks;
 import io.triadmq.client.internal.intercept.PassedLane;
 import io.triadmq.spring.DeadLetterException;
 import io.triadmq.spring.ListenerErrorHandler;
@@ -118,6 +119,9 @@ final class Delivery {
         if (known != null) {
             return known;
         }
+        if (ExpiryChecks.drop(message)) {
+            return CONSUMED;
+        }
         ListenerMethod method = group.methodFor(message);
         if (method == null) {
             progress.beginEffect(List.of(message));
@@ -180,7 +184,7 @@ final class Delivery {
     /** Delivers one message of a {@code batched} method. A conflict with another thread's batch uses no attempt. */
     private Fate deliverAlone(ListenerMethod method, BatchLimit limit, ReceivedMessage message) {
         progress.beginEffect(List.of(message));
-        for (int tries = 1; ; tries++) {
+        for (int tries = 1; !ExpiryChecks.drop(message); tries++) {
             BatchLimit.Timer single = limit.start();
             Exception failure =
                     convert(message, method) == null ? unconvertible.get(message) : call(method, List.of(message));
@@ -193,17 +197,18 @@ final class Delivery {
             }
             converted.remove(message);
         }
+        return CONSUMED;
     }
 
     /** Empty if the first message cannot be converted. */
     private List<ReceivedMessage> batchFrom(int index, ListenerMethod method) {
         int most = limit == null ? method.batchSize() : Math.min(method.batchSize(), limit.size());
-        int size = index < aloneUntil || messages.get(index).reconsumeTimes() > 0 ? 1 : most;
+        int size = index < aloneUntil || !mayShareCall(messages.get(index)) ? 1 : most;
         List<ReceivedMessage> batch = new ArrayList<>();
         Converted first = null;
         for (ReceivedMessage next : messages.subList(index, Math.min(messages.size(), index + size))) {
             boolean fits = first == null
-                    || (next.reconsumeTimes() == 0 && progress.owns(next) && method.equals(group.methodFor(next)));
+                    || (mayShareCall(next) && progress.owns(next) && method.equals(group.methodFor(next)));
             Converted values = fits ? convert(next, method) : null;
             if (values == null || (first != null && !first.batchKey().equals(values.batchKey()))) {
                 break;
@@ -212,6 +217,13 @@ final class Delivery {
             batch.add(next);
         }
         return List.copyOf(batch);
+    }
+
+    /** A method gets a list at once, but the calls of a shared transaction follow each other. */
+    private boolean mayShareCall(ReceivedMessage message) {
+        boolean mayExpire =
+                limit == null ? message.isExpired() : ExpiryChecks.mayExpireWithin(message, limit.abortMillis());
+        return message.reconsumeTimes() == 0 && !mayExpire;
     }
 
     private @Nullable Converted convert(ReceivedMessage message, ListenerMethod method) {

@@ -1,6 +1,7 @@
 package io.triadmq.spring.listener;
 
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.internal.batch.ExpiryChecks;
 import io.triadmq.spring.transaction.OnceTransaction;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -44,10 +45,7 @@ record OnceCall(
     /** @param given the arguments for all messages, which an aspect may have replaced */
     private void call(Object bean, @Nullable Object[] given) throws Throwable {
         if (!(bean instanceof Advised proxy)) {
-            inTransaction(() -> once.run(
-                    messages,
-                    fresh -> ReflectionUtils.invokeMethod(
-                            method, bean, fresh.size() == messages.size() ? given : arguments.apply(fresh))));
+            inTransaction(() -> callWithLive(bean, given));
             return;
         }
         TargetSource source = proxy.getTargetSource();
@@ -85,13 +83,18 @@ record OnceCall(
     }
 
     private void inTransaction(Runnable transaction) throws Throwable {
-        checked(limitedByPool ? () -> once.whenPoolHasRoom(() -> runUnlessExpired(transaction)) : transaction);
+        checked(limitedByPool ? () -> once.whenPoolHasRoom(transaction) : transaction);
     }
 
     /** The wait for the pool comes after the consumer's own check. */
-    private void runUnlessExpired(Runnable transaction) {
-        if (!messages.stream().allMatch(ReceivedMessage::isExpired)) {
-            transaction.run();
+    private void callWithLive(Object bean, @Nullable Object[] given) {
+        List<ReceivedMessage> live =
+                messages.stream().filter(message -> !ExpiryChecks.drop(message)).toList();
+        if (!live.isEmpty()) {
+            once.run(
+                    live,
+                    fresh -> ReflectionUtils.invokeMethod(
+                            method, bean, fresh.size() == messages.size() ? given : arguments.apply(fresh)));
         }
     }
 

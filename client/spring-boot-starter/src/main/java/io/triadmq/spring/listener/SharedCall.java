@@ -4,6 +4,7 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.dedup.BatchLimit;
 import io.triadmq.client.consume.dedup.MarkBatch;
 import io.triadmq.client.internal.batch.CallProgress;
+import io.triadmq.client.internal.batch.ExpiryChecks;
 import io.triadmq.client.internal.batch.StallGuard;
 import io.triadmq.spring.transaction.CallBoundary;
 import io.triadmq.spring.transaction.OnceTransaction;
@@ -105,6 +106,11 @@ final class SharedCall {
     }
 
     private void transact() {
+        // The wait for the pool may have used up a message's time. The caller then delivers each message alone, after a
+        // check of its own.
+        if (messages.stream().anyMatch(message -> ExpiryChecks.mayExpireWithin(message, limit.abortMillis()))) {
+            return;
+        }
         BatchLimit.Timer timer = limit.start();
         reached = 0;
         committed = false;

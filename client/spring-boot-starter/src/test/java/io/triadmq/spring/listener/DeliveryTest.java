@@ -5,6 +5,7 @@ import static io.triadmq.client.Fate.Kind.CONSUMED;
 import static io.triadmq.client.Fate.Kind.DEAD_LETTER;
 import static io.triadmq.spring.listener.TestMessages.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.core.JsonParser;
@@ -16,6 +17,7 @@ import io.triadmq.client.CallResult;
 import io.triadmq.client.Fate;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.internal.ListenerCall;
 import io.triadmq.spring.BackOffErrorHandler;
 import io.triadmq.spring.DeadLetterException;
 import io.triadmq.spring.ListenerErrorHandler;
@@ -30,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +98,48 @@ final class DeliveryTest {
         assertEquals(List.of(CONSUMED, CONSUMED, DEAD_LETTER, DEAD_LETTER, CONSUMED), kinds(result, messages));
         assertEquals(List.of(List.of(1, 2), List.of(3)), calls);
         assertTrue(result.of(messages.get(2)).reason().startsWith("cannot convert the body to java.lang.Integer"));
+    }
+
+    @Test
+    void batch_endsBeforeAnExpiredMessage() throws Exception {
+        List<ReceivedMessage> messages = new ArrayList<>(numbers("1", "2", "3"));
+        messages.set(1, messages.get(1).expiringIn(Duration.ZERO));
+
+        CallResult result = CONSUMERS.concurrent(group).consume(messages);
+
+        assertFalse(calls.toString().contains("2"), calls::toString);
+        assertEquals(List.of(1), calls.getFirst());
+        assertEquals(CONSUMED, result.of(messages.getFirst()).kind());
+    }
+
+    @Test
+    void messageThatExpiresInAFailedBatch_isNotRepeatedAlone_andIsReported() throws Exception {
+        List<ReceivedMessage> messages = new ArrayList<>(numbers("1", "2"));
+        ListenerErrorHandler handler = failure -> Recovery.retry();
+        ListenerGroup slow = ListenerScannerTest.scan(
+                        new Object() {
+                            @TriadListener(topic = "T", group = "g", batchSize = 2)
+                            void receive(List<Integer> numbers) throws Exception {
+                                calls.add(numbers);
+                                if (numbers.size() > 1) {
+                                    Thread.sleep(Objects.requireNonNull(
+                                                    messages.getFirst().timeLeft())
+                                            .plusMillis(1));
+                                    throw new IOException("too slow");
+                                }
+                            }
+                        },
+                        handler)
+                .get(0);
+        messages.set(0, messages.getFirst().expiringIn(Duration.ofSeconds(2)));
+
+        try (ListenerCall call = ListenerCall.open(() -> true, () -> {})) {
+            assertEquals(
+                    List.of(CONSUMED, CONSUMED),
+                    kinds(CONSUMERS.concurrent(slow).consume(messages), messages));
+            assertTrue(call.isExpired(messages.getFirst()));
+        }
+        assertEquals(List.of(List.of(1, 2), List.of(2)), calls);
     }
 
     @Test

@@ -5,8 +5,8 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.dedup.OnceListener.MessageEffect;
 import io.triadmq.client.internal.ErrorText;
 import io.triadmq.client.internal.batch.CallProgress;
+import io.triadmq.client.internal.batch.ExpiryChecks;
 import io.triadmq.client.internal.batch.StallGuard;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -133,8 +133,9 @@ final class BatchedCall<T> {
     private List<DedupKey> sharedKeys(int from) {
         List<DedupKey> keys = new ArrayList<>();
         for (ReceivedMessage message : messages.subList(from, Math.min(messages.size(), from + limit.size()))) {
-            boolean mayShare =
-                    message.reconsumeTimes() == 0 && progress.owns(message) && !mayExpireInTransaction(message);
+            boolean mayShare = message.reconsumeTimes() == 0
+                    && progress.owns(message)
+                    && !ExpiryChecks.mayExpireWithin(message, limit.abortMillis());
             DedupKey mark = mayShare ? keyOrNull(message) : null;
             if (mark == null) {
                 break;
@@ -142,12 +143,6 @@ final class BatchedCall<T> {
             keys.add(mark);
         }
         return keys;
-    }
-
-    /** Such a message runs alone, after a check of its own. */
-    private boolean mayExpireInTransaction(ReceivedMessage message) {
-        Duration left = message.timeLeft();
-        return left != null && left.toMillis() <= limit.abortMillis();
     }
 
     private @Nullable DedupKey keyOrNull(ReceivedMessage message) {
@@ -160,7 +155,7 @@ final class BatchedCall<T> {
 
     private void runAlone(ReceivedMessage message) throws Exception {
         progress.beginEffect(List.of(message));
-        for (int tries = 1; ; tries++) {
+        for (int tries = 1; !ExpiryChecks.drop(message); tries++) {
             BatchLimit.Timer timer = limit.start();
             try {
                 boolean unused = store.runOnce(key.apply(message), transaction -> effect.run(message, transaction));

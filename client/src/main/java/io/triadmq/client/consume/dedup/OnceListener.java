@@ -3,6 +3,7 @@ package io.triadmq.client.consume.dedup;
 import io.triadmq.client.ConcurrentListener;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.ReceivedMessage;
+import io.triadmq.client.internal.batch.ExpiryChecks;
 import io.triadmq.client.internal.batch.ProgressListener;
 import java.time.Duration;
 import java.util.List;
@@ -69,7 +70,7 @@ public sealed class OnceListener<T> implements ConcurrentListener {
     }
 
     /**
-     * Runs the effect of each message whose key is not marked yet.
+     * Runs the effect of each message whose key is not marked yet, unless the message has expired by its turn.
      *
      * @throws Exception from an effect or the store, so that the consumer retries the messages
      */
@@ -114,7 +115,9 @@ public sealed class OnceListener<T> implements ConcurrentListener {
 
     private void runAll(List<ReceivedMessage> messages) throws Exception {
         for (ReceivedMessage message : messages) {
-            boolean unused = store.runOnce(key.apply(message), transaction -> effect.run(message, transaction));
+            if (!ExpiryChecks.drop(message)) {
+                var _ = store.runOnce(key.apply(message), transaction -> effect.run(message, transaction));
+            }
         }
     }
 

@@ -167,6 +167,8 @@ final class SendProperties {
                     priority = natural(text.substring(middle + 1, end));
                 } else if (is(text, start, length, START_DELIVER_TIME)) {
                     startDeliverTime = text.substring(middle + 1, end);
+                } else if (is(text, start, length, PropertyName.WAITED_MILLIS)) {
+                    waited = text.substring(middle + 1, end);
                 } else if (is(text, start, length, PropertyName.EXPIRY)) {
                     expiry = text.substring(middle + 1, end);
                     wasDelivered = true;
@@ -183,8 +185,6 @@ final class SendProperties {
             transactional = text.substring(middle + 1, end).equalsIgnoreCase("true");
         } else if (is(text, start, length, PropertyName.TIME_TO_LIVE)) {
             timeToLive = text.substring(middle + 1, end);
-        } else if (is(text, start, length, PropertyName.WAITED_MILLIS)) {
-            waited = text.substring(middle + 1, end);
         } else if (is(text, start, length, PropertyName.TIMER_DEL_UNIQKEY)) {
             deletes = text.substring(middle + 1, end);
         } else if (is(text, start, length, PropertyName.TIMER_DELIVER_MS)

@@ -97,6 +97,7 @@ public final class ConcurrentConsumption implements ConcurrentAssignedQueue.Cons
         } else if (call.isWithdrawn()) {
             slice.end(); // The offset stays before the slice, so the queue's next owner gets it.
         } else {
+            expired.reportDropsOf(call, messages, result);
             if (!result.isConsumed(messages)) {
                 callAgain(
                         slice,

@@ -16,8 +16,11 @@ import java.time.Duration;
  * chooses within that range. So a wrong wall clock moves a deadline by at most the time in transit, and a process that was suspended
  * with the response in its socket still sees that the time has passed.
  *
+ * <p>The broker does not report a hold below {@link PullField#MIN_HELD_MILLIS}, and the request's own way is part of the round trip too.
+ * Both come before the read. So that much of each round trip never counts, and a deadline errs late by at most that much.
+ *
  * @param wallMillis this host's wall clock at the response's arrival
- * @param transitMillis the round trip, less the time for which the broker has held the request
+ * @param transitMillis the round trip, less the time that may have passed before the read
  * @param notBefore a time of the broker group that had passed when it responded; 0 if only the stamps tell
  */
 public record ResponseTime(long wallMillis, long transitMillis, long notBefore) {
@@ -26,9 +29,13 @@ public record ResponseTime(long wallMillis, long transitMillis, long notBefore) 
 
     /** @param sentAt when the request was sent, in monotonic milliseconds */
     public static ResponseTime of(Command response, long sentAt, long notBefore) {
-        long transit =
-                ClientRuntime.monotonicMillis() - sentAt - response.fields().longOr(PullField.HELD_MILLIS, 0);
-        return new ResponseTime(Environment.current().currentTimeMillis(), Math.max(0, transit), notBefore);
+        long transit = transitOf(
+                ClientRuntime.monotonicMillis() - sentAt, response.fields().longOr(PullField.HELD_MILLIS, 0));
+        return new ResponseTime(Environment.current().currentTimeMillis(), transit, notBefore);
+    }
+
+    static long transitOf(long roundTripMillis, long heldMillis) {
+        return Math.max(0, roundTripMillis - heldMillis - PullField.MIN_HELD_MILLIS);
     }
 
     /** Returns the message with its deadline, or unchanged if it has no {@link ExpiryStamp}. */

@@ -1,7 +1,9 @@
 package io.triadmq.client.consume.internal.listener;
 
+import io.triadmq.client.CallResult;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.Tracing;
+import io.triadmq.client.internal.ListenerCall;
 import io.triadmq.client.route.GuardedTracing;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +42,18 @@ public final class ExpiredMessages {
             tracing.expired(group, message);
         }
         return expired;
+    }
+
+    /** Reports the messages that the listener has left out as expired. A message that comes again is reported then. */
+    public void reportDropsOf(ListenerCall call, List<ReceivedMessage> messages, CallResult result) {
+        if (tracing == null || call.isWithdrawn()) {
+            return;
+        }
+        for (ReceivedMessage message : messages) {
+            if (call.isExpired(message) && result.of(message).isConsumed()) {
+                tracing.expired(group, message);
+            }
+        }
     }
 
     /** {@linkplain #drop Drops} the expired messages, and returns the others. */

@@ -5,6 +5,7 @@ import io.triadmq.client.OrderlyContext;
 import io.triadmq.client.OrderlyListener;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.consume.internal.assignment.LockedQueue;
+import io.triadmq.client.consume.internal.listener.ExpiredMessages;
 import io.triadmq.client.consume.internal.listener.ListenerErrors;
 import io.triadmq.client.internal.ListenerCall;
 import io.triadmq.client.route.ClientRuntime;
@@ -43,7 +44,7 @@ public final class StallCauses {
     }
 
     /** @param active whether the consumer still begins calls for a queue */
-    public OrderlyListener observe(OrderlyListener listener, Predicate<MessageQueue> active) {
+    public OrderlyListener observe(OrderlyListener listener, Predicate<MessageQueue> active, ExpiredMessages expired) {
         return new OrderlyListener() {
             @Override
             public Result consume(List<ReceivedMessage> messages) throws Exception {
@@ -58,6 +59,7 @@ public final class StallCauses {
                     Result result = Settings.given(
                             "the listener's result",
                             errors.observe(messages, () -> listener.consume(messages, context)));
+                    expired.reportDropsOf(call, messages, result);
                     if (!call.isWithdrawn()) {
                         noteHeld(messages, result);
                     }

@@ -151,7 +151,7 @@ public final class SharedConsumption {
             return;
         }
         if (expired.drop(message)) {
-            var unused = leased.acknowledge().whenComplete((done, failure) -> ended(leased));
+            var _ = leased.acknowledge().whenComplete((done, failure) -> ended(leased));
             return;
         }
         pool.beginCall(message, 1);
@@ -162,9 +162,12 @@ public final class SharedConsumption {
                 call.markOrderedByBroker();
             }
             Fate fate = call(message).fate();
+            if (call.isExpired(message) && fate.isConsumed() && !call.isWithdrawn()) {
+                var _ = expired.drop(message);
+            }
             reported = call.isWithdrawn() ? leased.giveBack() : report(leased, fate);
         }
-        var unused = reported.whenComplete((done, failure) -> {
+        var _ = reported.whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn(
                         "{} may be redelivered, because the broker did not confirm its result: {}",

@@ -21,6 +21,13 @@ final class ResponseTimeTest {
     }
 
     @Test
+    void holdThatTheBrokerDoesNotReport_shortensNoLife() {
+        assertEquals(30_000, millisLeft(READ + DAY, ResponseTime.transitOf(99, 0)));
+        assertEquals(30_000, millisLeft(READ + DAY, ResponseTime.transitOf(5_020, 5_000)));
+        assertEquals(29_100, millisLeft(READ + 1_000, ResponseTime.transitOf(1_000, 0)));
+    }
+
+    @Test
     void pauseWithTheResponseInTheSocket_counts() {
         assertEquals(0, millisLeft(READ + 40_000, 41_000));
     }
