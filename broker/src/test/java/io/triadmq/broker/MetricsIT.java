@@ -16,6 +16,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode.SendField;
+import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.testing.TestPorts;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -59,6 +60,36 @@ final class MetricsIT {
             assertTrue(
                     lines.stream().anyMatch(each -> each.startsWith(line)),
                     () -> line + " is missing in\n" + String.join("\n", lines));
+        }
+    }
+
+    @Test
+    void expiredMessage_isCounted_whenAConsumerReadsPastIt(@TempDir Path root) throws Exception {
+        Map<String, String> settings = Map.of("metricsExporterType", "PROM", "metricsPromExporterPort", "0");
+        try (TestGroup group = TestGroup.found(root, 1, settings);
+                WireClient client = new WireClient()) {
+            group.leader();
+            String broker = group.address(0);
+            Command stale = send(
+                    TOPIC,
+                    0,
+                    "stale",
+                    property(PropertyName.TIME_TO_LIVE, "1s") + property(PropertyName.WAITED_MILLIS, "2000"));
+            Waits.until("the template topic", () -> {
+                try {
+                    return client.ask(broker, stale).code() == ResponseCode.SUCCESS;
+                } catch (Exception e) {
+                    throw new AssertionError(e);
+                }
+            });
+            ok(client.ask(broker, send(TOPIC, 0, "live", "")));
+            ok(client.ask(broker, pull("billing", TOPIC, 0, 0, 0)));
+
+            String consumer = "{consumer_group=\"billing\",topic=\"" + TOPIC + "\"} ";
+            has(
+                    scrape(group.broker(0)),
+                    "triad_consumer_expired_total" + consumer + "1.0",
+                    "triad_messages_out_total" + consumer + "1.0");
         }
     }
 

@@ -92,7 +92,7 @@ final class CatalogServices implements LocalEffects.Node {
                         state.offsets(),
                         node.replica().readHistories(),
                         consuming.readServices.barriers,
-                        new QueueReader(state.index(), node.replica().reader(), BarrierProgress.EXPIRY_GRACE)),
+                        new QueueReader(state.index(), node.replica().reader())),
                 orderedReads,
                 new DrainState(state.settings(), node.clock())::isOrdered);
         lateQueues = new LateQueues(state.topics(), state.index(), layouts.store(), layoutReports);

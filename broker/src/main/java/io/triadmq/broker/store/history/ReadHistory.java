@@ -2,6 +2,8 @@ package io.triadmq.broker.store.history;
 
 import io.triadmq.broker.store.bytes.ByteCursor;
 import io.triadmq.broker.store.bytes.ByteSink;
+import io.triadmq.broker.store.model.IndexRow;
+import io.triadmq.broker.store.time.ExpiryTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -91,6 +93,15 @@ public record ReadHistory(List<Range> ranges, List<Restart> restarts, Rereads re
                 .filter(range -> range.from() <= offset)
                 .reduce((earlier, later) -> later)
                 .orElseGet(() -> new Range(0, Kind.UNKNOWN, "", 0));
+    }
+
+    /** Whether a recorded read has left the message out as expired. An earlier read may have delivered it; see {@link #rereads}. */
+    public boolean hasPassedAsExpired(IndexRow row, ExpiryTime time) {
+        long deadline = time.deadlineOf(row);
+        return expiredReads.stream()
+                .anyMatch(read -> read.from() <= row.queueOffset()
+                        && row.queueOffset() < read.until()
+                        && deadline <= time.corrected(read.millis(), read.position()));
     }
 
     /** The lowest offset of a recorded read; empty if there is none. */

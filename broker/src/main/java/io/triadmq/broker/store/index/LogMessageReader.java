@@ -24,6 +24,7 @@ import io.triadmq.raftlog.PositionGoneException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -275,18 +276,17 @@ public final class LogMessageReader implements MessageReader {
                     longer = new ByteSink(bytes.length + MORE_WHEN_RETRIED * rows.size());
                     longer.putBytes(bytes, 0, at);
                 }
-                byte[] record = RenamedRecord.of(topics, bytes, at, row.position());
-                int start = record == bytes ? at : 0;
+                byte[] record =
+                        RenamedRecord.of(topics, Arrays.copyOfRange(bytes, at, at + row.size()), 0, row.position());
                 if (retry != null) {
-                    record = RetriedRecord.of(record, start, nameOf(queue, record, start), queue.number(), retry);
+                    record = RetriedRecord.of(record, 0, nameOf(queue, record, 0), queue.number(), retry);
                 } else if (givenUp) {
-                    record = GivenUpRecord.of(record, start, queue.number());
+                    record = GivenUpRecord.of(record, 0, queue.number());
                 }
                 if (row.expires()) {
-                    record = withExpiry(record, record == bytes ? at : 0, row);
+                    record = withExpiry(record, row);
                 }
-                start = record == bytes ? at : 0;
-                longer.putBytes(record, start, MessageRecord.totalSize(record, start));
+                longer.putBytes(record, 0, MessageRecord.totalSize(record, 0));
             } else if (longer != null) {
                 longer.putBytes(bytes, at, row.size());
             }
@@ -296,13 +296,13 @@ public final class LogMessageReader implements MessageReader {
     }
 
     /** Adds the {@link ExpiryStamp}. Returns {@code record} itself if its properties have no room. */
-    private byte[] withExpiry(byte[] record, int at, IndexRow row) {
+    private byte[] withExpiry(byte[] record, IndexRow row) {
         ExpiryTime time = index.expiryTime();
         String stamp = new ExpiryStamp(time.deadlineOf(row), time.nowMillis()).text();
         byte[] more = MessageProperties.append("", PropertyName.EXPIRY, stamp).getBytes(StandardCharsets.UTF_8);
-        return MessageRecord.propertiesLength(record, at) + 1 + more.length > MessageRecord.MAX_PROPERTIES_BYTES
+        return MessageRecord.propertiesLength(record, 0) + 1 + more.length > MessageRecord.MAX_PROPERTIES_BYTES
                 ? record
-                : MessageRecordBuilder.of(record, at).moreProperties(more).build();
+                : MessageRecordBuilder.of(record, 0).moreProperties(more).build();
     }
 
     /** Whether the rows belong to the topic of half messages that ran out of checks. */

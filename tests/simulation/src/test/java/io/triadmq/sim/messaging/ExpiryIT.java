@@ -21,9 +21,15 @@ import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.consume.SharedConsumer;
+import io.triadmq.client.consume.dedup.MemoryDedupStore;
+import io.triadmq.client.consume.dedup.OnceListener;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
+import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.RequestCode;
+import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.kernel.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,6 +200,85 @@ final class ExpiryIT extends MessagingFixture {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void expiredMessage_holdsABarrier_onlyIfTheConsumerHasReceivedIt(boolean received) {
+        withTopic(1, () -> {
+            try (RawClient raw = new RawClient()) {
+                RawClient.ok(raw.ask(
+                        leader(),
+                        Command.request(RequestCode.UPDATE_CONSUMER_OFFSET)
+                                .with("consumerGroup", "drivers")
+                                .with("topic", "Offers")
+                                .with("queueId", 0)
+                                .with("commitOffset", 0)));
+                send(offer("stale", LIFE));
+                sim.sleep(received ? Duration.ZERO : LIFE);
+                assertEquals(received ? List.of("stale") : List.of(), pullAt(raw, leader(), 0));
+                succeed("triad topic expand Offers -q 2 --keep-order --settle 0");
+                raw.sendOk(leader(), "Offers", 0, "newer");
+
+                long start = sim.nanos();
+                while (pullAt(raw, leader(), 1).isEmpty()
+                        && sim.nanos() - start < Duration.ofMinutes(20).toNanos()) {
+                    sim.sleep(Duration.ofSeconds(2));
+                }
+                assertEquals(
+                        received ? 15 : 0, Duration.ofNanos(sim.nanos() - start).toMinutes());
+            }
+        });
+    }
+
+    @Test
+    void nodeWithoutTheTimeAndALeader_stopsBeforeTheFirstDeadline() {
+        withTopic(3, () -> {
+            send(new Message("Offers", bytes("lasting")), offer("stale", LIFE), offer("live", DAY));
+            sim.sleep(Duration.ofSeconds(5));
+            brokers.stop();
+            sim.sleep(LIFE);
+            Node alone = brokers.nodes.getFirst();
+            sim.reboot(alone.host); // After a mere restart, the node would still know the time.
+            alone.start();
+
+            try (RawClient raw = new RawClient()) {
+                until(
+                        "the node to serve",
+                        () -> !pullAt(raw, alone.address(), 0).isEmpty());
+                assertEquals(List.of("lasting"), pullAt(raw, alone.address(), 0));
+                Command held = raw.ask(alone.address(), RawClient.pull("drivers", "Offers", 0, 1, 1_000));
+                assertEquals(ResponseCode.PULL_NOT_FOUND, held.code());
+                assertEquals(1, held.fields().longOr("nextBeginOffset", -1));
+
+                brokers.nodes.stream().filter(node -> !node.runs()).forEach(Node::start);
+                awaitLeader();
+                until("the live message", () -> pullAt(raw, alone.address(), 1).equals(List.of("live")));
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messageThatExpiresDuringEarlierEffects_hasNoEffect_andIsCounted(boolean orderly) {
+        withTopic(1, () -> {
+            send(offer("slow", DAY), offer("stale", Duration.ofSeconds(5)), offer("live", LIFE));
+            var once = OnceListener.byMessageId(new MemoryDedupStore(10), (message, _) -> {
+                calls.add(text(message));
+                sim.sleep(Duration.ofSeconds(8));
+            });
+            PushConsumerBuilder push = PushConsumer.builder("drivers")
+                    .nameServers(cluster.addresses())
+                    .subscribe("Offers", "*")
+                    .startPosition(StartPosition.first())
+                    .batchMessages(3)
+                    .tracing(new Drops());
+            try (var _ = orderly ? push.startOrderly(once.orderly()) : push.startConcurrent(once)) {
+                sim.sleep(LIFE);
+            }
+            assertEquals(List.of("slow", "live"), calls);
+            assertEquals(List.of("stale"), dropped);
+        });
+    }
+
     @Test
     void expiredMessage_isNoBacklog_andToolsStillShowIt() {
         withTopic(1, () -> {
@@ -283,6 +368,10 @@ final class ExpiryIT extends MessagingFixture {
         try (RawClient raw = new RawClient()) {
             return RawClient.bodies(raw.ask(leader(), RawClient.pull("stock", topic, 0, 0, 0)));
         }
+    }
+
+    private static List<String> pullAt(RawClient raw, String node, long offset) {
+        return RawClient.bodies(raw.ask(node, RawClient.pull("drivers", "Offers", 0, offset, 0)));
     }
 
     /** The consumer has one thread, and retries after 20 s. */

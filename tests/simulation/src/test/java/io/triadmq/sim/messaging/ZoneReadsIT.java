@@ -16,6 +16,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.json.JsonMappers;
+import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.kernel.Network;
 import io.triadmq.sim.kernel.SimProcess;
@@ -138,6 +139,25 @@ final class ZoneReadsIT extends MessagingFixture {
                 }
             }
             assertFalse(stateOf("near").startsWith("State: ok"), this::output);
+        });
+    }
+
+    @Test
+    void messageThatAFollowerHasPassedAsExpired_isExplainedAsExpired() {
+        simulate(1, () -> {
+            startReading();
+            // The wait has used up its time to live, so the message is stored as expired.
+            producer.send(new Message("Orders", new byte[1])
+                    .withTag("ok")
+                    .withKeys(List.of("stale"))
+                    .withTimeToLive(Duration.ofSeconds(1))
+                    .putUserProperty(PropertyName.WAITED_MILLIS, "2000"));
+            send(3, "ok");
+            sim.sleep(Duration.ofSeconds(10));
+
+            assertEquals(follower.host, servedBy.get("near"));
+            assertContains(verdict("stale", "near"), "TTL_EXPIRED");
+            assertEquals(verdict("stale", "far"), verdict("stale", "near"));
         });
     }
 

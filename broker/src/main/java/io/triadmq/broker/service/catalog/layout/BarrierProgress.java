@@ -3,11 +3,14 @@ package io.triadmq.broker.service.catalog.layout;
 import io.triadmq.broker.service.messaging.pull.QueueReader;
 import io.triadmq.broker.service.messaging.pull.Selection;
 import io.triadmq.broker.store.archived.ArchiveReadException;
+import io.triadmq.broker.store.history.ReadHistory;
 import io.triadmq.broker.store.history.ReadHistoryTable;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.model.TopicSettings;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.ConsumerOffsets;
+import io.triadmq.broker.store.time.ExpiryTime;
 import io.triadmq.protocol.text.internal.Plurals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BarrierProgress {
     /**
-     * A listener may still work on a message that has expired since its delivery, so an expired message holds the barrier for as long
-     * as a call may take. That matters only for a consumer that commits nothing after it has passed such messages.
+     * A listener may still work on a message that has expired since its delivery, so such a message holds the barrier for as long
+     * as a call may take, or until the consumer commits it. A message that the consumer group has not received gets no grace.
      */
-    public static final Duration EXPIRY_GRACE = Duration.ofMinutes(15);
+    private static final Duration EXPIRY_GRACE = Duration.ofMinutes(15);
 
     private static final int MAX_SKIPS = 100_000;
 
@@ -109,8 +112,10 @@ public final class BarrierProgress {
         }
         Skip skip = new Skip(consumerGroup, queue, saved, reader.lastReset());
         long from = skips.getOrDefault(skip, saved);
+        ReadHistory history = reads.get(consumerGroup, queue);
         try {
-            QueueReader.Batch batch = messages.read(queue, from, end, wanted, 1, 1);
+            QueueReader.Batch batch =
+                    messages.keepingExpired(row -> mayBeInProcess(row, history)).read(queue, from, end, wanted, 1, 1);
             if (batch.count() > 0) {
                 return from;
             }
@@ -124,5 +129,14 @@ public final class BarrierProgress {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Whether a listener may still work on an expired message. */
+    private boolean mayBeInProcess(IndexRow row, ReadHistory history) {
+        ExpiryTime time = index.expiryTime();
+        if (time.nowMillis() - time.deadlineOf(row) >= EXPIRY_GRACE.toMillis()) {
+            return false;
+        }
+        return !history.hasPassedAsExpired(row, time) || history.rereads().contains(row.queueOffset());
     }
 }

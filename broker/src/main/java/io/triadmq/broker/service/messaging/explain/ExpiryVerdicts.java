@@ -43,10 +43,7 @@ public final class ExpiryVerdicts {
         }
         long deadline = time.deadlineOf(message.row());
         ReadHistory history = histories.get(message.group(), message.queue());
-        boolean passed = history.expiredReads().stream()
-                .anyMatch(read -> read.from() <= message.offset()
-                        && message.offset() < read.until()
-                        && deadline <= time.corrected(read.millis(), read.position()));
+        boolean passed = history.hasPassedAsExpired(message.row(), time);
         boolean leased = shared.lease(message.group(), message.queue(), message.offset()) != null;
         boolean fetched = !passed && !leased && groupReads.pulled(message.group(), message.queue()) > message.offset();
         boolean readBefore = story.mayBeProcessed()

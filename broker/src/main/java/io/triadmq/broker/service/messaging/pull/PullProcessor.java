@@ -332,29 +332,27 @@ public final class PullProcessor {
             return;
         }
         if (batch == null) {
-            // The gate reserves the very next message, which only the read could show.
+            // The gate reserves the very next message, or this node cannot judge its deadline. Only the read could show
+            // that.
             carryOut(rules.hold(/* isTemporary= */ false), pull, range);
             return;
         }
-        // Without a leader, a late message is better than none.
+        // The leader need not stop at a deadline, and gives tools the time of their read.
         boolean leaderJudges =
                 reader.cannotJudge(pull.queue()) && leadership.current().leaderAddress() != null;
         if ((!batch.complete() || leaderJudges) && !leadership.current().leading()) {
             pull.notLeader(leadership.current());
             return;
         }
-        long from = pull.offset();
         if (batch.count() > 0) {
             if (readsAhead) {
                 readOn(pull, batch, range, maxMessages);
             }
-            deliver(pull, range, batch);
-            recorder.recordExpired(pull, from, batch, beganMillis);
+            deliver(pull, range, batch, beganMillis);
             return;
         }
         long suggestion = replicas.suggest(batch.firstPosition(), pull.queue().number());
-        recorder.record(pull, batch, suggestion);
-        recorder.recordExpired(pull, from, batch, beganMillis);
+        recorder.record(pull, batch, suggestion, beganMillis);
         pull.advanceTo(Math.max(batch.nextOffset(), reader.range(pull.queue()).min()));
         if (decision.servesAll() && pull.offset() >= range.next() && mayWait(pull)) {
             waitForMessages(pull);
@@ -373,13 +371,18 @@ public final class PullProcessor {
         }
     }
 
+    /** Delivers a batch from memory, which never leaves out an expired message. */
     private void deliver(Pull pull, QueueRange range, QueueReader.Batch batch) {
+        deliver(pull, range, batch, /* beganMillis= */ 0);
+    }
+
+    private void deliver(Pull pull, QueueRange range, QueueReader.Batch batch, long beganMillis) {
         if (!allowed.test(pull)) {
             nothingNew(pull); // the next pull gets the reason
             return;
         }
         long suggestion = replicas.suggest(batch.firstPosition(), pull.queue().number());
-        recorder.record(pull, batch, suggestion);
+        recorder.record(pull, batch, suggestion, beganMillis);
         pull.answer(Status.FOUND, suggestion, batch.nextOffset(), range, batch.records());
     }
 

@@ -53,8 +53,9 @@ public final class PullRecorder {
     /**
      * @param batch read from the pull's offset; it has no messages if the filter has left all out
      * @param nextNode the broker id that the response suggests; 0 is the leader
+     * @param beganMillis see {@link QueueReader#expiryMillis}
      */
-    void record(Pull pull, QueueReader.Batch batch, long nextNode) {
+    void record(Pull pull, QueueReader.Batch batch, long nextNode, long beganMillis) {
         String group = pull.consumerGroup();
         traffic.delivered(
                 pull.topic(), group, batch.count(), batch.records().length, batch.passedOver(), batch.filterNanos());
@@ -77,9 +78,12 @@ public final class PullRecorder {
                 repeats.pulledAgain(pull.session(), group, pull.queue());
             }
         }
+        if (batch.expired() > 0) {
+            recordExpired(pull, batch, beganMillis);
+        }
         ZoneRoute route = pull.origin().zoneRoute();
         if (route != null) {
-            route.read(spanOf(pull, batch));
+            route.read(spanOf(pull, batch, beganMillis));
         }
         if (nextNode != 0) {
             reads.recordPosition(group, pull.queue(), 0);
@@ -88,15 +92,9 @@ public final class PullRecorder {
         }
     }
 
-    /**
-     * Call it after {@link #record}.
-     *
-     * @param beganMillis see {@link QueueReader#expiryMillis}
-     */
-    void recordExpired(Pull pull, long from, QueueReader.Batch batch, long beganMillis) {
-        if (batch.expired() == 0) {
-            return;
-        }
+    /** The note of a reread comes first, so that the log never shows a delivered message as only passed. */
+    private void recordExpired(Pull pull, QueueReader.Batch batch, long beganMillis) {
+        long from = pull.offset();
         String group = pull.consumerGroup();
         long pulled = reads.pulled(group, pull.queue());
         if (batch.count() == 0 && from < pulled) {
@@ -118,7 +116,7 @@ public final class PullRecorder {
         }
     }
 
-    private static ReadSpan spanOf(Pull pull, QueueReader.Batch batch) {
+    private static ReadSpan spanOf(Pull pull, QueueReader.Batch batch, long beganMillis) {
         boolean hasGaps = batch.count() < batch.nextOffset() - pull.offset();
         return new ReadSpan(
                 pull.offset(),
@@ -128,7 +126,8 @@ public final class PullRecorder {
                 batch.count(),
                 batch.records().length,
                 batch.passedOver(),
-                pull.wanted().takesAll());
+                pull.wanted().takesAll(),
+                batch.expired() > 0 ? beganMillis : 0);
     }
 
     private static long firstOffset(QueueReader.Batch batch) {

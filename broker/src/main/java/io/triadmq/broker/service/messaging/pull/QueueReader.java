@@ -10,9 +10,9 @@ import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.MessageReader;
 import io.triadmq.broker.store.time.ExpiryTime;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the next messages of a queue that pass a filter and are not expired. Thread-safe; reads from disk, so not for event loops. */
@@ -31,22 +31,25 @@ public final class QueueReader {
 
     private static final int MAX_RECENT_BYTES = 64 << 10;
 
-    private static final Duration ENDLESS_GRACE = Duration.ofDays(365_000);
-
     private final ConsumeQueueIndex index;
     private final MessageReader messages;
 
-    private final long graceMillis;
+    /** The expired messages that this reader still returns; null if there are none. */
+    private final @Nullable Predicate<IndexRow> keptExpired;
 
     public QueueReader(ConsumeQueueIndex index, MessageReader messages) {
-        this(index, messages, Duration.ZERO);
+        this(index, messages, null);
     }
 
-    /** @param grace for how long after its deadline a message still counts as live */
-    public QueueReader(ConsumeQueueIndex index, MessageReader messages, Duration grace) {
-        this.graceMillis = grace.toMillis();
+    private QueueReader(ConsumeQueueIndex index, MessageReader messages, @Nullable Predicate<IndexRow> keptExpired) {
         this.index = index;
         this.messages = messages;
+        this.keptExpired = keptExpired;
+    }
+
+    /** Returns a reader that treats some expired messages as live. It asks {@code kept} only about expired rows. */
+    public QueueReader keepingExpired(Predicate<IndexRow> kept) {
+        return new QueueReader(index, messages, kept);
     }
 
     /**
@@ -131,16 +134,14 @@ public final class QueueReader {
     }
 
     private boolean isExpired(IndexRow row) {
-        if (!row.expires()) {
-            return false;
-        }
-        ExpiryTime time = index.expiryTime();
-        return time.deadlineOf(row) + graceMillis <= time.nowMillis();
+        return index.isExpired(row) && (keptExpired == null || !keptExpired.test(row));
     }
 
     /** Passes a backlog of expired messages without a limit on its length, because that reads only the index. */
     private long pastExpired(QueueId queue, long fromOffset, long end) {
-        return graceMillis == 0 && fromOffset < end ? Math.min(end, index.pastExpired(queue, fromOffset)) : fromOffset;
+        return keptExpired == null && fromOffset < end
+                ? Math.min(end, index.pastExpired(queue, fromOffset))
+                : fromOffset;
     }
 
     /** The size of the first message at or after an offset; 0 if there is none. */
@@ -159,15 +160,37 @@ public final class QueueReader {
 
     /**
      * Reads up to the first message that the gate reserves for a member with a wider subscription, and reports to the
-     * gate what the filter has left out. Returns null if the very first message is reserved.
+     * gate what the filter has left out. A node that {@linkplain #cannotJudge cannot judge} deadlines also stops at the first
+     * message that has one. Returns null if the read stops at the very first message.
      */
     public @Nullable Batch readThrough(
             ReadGate gate, QueueId queue, long fromOffset, long end, Selection wanted, int maxMessages, int maxBytes)
             throws IOException {
         if (gate.showsExpired() && index.hasExpiring(queue)) {
-            return new QueueReader(index, messages, ENDLESS_GRACE)
-                    .read(queue, fromOffset, end, wanted, maxMessages, maxBytes);
+            return keepingExpired(_ -> true).read(queue, fromOffset, end, wanted, maxMessages, maxBytes);
         }
+        if (!cannotJudge(queue)) {
+            Batch batch = readUnreserved(gate, queue, fromOffset, end, wanted, maxMessages, maxBytes);
+            if (!cannotJudge(queue)) { // The node may lose the time during the read.
+                return batch;
+            }
+        }
+        List<IndexRow> rows = before(end, index.scan(queue, fromOffset, ROWS_PER_SCAN));
+        long safeEnd = fromOffset;
+        for (IndexRow row : rows) {
+            if (row.expires() && wanted.tags().takes(row.tagHash())) {
+                break;
+            }
+            safeEnd = row.queueOffset() + 1;
+        }
+        return safeEnd == fromOffset && !rows.isEmpty()
+                ? null
+                : readUnreserved(gate, queue, fromOffset, safeEnd, wanted, maxMessages, maxBytes);
+    }
+
+    private @Nullable Batch readUnreserved(
+            ReadGate gate, QueueId queue, long fromOffset, long end, Selection wanted, int maxMessages, int maxBytes)
+            throws IOException {
         // A waiting request repeats this several times a second, so it reads no whole batch.
         long live = pastExpired(queue, fromOffset, end);
         if (live == fromOffset && gate.firstReserved(queue, live, live + 1) == live) {

@@ -102,13 +102,17 @@ public final class ReportedReads {
             reads.recordFiltered(group, queue, span.from(), span.first());
             reads.recordFiltered(group, queue, span.afterLast(), span.next());
         }
+        long pulledBefore = reads.pulled(group, queue);
         if (span.messages() == 0) {
             reads.recordPosition(group, queue, span.next());
-            return;
+        } else {
+            pulledBefore = reads.recordPulled(group, queue, span.next());
         }
-        long pulledBefore = reads.recordPulled(group, queue, span.next());
-        if (span.from() < pulledBefore) {
+        if (span.from() < pulledBefore && (span.messages() > 0 || span.hasPassedExpired())) {
             notes.reread(group, queue, span.from(), pulledBefore);
+        }
+        if (span.hasPassedExpired()) {
+            notes.expired(group, queue, span.from(), span.next(), span.expiryMillis());
         }
     }
 }

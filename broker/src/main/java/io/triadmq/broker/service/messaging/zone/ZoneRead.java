@@ -17,7 +17,9 @@ public record ZoneRead(String group, String topic, QueueId queue, long lastReset
     boolean isContinuedBy(ZoneRead later) {
         return later.lastReset == lastReset
                 && later.span.from() == span.next()
-                && later.span.takesAll() == span.takesAll();
+                && later.span.takesAll() == span.takesAll()
+                && !span.hasPassedExpired()
+                && !later.span.hasPassedExpired();
     }
 
     ZoneRead plus(ZoneRead later) {
