@@ -82,7 +82,7 @@ final class GroupTruth {
             case DONE -> unless(wasHandledBefore(span.ended() + 1), Kind.FALSE_DONE, "no listener has finished it");
             case FILTERED, PASSED_OVER ->
                 cause(wasExcluded(), "every filter takes it").or(() -> ifDelivered(line));
-            case OTHER_LANE, LANE_MISSING -> cause(/* mayBeTrue= */ false, "it has no lanes");
+            case OTHER_LANE, LANE_MISSING -> cause(/* exists= */ false, "it has no lanes");
             case FILTER_CONFLICT -> cause(wasExcluded(), "every filter takes it");
             case STARTED_AFTER ->
                 cause(reader.startsAtEnd || message.expired, "the consumer group starts at the first message")

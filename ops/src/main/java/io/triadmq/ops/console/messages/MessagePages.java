@@ -162,7 +162,7 @@ public final class MessagePages implements Page {
                 states(message, request));
     }
 
-    private static TreeMap<String, String> readableProperties(ReceivedMessage message) {
+    private static Map<String, String> readableProperties(ReceivedMessage message) {
         TreeMap<String, String> properties = new TreeMap<>(message.properties());
         ExpiryStamp expiry = ExpiryStamp.parse(properties.get(PropertyName.EXPIRY));
         if (expiry != null) {
