@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,20 +58,26 @@ final class ReadInZoneIT {
                                             .count()
                                     == 1));
 
+            // The leader learns that a follower is current from its next report, and moves a consumer with its next
+            // response.
+            int leader = zones.group.leader();
+            Waits.until("both followers to serve", () -> {
+                send(producer, QUEUES);
+                return followers(leader).allMatch(node -> zones.bytesServed(node, "billing") > 0);
+            });
+            double acrossBefore = acrossZones(zones, leader);
+            double followersBefore = byFollowers(zones, leader);
+            double leaderBefore = zones.bytesServed(leader, "billing");
+            assertTrue(acrossBefore > 0, "the first responses cross zones, and are counted");
+
             send(producer, MESSAGES);
 
-            int leader = zones.group.leader();
-            double acrossZones = zones.metric(leader, "triad_messages_out_cross_zone_bytes_total", "billing");
-            double byFollowers = 0;
-            for (int node = 0; node < ZONES.size(); node++) {
-                byFollowers += node == leader ? 0 : zones.bytesServed(node, "billing");
-            }
-            double share = acrossZones / (acrossZones + byFollowers);
-            System.out.println("the leader's share of the other zones' bytes: " + share);
+            double acrossZones = acrossZones(zones, leader) - acrossBefore;
+            double byFollowers = byFollowers(zones, leader) - followersBefore;
             assertTrue(
-                    share > 0 && share < 0.05,
+                    acrossZones / (acrossZones + byFollowers) < 0.05,
                     acrossZones + " bytes from the leader, " + byFollowers + " from followers");
-            assertEquals(byFollowers / 2, zones.bytesServed(leader, "billing"), byFollowers / 10);
+            assertEquals(byFollowers / 2, zones.bytesServed(leader, "billing") - leaderBefore, byFollowers / 10);
 
             zones.cutOff(zones.group.follower());
             long began = System.nanoTime();
@@ -91,6 +98,20 @@ final class ReadInZoneIT {
                 .getMessage();
 
         assertTrue(error.startsWith("zone must not be blank"), error);
+    }
+
+    private static IntStream followers(int leader) {
+        return IntStream.range(0, ZONES.size()).filter(node -> node != leader);
+    }
+
+    private static double byFollowers(ThreeZones zones, int leader) {
+        return followers(leader)
+                .mapToDouble(node -> zones.bytesServed(node, "billing"))
+                .sum();
+    }
+
+    private static double acrossZones(ThreeZones zones, int leader) {
+        return zones.metric(leader, "triad_messages_out_cross_zone_bytes_total", "billing");
     }
 
     private PushConsumer start(ThreeZones zones, String zone) {

@@ -228,7 +228,11 @@ final class FaultyDiskIT {
                 LogOwner.Leader next = Group.await("the successor's heartbeat", heard::get);
 
                 assertEquals("address of " + next.nodeId(), next.clientAddress());
-                assertEquals(LogHealth.Stage.WRITE, group.log(bad).health().stalled());
+                assertEquals(
+                        LogHealth.Stage.WRITE,
+                        Group.await(
+                                "the report of the stall",
+                                () -> group.log(bad).health().stalled()));
                 assertEquals(
                         Role.FOLLOWER,
                         Group.get(inThread("status", group.log(bad)::status)).role());

@@ -57,6 +57,7 @@ final class CommandTypeTest {
                         CommandType.NOTE_FAILURE,
                         CommandType.COUNT_FAILURE,
                         CommandType.NOTE_REREAD,
+                        CommandType.NOTE_EXPIRED,
                         CommandType.DROP_SUBSCRIPTION,
                         CommandType.RECORD_START,
                         CommandType.BACKDATE_CREATION,

@@ -171,6 +171,7 @@ class EntryPayloadProperties {
                 new ConsumerCommand.NoteFailure("g", 5, 6, "no VAT rate", FailureKind.SKIP, 4),
                 new ConsumerCommand.CountFailure("g", 5, 7),
                 new ConsumerCommand.NoteReread("g", new QueueId(1, 2), 3, 4),
+                new ConsumerCommand.NoteExpired("g", new QueueId(1, 2), 3, 4, 5),
                 new ConsumerCommand.RecordWipe(),
                 new ConsumerCommand.DropSubscription("g", 3),
                 new ConsumerCommand.RecordStart("g", "t", 5, 7, true, false),
