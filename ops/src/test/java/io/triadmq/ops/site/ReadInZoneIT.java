@@ -12,6 +12,7 @@ import io.triadmq.client.consume.PushConsumer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.ops.cli.TriadCli;
 import io.triadmq.ops.cli.output.ExitCode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,7 +63,8 @@ final class ReadInZoneIT {
             int leader = zones.group.leader();
             Waits.until("both followers to serve", () -> {
                 send(producer, QUEUES);
-                return followers(leader).allMatch(node -> zones.bytesServed(node, "billing") > 0);
+                return zones.bytesServed(follower(leader, 1), "billing") > 0
+                        && zones.bytesServed(follower(leader, 2), "billing") > 0;
             });
             double acrossBefore = acrossZones(zones, leader);
             double followersBefore = byFollowers(zones, leader);
@@ -100,17 +101,15 @@ final class ReadInZoneIT {
         assertTrue(error.startsWith("zone must not be blank"), error);
     }
 
-    private static IntStream followers(int leader) {
-        return IntStream.range(0, ZONES.size()).filter(node -> node != leader);
+    private static int follower(int leader, int number) {
+        return (leader + number) % ZONES.size();
     }
 
-    private static double byFollowers(ThreeZones zones, int leader) {
-        return followers(leader)
-                .mapToDouble(node -> zones.bytesServed(node, "billing"))
-                .sum();
+    private static double byFollowers(ThreeZones zones, int leader) throws IOException {
+        return zones.bytesServed(follower(leader, 1), "billing") + zones.bytesServed(follower(leader, 2), "billing");
     }
 
-    private static double acrossZones(ThreeZones zones, int leader) {
+    private static double acrossZones(ThreeZones zones, int leader) throws IOException {
         return zones.metric(leader, "triad_messages_out_cross_zone_bytes_total", "billing");
     }
 
