@@ -25,7 +25,7 @@ public final class LaneNames {
     /** Why offsets are not copied between two lanes, or between a parent and its lane. */
     public static String cloneRefusal(String from, String to) {
         return "cannot clone " + from + " to " + to
-                + ": a lane shares no messages with its parent or with another lane; use triad group reset";
+                + ": a lane shares no messages with its parent or with another lane";
     }
 
     /** @throws IllegalArgumentException if the name is null or invalid */

@@ -30,7 +30,7 @@ final class DrainReport {
             Item.NO_CONSUMER,
             "no consumer group has committed an offset; consume the topic, or abandon it with --ignore TOPIC",
             Item.NO_LANE,
-            "they wait for a missing lane, or are not scanned yet; create the lane that triad status names, or abandon the topic with --ignore TOPIC",
+            "they wait for a missing lane, or are not scanned yet; create the lane, which triad status names; or abandon the topic with --ignore TOPIC",
             Item.DEAD_LETTERS,
             "save them with triad dlq export GROUP FILE; then abandon the topic with --ignore TOPIC",
             Item.ORDERED_TOPIC,
