@@ -302,9 +302,13 @@ public final class TopicCreateCommand implements Callable<Integer> {
             int now = Optional.ofNullable(after.get(group))
                     .map(TopicConfig::readQueueNums)
                     .orElse(0);
+            String life = Optional.ofNullable(after.get(group))
+                    .map(config -> config.attributes().get(TopicAttributes.TIME_TO_LIVE.name()))
+                    .map(value -> ", time to live " + value)
+                    .orElse("");
             out.println(
                     changed.contains(group)
-                            ? topic + " has " + now + " queues in " + group + permitted
+                            ? topic + " has " + now + " queues in " + group + permitted + life
                             : topic + " exists, with " + now + " queues in " + group);
         }
         out.flush();

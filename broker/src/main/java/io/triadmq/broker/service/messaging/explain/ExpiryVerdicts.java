@@ -4,6 +4,7 @@ import io.triadmq.broker.service.messaging.consume.GroupReads;
 import io.triadmq.broker.service.messaging.history.ReadNotes;
 import io.triadmq.broker.store.history.ReadHistory;
 import io.triadmq.broker.store.history.ReadHistoryTable;
+import io.triadmq.broker.store.model.IndexRow;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.SharedQueues;
 import io.triadmq.broker.store.time.ExpiryTime;
@@ -41,9 +42,23 @@ public final class ExpiryVerdicts {
         if (!time.isExpired(message.row())) {
             return story;
         }
+        boolean neverLive = wasNeverLive(message.row(), story);
+        GroupStory verdict = ofExpired(message, story, time, neverLive);
+        return neverLive && verdict.state() == GroupState.TTL_EXPIRED
+                ? verdict.withMayBeProcessed(false).withRewoundMillis(0)
+                : verdict;
+    }
+
+    /** Whether the message was expired when it first entered a queue, as is an outbox row that has waited too long. */
+    private static boolean wasNeverLive(IndexRow row, GroupStory story) {
+        boolean retried = row.origin() != row.visibleAt() || story.attempts().failures() > 0;
+        return !retried && row.expiresAt() <= row.storeTime();
+    }
+
+    private GroupStory ofExpired(GroupMessage message, GroupStory story, ExpiryTime time, boolean neverLive) {
         long deadline = time.deadlineOf(message.row());
         ReadHistory history = histories.get(message.group(), message.queue());
-        boolean passed = history.hasPassedAsExpired(message.row(), time);
+        boolean passed = neverLive || history.hasPassedAsExpired(message.row(), time);
         boolean leased = shared.lease(message.group(), message.queue(), message.offset()) != null;
         boolean fetched = !passed && !leased && groupReads.pulled(message.group(), message.queue()) > message.offset();
         boolean readBefore = story.mayBeProcessed()
