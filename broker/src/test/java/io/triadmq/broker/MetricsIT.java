@@ -13,6 +13,7 @@ import io.triadmq.broker.fixture.Waits;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.KVTable;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.PullField;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode.SendField;
@@ -90,6 +91,43 @@ final class MetricsIT {
                     scrape(group.broker(0)),
                     "triad_consumer_expired_total" + consumer + "1.0",
                     "triad_messages_out_total" + consumer + "1.0");
+        }
+    }
+
+    @Test
+    void dropsThatAConsumerReports_areCountedOnce_alsoIfTheRequestIsForwarded(@TempDir Path root) throws Exception {
+        Map<String, String> settings = Map.of("metricsExporterType", "PROM", "metricsPromExporterPort", "0");
+        try (TestGroup group = TestGroup.found(root, 3, settings);
+                WireClient client = new WireClient()) {
+            group.settled();
+            int follower = group.follower();
+            String broker = group.address(follower);
+            Waits.until("the topic at the follower", () -> {
+                try {
+                    client.ask(broker, send(TOPIC, 0, "live", ""));
+                    return client.ask(broker, pull("billing", TOPIC, 0, 0, 0)).code() == ResponseCode.SUCCESS
+                            && scrape(group.broker(follower)).stream()
+                                    .anyMatch(line -> line.startsWith("triad_messages_out_total{"));
+                } catch (Exception e) {
+                    throw new AssertionError(e);
+                }
+            });
+            Command pop = Command.request(RequestCode.POP_MESSAGE)
+                    .with("consumerGroup", "billing")
+                    .with("topic", TOPIC)
+                    .with("maxMsgNums", 1)
+                    .with("invisibleTime", 30_000);
+            ok(client.ask(broker, pull("billing", TOPIC, 0, 0, 0).with(PullField.EXPIRED_IN_CONSUMER, 700)));
+            ok(client.ask(broker, pop.with(PullField.EXPIRED_IN_CONSUMER, 50)));
+
+            String series = "triad_consumer_expired_total{consumer_group=\"billing\",topic=\"" + TOPIC + "\"} ";
+            for (int node = 0; node < 3; node++) {
+                assertEquals(
+                        node == follower ? List.of(series + "750.0") : List.of(),
+                        scrape(group.broker(node)).stream()
+                                .filter(line -> line.startsWith(series))
+                                .toList());
+            }
         }
     }
 

@@ -41,6 +41,7 @@ import io.triadmq.broker.remoting.base.SettingWarnings;
 import io.triadmq.broker.remoting.base.Viewers;
 import io.triadmq.broker.remoting.catalog.CatalogHandlers;
 import io.triadmq.broker.remoting.consume.BacklogHandlers;
+import io.triadmq.broker.remoting.consume.ExpiryReports;
 import io.triadmq.broker.remoting.consume.OffsetHandlers;
 import io.triadmq.broker.remoting.consume.OldestMessageHandlers;
 import io.triadmq.broker.remoting.consume.PopHandlers;
@@ -293,15 +294,21 @@ final class RemotingLayer implements ConnectionListener {
         on.register(router, ScheduledHandlers.TYPES, new ScheduledHandlers(in.scheduled));
         on.register(router, DeadLetterHandlers.TYPES, out.badMessages.handlers);
         on.register(router, TransactionHandlers.TYPES, new TransactionHandlers(in.operations, in.abandoned));
+        ExpiryReports expiries = new ExpiryReports(node.state().topics(), services.traffic);
         on.register(
                 router,
                 PullHandlers.TYPES,
                 new PullHandlers(
-                        out.pullServices.pulls, clients, on, node.identity().nodeId()));
+                        out.pullServices.pulls,
+                        clients,
+                        expiries,
+                        on,
+                        node.identity().nodeId()));
         on.register(
                 router,
                 PopHandlers.TYPES,
-                new PopHandlers(out.popServices.pops, services.failures, out.assignments, clients, leadership, on));
+                new PopHandlers(
+                        out.popServices.pops, services.failures, out.assignments, clients, expiries, leadership, on));
         on.register(
                 router,
                 OffsetHandlers.TYPES,

@@ -113,7 +113,7 @@ public final class PullConsumer implements AutoCloseable {
                 config.memberTimeout.value());
         this.admission = new Admission(runtime, config.group, heartbeats, () -> topics, this::permittedChanged);
         this.traced = new TracedListeners(config.tracing, config.group, runtime.clientId());
-        this.expired = new ExpiredMessages(config.tracing, config.group);
+        this.expired = new ExpiredMessages(runtime, config.tracing, config.group);
         if (topics.isEmpty()) {
             this.queues = queues(assignedStarts(), null);
             this.rebalancer = null;

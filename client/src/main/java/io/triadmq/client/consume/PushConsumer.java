@@ -263,7 +263,7 @@ public final class PushConsumer implements AutoCloseable {
                 pool,
                 runtime,
                 new SendBack(runtime, config.group, config.maxReconsumeTimes, errors),
-                new ExpiredMessages(config.tracing, config.group),
+                new ExpiredMessages(runtime, config.tracing, config.group),
                 broadcasting ? new RetriesInPlace(config.maxReconsumeTimes, config.suspendTime) : null);
     }
 
@@ -290,7 +290,7 @@ public final class PushConsumer implements AutoCloseable {
         if (listener == null) {
             throw new IllegalArgumentException("a listener is needed");
         }
-        ExpiredMessages expired = new ExpiredMessages(config.tracing, config.group);
+        ExpiredMessages expired = new ExpiredMessages(runtime, config.tracing, config.group);
         OrderlyConsumption consumption = new OrderlyConsumption(
                 causes.observe(
                         new TracedListeners(config.tracing, config.group, runtime.clientId()).of(listener),

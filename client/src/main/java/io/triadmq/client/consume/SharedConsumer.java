@@ -120,7 +120,7 @@ public final class SharedConsumer implements AutoCloseable {
                 new TracedListeners(config.tracing, config.group, runtime.clientId()).of(listener),
                 pool,
                 new SendBack(runtime, config.group, -1, errors),
-                new ExpiredMessages(config.tracing, config.group),
+                new ExpiredMessages(runtime, config.tracing, config.group),
                 errors,
                 config.threads + config.takeBatch,
                 config.newBudgetShare(/* batchListener= */ false),

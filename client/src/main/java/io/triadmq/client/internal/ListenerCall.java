@@ -102,6 +102,11 @@ public final class ListenerCall implements AutoCloseable {
         expired.add(message);
     }
 
+    /** Whether the listener has left out any message as expired. */
+    public boolean hasExpired() {
+        return expired != null;
+    }
+
     public boolean isExpired(Object message) {
         return expired != null && expired.contains(message);
     }

@@ -50,6 +50,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final RouteCache routes;
     private final GroupRequests requests;
     private final RetryingCalls calls;
+    private final UnreportedExpiries expiries = new UnreportedExpiries();
     private final Map<Integer, ServerRequest> serverRequests = new ConcurrentHashMap<>();
     private final List<Consumer<String>> disconnectListeners = new CopyOnWriteArrayList<>();
 
@@ -138,6 +139,10 @@ public final class ClientRuntime implements AutoCloseable {
 
     public RetryingCalls calls() {
         return calls;
+    }
+
+    public UnreportedExpiries expiries() {
+        return expiries;
     }
 
     /** For short work that does not block. */

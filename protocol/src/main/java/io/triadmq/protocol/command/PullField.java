@@ -17,5 +17,8 @@ public final class PullField {
     /** A response omits a shorter {@link #HELD_MILLIS}, which is not worth a field. */
     public static final long MIN_HELD_MILLIS = 100;
 
+    /** In a pull or a pop: how many messages of its topic have expired in the consumer since its last report. Absent for none. */
+    public static final String EXPIRED_IN_CONSUMER = "expiredInConsumer";
+
     private PullField() {}
 }

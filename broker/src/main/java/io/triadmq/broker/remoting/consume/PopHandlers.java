@@ -38,7 +38,9 @@ public final class PopHandlers {
                     .requires(Rights.CONSUME)
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
-                    .handledBy((it, next) -> it.longPoll(new ClientIdStamper(it.clients, next)), it -> it.pop),
+                    .handledBy(
+                            (it, next) -> it.expiries.countedBefore(it.longPoll(new ClientIdStamper(it.clients, next))),
+                            it -> it.pop),
             query(RequestCode.PEEK_MESSAGE)
                     .requires(Rights.CONSUME)
                     .retry(IDEMPOTENT)
@@ -88,6 +90,7 @@ public final class PopHandlers {
 
     private final PopService pops;
     private final ClientRegistry clients;
+    private final ExpiryReports expiries;
     private final Leadership leadership;
     private final PopHandler pop;
     private final AckHandler ack;
@@ -99,11 +102,13 @@ public final class PopHandlers {
             FailureNotes failures,
             AssignmentService assignments,
             ClientRegistry clients,
+            ExpiryReports expiries,
             Leadership leadership,
             Dispatcher on) {
         this.on = on;
         this.pops = pops;
         this.clients = clients;
+        this.expiries = expiries;
         this.leadership = leadership;
         this.pop = new PopHandler(pops);
         this.ack = new AckHandler(pops, failures);

@@ -33,10 +33,11 @@ public final class PullHandlers {
 
     private final RequestHandler pull;
 
-    public PullHandlers(PullService pulls, ClientRegistry clients, Dispatcher on, String nodeId) {
-        this.pull = new ReadRestriction(
+    public PullHandlers(
+            PullService pulls, ClientRegistry clients, ExpiryReports expiries, Dispatcher on, String nodeId) {
+        this.pull = expiries.countedBefore(new ReadRestriction(
                 pulls::readRestriction,
-                new SubscribedPull(clients, new SubscriptionQueries(), new PullHandler(pulls, clients, on, nodeId)));
+                new SubscribedPull(clients, new SubscriptionQueries(), new PullHandler(pulls, clients, on, nodeId))));
     }
 
     /** The CLI and the console browse a queue by pulling it. Get shows the same messages by position, so it is enough. */

@@ -27,14 +27,17 @@ import io.triadmq.client.produce.Producer;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
 import io.triadmq.protocol.command.Command;
+import io.triadmq.protocol.command.PullField;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.sim.Cluster.Node;
+import io.triadmq.sim.kernel.Network;
 import io.triadmq.sim.kernel.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -62,7 +65,7 @@ final class ExpiryIT extends MessagingFixture {
     void ownTimeToLive_replacesTheTopics_andBothSurviveARestart() {
         withTopic(1, () -> {
             send(new Message("Offers", bytes("before the attribute")));
-            succeed("triad topic create Offers --ttl 30s");
+            assertContains(succeed("triad topic create Offers --ttl 30s"), "time to live 30s");
             assertContains(succeed("triad topic show Offers"), "30s");
             try (Producer producer = producer()) {
                 producer.send(List.of(
@@ -165,12 +168,15 @@ final class ExpiryIT extends MessagingFixture {
     @EnumSource(Style.class)
     void messageThatExpiresInTheBuffer_reachesNoListener(Style style) {
         withTopic(1, () -> {
+            AtomicLong reported = reportedDrops();
             send(offer("slow", DAY), offer("stale", Duration.ofSeconds(5)), offer("live", LIFE));
             try (var consumer = consume(style, message -> {
                 sim.sleep(Duration.ofSeconds(8));
                 return true;
             })) {
                 until("two calls", () -> calls.size() >= 2);
+                sim.sleep(LIFE.multipliedBy(2)); // The next long poll carries the report.
+                assertEquals(1, reported.get());
             }
             assertEquals(List.of("slow", "live"), calls);
             assertEquals(List.of("stale"), dropped);
@@ -261,6 +267,7 @@ final class ExpiryIT extends MessagingFixture {
     void messageThatExpiresDuringEarlierEffects_hasNoEffect_andIsCounted(boolean orderly) {
         withTopic(1, () -> {
             send(offer("slow", DAY), offer("stale", Duration.ofSeconds(5)), offer("live", LIFE));
+            AtomicLong reported = reportedDrops();
             var once = OnceListener.byMessageId(new MemoryDedupStore(10), (message, _) -> {
                 calls.add(text(message));
                 sim.sleep(Duration.ofSeconds(8));
@@ -272,7 +279,8 @@ final class ExpiryIT extends MessagingFixture {
                     .batchMessages(3)
                     .tracing(new Drops());
             try (var _ = orderly ? push.startOrderly(once.orderly()) : push.startConcurrent(once)) {
-                sim.sleep(LIFE);
+                sim.sleep(LIFE.multipliedBy(2));
+                assertEquals(1, reported.get());
             }
             assertEquals(List.of("slow", "live"), calls);
             assertEquals(List.of("stale"), dropped);
@@ -301,6 +309,20 @@ final class ExpiryIT extends MessagingFixture {
     }
 
     @Test
+    void messageThatIsStoredExpired_cannotHaveBeenFetched() {
+        withTopic(3, () -> {
+            send(offer("first", DAY));
+            try (var consumer = consume(Style.CONCURRENT, message -> true)) {
+                explains("first", "drivers: committed; no failure");
+            }
+            send(offer("stale", Duration.ofMillis(1))); // An outbox row without time left gets the same deadline.
+            crashLeader();
+            explains("stale", "drivers: expired at");
+            assertFalse(output().contains("may have"), output());
+        });
+    }
+
+    @Test
     void valueThatIsNoDuration_getsOneClearError_andStoresNothing() {
         withTopic(1, () -> {
             assertPrints("triad message send Offers x --ttl 30", 2, "expected a duration from 1ms to 365d");
@@ -325,6 +347,18 @@ final class ExpiryIT extends MessagingFixture {
             succeed("triad group create drivers --retries 2");
             script.run();
         });
+    }
+
+    /** Sums up the drops that consumers report to the broker from now on. */
+    private AtomicLong reportedDrops() {
+        AtomicLong sum = new AtomicLong();
+        sim.network().observeWith(new Network.ResponseObserver() {
+            @Override
+            public void sent(Command request, Command response) {
+                sum.addAndGet(request.fields().longOr(PullField.EXPIRED_IN_CONSUMER, 0));
+            }
+        });
+        return sum;
     }
 
     private Map<String, Long> backlog() {

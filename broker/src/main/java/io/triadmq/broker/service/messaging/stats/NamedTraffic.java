@@ -44,7 +44,7 @@ public final class NamedTraffic {
         GROUP_FILTERED,
         /** Those of them that another member of the group wanted; by topic and group. */
         GROUP_PASSED_OVER,
-        /** Expired messages that a consumer group has passed; by topic and group. */
+        /** Expired messages that a consumer group has passed, or its consumers have dropped; by topic and group. */
         GROUP_EXPIRED,
         /** Messages that a consumer group has left to another lane, or to its parent. */
         GROUP_OTHER_LANE,

@@ -270,6 +270,7 @@ public final class QueueFetcher {
             boolean held = !probes && reservedBytes == 0;
             request = offsets.stamp(request(nextOffset, bytes, held, timing).with(PullField.ZONE, zone), queue);
         }
+        request = runtime.expiries().moveInto(request, queue.topic(), queue.brokerName());
         Duration timeout = timing.timeout();
         if (to == null) {
             runtime.requests()

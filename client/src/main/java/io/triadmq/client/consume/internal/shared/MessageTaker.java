@@ -216,7 +216,8 @@ public final class MessageTaker {
                     failedAttempts.poll(),
                     () -> new Attempt(Environment.current().randomUuid().toString(), ClientRuntime.monotonicMillis()));
             long sentAt = ClientRuntime.monotonicMillis();
-            String asked = runtime.requests().toLeader(group, request(room, attempt), timeout, (answer, failure) -> {
+            Command request = runtime.expiries().moveInto(request(room, attempt), topic, group.name());
+            String asked = runtime.requests().toLeader(group, request, timeout, (answer, failure) -> {
                 if (answer == null
                         || (answer.code() != ResponseCode.SUCCESS && answer.code() != ResponseCode.POLLING_TIMEOUT)) {
                     failedAttempts.add(attempt);

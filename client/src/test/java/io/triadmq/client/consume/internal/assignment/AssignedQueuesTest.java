@@ -240,7 +240,7 @@ class AssignedQueuesTest {
                 pool,
                 runtime,
                 sendBack,
-                new ExpiredMessages(null, "g"),
+                new ExpiredMessages(runtime, null, "g"),
                 new SkipOrders(runtime),
                 -1,
                 1);
