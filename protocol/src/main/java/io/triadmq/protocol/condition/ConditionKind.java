@@ -51,7 +51,7 @@ public enum ConditionKind {
             Area.MESSAGING,
             Owner.CONSUMER_GROUP,
             Severity.WARNING,
-            "messages name a lane that a consumer group with lanes lacks; no consumer gets them, and retention keeps them",
+            "messages name a lane that a consumer group with lanes has deleted, or that no consumer group has had; neither it nor its lanes get them, and retention keeps them",
             "correct the producer, and [create the lane or give the messages up](../develop/lanes.md#messages-without-their-lane)"),
     BROADCAST_FORBIDDEN(
             "broadcast-forbidden",

@@ -6,9 +6,9 @@ public enum GroupState {
     DONE,
     /** The consumer group's filter excludes the message. */
     FILTERED,
-    /** The message belongs to a lane of the consumer group, to another lane, or to its parent. */
+    /** When the message entered its queue, the consumer group took only its own lane's messages, or only those without a lane. */
     OTHER_LANE,
-    /** The message names a lane that the consumer group lacks. It waits until that lane is created. */
+    /** The message names a lane that the consumer group has deleted, or that no consumer group has had. It waits until that lane is created. */
     LANE_MISSING,
     /** The consumer group began to read the queue after the message. */
     STARTED_AFTER,

@@ -55,6 +55,7 @@ final class LanesIT extends AdviceFixture {
     private void createLane() {
         succeed("triad group create billing");
         succeed(CREATE);
+        assertContains(output(), "triad group create GROUP --lanes");
     }
 
     private long lagOf(String group) {
@@ -115,7 +116,7 @@ final class LanesIT extends AdviceFixture {
             consume("billing", "Orders", "*", production);
             assertReceived(production, "early", "real", "more");
             String story = cluster.triad("triad explain marked --topic Orders").output();
-            assertContains(story, "belongs to another lane");
+            assertContains(story, "not its message");
             assertContains(story, "billing-test");
 
             consume("billing-test", "Orders", "*", canary);
@@ -141,9 +142,11 @@ final class LanesIT extends AdviceFixture {
             send("real");
 
             stop = consume("billing-test", "Orders", "*", canary);
-            String status = awaitStatus("has no lane test, so no consumer gets 2 messages");
+            String status = awaitStatus("has no lane test, so neither it nor its lanes get 2 messages");
             assertContains(cluster.triad("triad explain late --topic Orders").output(), "waiting for a lane");
             assertReceived(canary, "handled");
+            assertFalse(
+                    status().lines().anyMatch(line -> line.matches(".*Consumer lag:.*billing-test.*")), this::status);
             stop.run();
             assertRefused("triad group create billing-test", "reserved for a lane");
 
@@ -159,6 +162,7 @@ final class LanesIT extends AdviceFixture {
             succeed("triad group delete billing-test");
             sendInLane("Orders", "test", "given-up");
             succeed("triad group create billing --no-lanes");
+            assertContains(output(), "are given up");
             sendInLane("Orders", "test", "ordinary");
             assertReceived(production, "real", "ordinary");
             assertPrints("triad group undelete billing-test", 1, "switched off");
@@ -378,6 +382,62 @@ final class LanesIT extends AdviceFixture {
         });
     }
 
+    @Test
+    void laneOfAnotherParent_neitherWarnsNorBlocksADrain() {
+        run(2, () -> {
+            createLane();
+            succeed("triad group create ledger --lanes");
+            consume("ledger", "Orders", "*", production);
+            withProducer(producer -> producer.send(
+                    new Message("Orders", "A", "invoice", new byte[1]).withLane("test"),
+                    new MessageQueue("Orders", "broker-b", 0)));
+            assertContains(cluster.triad("triad explain invoice --topic Orders").output(), "not its message");
+            sim.sleep(Duration.ofSeconds(30));
+            assertFalse(status().contains("has no lane"), this::status);
+            succeed("triad broker drain broker-b --grace 0 --wait 60");
+        });
+    }
+
+    @Test
+    void laneOfAnotherParent_isKeptForTheRetentionTime_andADeletedLaneForGood() {
+        run(1, () -> {
+            createLane();
+            succeed("triad group create ledger");
+            succeed("triad group create ledger-canary --lane-of ledger --lane blue");
+            succeed("triad group delete ledger-canary");
+            // Only billing has the lane now, and even the name of ledger's deleted lane.
+            succeed("triad group create ledger-canary --lane-of billing --lane blue");
+            consume("ledger", "Orders", "*", production);
+            sendInLane("Orders", "blue", "owed");
+            sendInLane("Orders", "test", "old");
+            expireTheLog();
+            sendInLane("Orders", "test", "recent");
+            assertFalse(awaitStatus("ledger has no lane blue").contains("no lane test"), this::status);
+
+            succeed("triad group create ledger-test --lane-of ledger --lane test");
+            assertEquals(1, lagOf("ledger-test"));
+            consume("ledger-test", "Orders", "*", canary);
+            assertReceived(canary, "recent");
+            succeed("triad group create ledger-blue --lane-of ledger --lane blue");
+            consume("ledger-blue", "Orders", "*", canary);
+            assertReceived(canary, "recent", "owed");
+        });
+    }
+
+    @Test
+    void expiredMessage_waitsForNoLane() {
+        run(1, () -> {
+            createLane();
+            consume("billing", "Orders", "*", production);
+            withProducer(producer -> producer.send(new Message("Orders", "A", "offer", new byte[1])
+                    .withLane("blue")
+                    .withTimeToLive(Duration.ofSeconds(20))));
+            assertContains(cluster.triad("triad explain offer --topic Orders").output(), "waiting for a lane");
+            sim.sleep(Duration.ofSeconds(30));
+            assertContains(cluster.triad("triad explain offer --topic Orders").output(), "its time to live is over");
+        });
+    }
+
     private void withProducer(Consumer<Producer> sends) {
         sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
             try (Producer producer =
@@ -439,7 +499,7 @@ final class LanesIT extends AdviceFixture {
             consume("billing", "Orders", "*", production);
             sendInLane("Drafts", "test", "draft");
             succeed("triad group delete billing-test");
-            awaitStatus("no consumer gets 1 message of Drafts");
+            awaitStatus("its lanes get 1 message of Drafts");
             assertPrints("triad group clone billing billing-test", 1, "lane");
             assertPrints("triad group reset billing-test --topic Drafts --to now", 1, "was a lane, and is deleted");
             runOnce("audit", "Orders");

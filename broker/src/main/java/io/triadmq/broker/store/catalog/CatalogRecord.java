@@ -140,7 +140,11 @@ public sealed interface CatalogRecord
         /** Reserves the name of a lane's consumer group, also after its deletion. */
         public static final String LANE_NAME = "lane-name/";
 
-        public static final List<String> PREFIXES = List.of(USER, "acl/", "quota/", "request-mode:", LANE_NAME);
+        /** Records that a parent has declared a lane. Unlike {@link #LANE_NAME}, it stays when the consumer group's name is used again. */
+        public static final String LANE_DECLARED = "lane-declared/";
+
+        public static final List<String> PREFIXES =
+                List.of(USER, "acl/", "quota/", "request-mode:", LANE_NAME, LANE_DECLARED);
 
         public static boolean isKey(String key) {
             return PREFIXES.stream().anyMatch(key::startsWith);

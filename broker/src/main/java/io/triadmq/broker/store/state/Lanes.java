@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * lane-start/PARENT/LANE  -> QUEUE:OFFSET ..., up to which a deleted lane or a dropped topic has finished the lane's messages;
  *                            the offset is NOT_STARTED if the lane had subscribed, but saved no offset
  * lane-name/GROUP         -> PARENT LANE, also after the deletion; a rule of the catalog
+ * lane-declared/PARENT/LANE -> PARENT LANE, for every lane that the cluster has or has had; a rule of the catalog
  * </pre>
  *
- * <p>Apply writes the first three. The catalog's owner writes the last, so that a broker group that joins later has it too.
+ * <p>Apply writes the first three. The catalog's owner writes the rules, so that a broker group that joins later has them too.
  */
 public final class Lanes {
     public static final String SWITCHES = "lanes/";
@@ -42,13 +43,15 @@ public final class Lanes {
     /** For a table of consumer groups without settings. */
     public static final Lanes NONE = new Lanes(null, _ -> true, () -> false);
 
-    private record Parsed(long revision, Map<String, LaneRule> rules, List<LaneRule> parents) {}
+    /** @param declaredBy by a lane's name, the parents that have or have had that lane */
+    private record Parsed(
+            long revision, Map<String, LaneRule> rules, List<LaneRule> parents, Map<String, Set<String>> declaredBy) {}
 
     private final @Nullable Settings settings;
     private final Predicate<String> groupExists;
     private final BooleanSupplier anyDeclared;
 
-    private volatile Parsed parsed = new Parsed(Long.MIN_VALUE, Map.of(), List.of());
+    private volatile Parsed parsed = new Parsed(Long.MIN_VALUE, Map.of(), List.of(), Map.of());
 
     /** @param anyDeclared whether the settings of any consumer group switch lanes on */
     public Lanes(@Nullable Settings settings, Predicate<String> groupExists, BooleanSupplier anyDeclared) {
@@ -98,6 +101,15 @@ public final class Lanes {
     /** Whether any consumer group has lanes now, even if this broker group's feature level allows no rules yet. */
     public boolean areInUse() {
         return anyDeclared.getAsBoolean() || !parents().isEmpty();
+    }
+
+    /**
+     * Whether only other parents have or have had a lane of this name. Its messages then do not wait for this parent. A name that no
+     * parent knows may be a typo, or a lane that is not created yet, so its messages wait for every parent.
+     */
+    public boolean isOnlyOfOthers(String parent, String lane) {
+        Set<String> parents = parsed().declaredBy().get(lane);
+        return parents != null && !parents.contains(parent);
     }
 
     /** The consumer groups of a parent's lanes, by the lanes' names. */
@@ -184,7 +196,15 @@ public final class Lanes {
             }
         });
         lanes.forEach((key, row) -> rules.put(key.substring(LANE.length()), parseLane(row, rules)));
-        known = new Parsed(revision, rules, parents);
+        Map<String, Set<String>> declaredBy = new HashMap<>();
+        Stream.concat(
+                        lanes.values().stream(),
+                        settings.startingWith(CatalogRecord.Rule.LANE_DECLARED).values().stream())
+                .map(row -> parseLane(row, rules))
+                .forEach(lane -> declaredBy
+                        .computeIfAbsent(lane.lane(), _ -> new TreeSet<>())
+                        .add(lane.parent()));
+        known = new Parsed(revision, rules, parents, declaredBy);
         parsed = known;
         return known;
     }

@@ -127,7 +127,8 @@ public final class StoryText {
             case FILTERED ->
                 "filtered out by " + filter
                         + (story.nonNumber() == null ? "" : ", because " + story.nonNumber() + " is no number");
-            case OTHER_LANE -> "not its message: it belongs to another lane, or to the lane's parent";
+            case OTHER_LANE ->
+                "not its message: when it entered the queue, this consumer group took only its own lane's messages, or only those without a lane";
             case LANE_MISSING -> "waiting for a lane that this consumer group lacks; triad status names it";
             case STARTED_AFTER ->
                 "left out: the consumer group started after this message" + (at.isEmpty() ? "" : "," + at);

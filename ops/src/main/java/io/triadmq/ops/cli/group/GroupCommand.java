@@ -238,6 +238,10 @@ public final class GroupCommand {
             onlyBroker.require(admin);
             start.require(admin);
             boolean existed = admin.consumerGroups().names().contains(group);
+            boolean endsLanes = existed
+                    && attributes.containsKey(GroupAttributes.LANES.name())
+                    && !GroupAttributes.LANES.read(attributes)
+                    && GroupLanes.of(admin, group).hasLanes();
             admin.consumerGroups().change(group, known -> {
                 GroupSpec spec = new GroupSpec(
                         group,
@@ -262,6 +266,17 @@ public final class GroupCommand {
                     !existed
                             ? "Created consumer group " + group
                             : named ? "Changed consumer group " + group : "Consumer group " + group + " exists");
+            if (endsLanes) {
+                Terminal.inform(
+                        command,
+                        "All messages that waited for a lane of " + group + " are given up. " + group
+                                + " gets every later message, whatever its lane.");
+            } else if (!existed && attributes.containsKey(GroupAttributes.LANE_OF.name())) {
+                Terminal.inform(
+                        command,
+                        "Consumer groups without lanes get this lane's messages too. To keep them from one, run:"
+                                + " triad group create GROUP --lanes");
+            }
             start.save(admin, group, line -> Terminal.say(command, line));
         }
         return ExitCode.OK;

@@ -111,8 +111,9 @@ final class LaneDecisions {
     }
 
     private static void reserveName(Draft draft, GroupSettings lane) {
-        draft.put(
-                new CatalogRecord.Rule(CatalogRecord.Rule.LANE_NAME + lane.name(), lane.laneOf() + " " + lane.lane()));
+        String row = lane.laneOf() + " " + lane.lane();
+        draft.put(new CatalogRecord.Rule(CatalogRecord.Rule.LANE_NAME + lane.name(), row));
+        draft.put(new CatalogRecord.Rule(CatalogRecord.Rule.LANE_DECLARED + lane.laneOf() + "/" + lane.lane(), row));
     }
 
     /** A deleted lane's canary may still run, and would read all messages as an ordinary consumer group. */

@@ -6,6 +6,7 @@ import io.triadmq.broker.store.model.LaneRule;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.Lanes;
 import io.triadmq.broker.store.state.MessageReader;
+import io.triadmq.broker.store.time.ExpiryTime;
 import io.triadmq.protocol.explain.GroupState;
 import io.triadmq.protocol.explain.GroupStory;
 import io.triadmq.protocol.internal.LaneNames;
@@ -48,8 +49,13 @@ public final class LaneVerdicts {
                 && !rule.isLane()
                 && rule.isOn()
                 && !lanes.lanesOf(rule.parent()).containsKey(named)
+                && !lanes.isOnlyOfOthers(rule.parent(), named)
                 && message.offset()
                         >= lanes.startOf(new LaneRule(rule.parent(), named, rule.switches()), message.queue(), index);
+        ExpiryTime time = index.expiryTime();
+        if (unclaimed && time.isExpired(message.row())) {
+            return Optional.of(message.is(GroupState.TTL_EXPIRED).withTimeMillis(time.deadlineOf(message.row())));
+        }
         return Optional.of(message.is(unclaimed ? GroupState.LANE_MISSING : GroupState.OTHER_LANE));
     }
 }

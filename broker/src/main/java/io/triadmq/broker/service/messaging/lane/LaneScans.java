@@ -69,7 +69,7 @@ public final class LaneScans implements Share.Source {
     /**
      * The unfinished messages of a parent's lanes in one topic.
      *
-     * @param byLane by the lane's name and the queue, the offsets in order
+     * @param byLane by the lane's name and the queue, the offsets in order; without the lanes that only other parents know
      * @param unscannedFrom by queue, the first offset that the scan has not reached
      */
     public record Waiting(
@@ -129,10 +129,8 @@ public final class LaneScans implements Share.Source {
         }
         scans.keySet().retainAll(wanted.keySet());
         marked.set(wanted.entrySet().stream()
-                .mapToLong(each -> with(
-                        each.getValue(),
-                        each.getKey().queue(),
-                        scan -> scan.lanes().size()))
+                .mapToLong(each ->
+                        with(each.getValue(), each.getKey().queue(), scan -> forgetDeleted(each.getKey(), scan)))
                 .sum());
         Deque<Key> turns = new ArrayDeque<>(wanted.keySet());
         for (long bytes = 0; bytes < BYTES_PER_SCAN && !turns.isEmpty(); ) {
@@ -144,6 +142,24 @@ public final class LaneScans implements Share.Source {
                 turns.addLast(key);
             }
         }
+    }
+
+    /**
+     * Forgets the messages that did not wait, and that retention has deleted. Their index rows stay while an older message waits, and
+     * would count as the lag of a later lane.
+     *
+     * @return the number of marked messages that are left
+     */
+    private int forgetDeleted(Key key, MarkedMessages scan) {
+        long start = messages.minPosition();
+        if (scan.noteLogStart(start)) {
+            scan.forget(index.firstOffsetAtOrAfterPosition(key.queue(), start), (offset, lane) -> {
+                boolean waits = !lane.equals(INVALID_NAME) && !lanes.isOnlyOfOthers(key.parent(), lane);
+                IndexRow row = waits ? null : index.get(key.queue(), offset);
+                return row != null && index.placeOf(row.position()) < start;
+            });
+        }
+        return scan.lanes().size();
     }
 
     /** Scans a piece of the queue, and returns its size; 0 if the scan cannot go on now. */
@@ -340,7 +356,8 @@ public final class LaneScans implements Share.Source {
             Map<String, Long> positions = new HashMap<>();
             unscannedFrom.put(queue, with(parent, queue, scan -> {
                 scan.lanes().forEach((offset, lane) -> {
-                    if (offset >= positions.computeIfAbsent(lane, _ -> positionOf(parent, lane, queue))
+                    if (!lanes.isOnlyOfOthers(parent.parent(), lane)
+                            && offset >= positions.computeIfAbsent(lane, _ -> positionOf(parent, lane, queue))
                             && !isExpired(queue, offset)) {
                         byLane.computeIfAbsent(lane, _ -> new LinkedHashMap<>())
                                 .computeIfAbsent(queue, _ -> new ArrayList<>())

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -27,6 +28,7 @@ final class MarkedMessages {
     private final Map<String, Long> forgottenBefore = new HashMap<>();
 
     private long next;
+    private long logStart;
 
     MarkedMessages(long since, long loss, long start) {
         this.since = since;
@@ -47,6 +49,18 @@ final class MarkedMessages {
     void add(Map<Long, String> found, long scannedTo) {
         lanes.putAll(found);
         next = scannedTo;
+    }
+
+    /** Returns whether the log's first position has changed since the last call. */
+    boolean noteLogStart(long position) {
+        boolean changed = position != logStart;
+        logStart = position;
+        return changed;
+    }
+
+    /** Forgets for good the messages before an offset that match by their offset and lane. */
+    void forget(long before, BiPredicate<Long, String> matches) {
+        lanes.headMap(before).entrySet().removeIf(message -> matches.test(message.getKey(), message.getValue()));
     }
 
     /**

@@ -24,7 +24,7 @@ public final class MissingLanes {
     private static final Metric UNCLAIMED = Metric.gauge(
             Area.CONSUMERS,
             "triad_lane_unclaimed_messages",
-            "Messages that wait because they name a [lane](../develop/lanes.md) which the consumer group lacks. Only the leader reports them.",
+            "Messages that wait because they name a [lane](../develop/lanes.md) which the consumer group has deleted, or which no consumer group has had. Only the leader reports them.",
             "consumer_group");
 
     private record Missing(String parent, String lane, long messages, List<String> topics) {
@@ -81,8 +81,9 @@ public final class MissingLanes {
         String parent = ShellWords.quote(missing.parent());
         return ConditionKind.LANE_MISSING.of(
                 missing.parent() + "/" + missing.lane(),
-                "consumer group " + missing.parent() + " has no lane " + missing.lane() + ", so no consumer gets "
-                        + Plurals.count(missing.messages(), "message") + " of " + String.join(", ", missing.topics()),
+                "consumer group " + missing.parent() + " has no lane " + missing.lane()
+                        + ", so neither it nor its lanes get " + Plurals.count(missing.messages(), "message") + " of "
+                        + String.join(", ", missing.topics()),
                 missing.lane().equals(LaneScans.INVALID_NAME)
                         ? "correct the producer: a lane's name has " + LaneNames.RULE
                                 + "; retention deletes these messages when their time is over"

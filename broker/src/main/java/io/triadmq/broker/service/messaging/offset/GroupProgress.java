@@ -86,9 +86,12 @@ public final class GroupProgress {
 
     /**
      * Returns the topics that a consumer group consumes or has consumed in any broker group. Ignores broadcasting
-     * members, which keep their own offsets.
+     * members, which keep their own offsets. A deleted lane has no topics, even while its refused consumers still send heartbeats.
      */
     public List<TopicSettings> topicsOf(String group) {
+        if (groups.lanes().isDeletedLane(group)) {
+            return List.of();
+        }
         Map<String, TopicSettings> found = new TreeMap<>();
         offsets.ofGroup(group).keySet().forEach(queue -> add(topics.get(queue.topicId()), found));
         directory.members(group).stream()
