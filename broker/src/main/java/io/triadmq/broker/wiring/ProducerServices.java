@@ -76,7 +76,7 @@ final class ProducerServices {
         deadlines = new SendDeadlines(config.sends().outcomeTimeout(), Environment.current()::nanoTime);
 
         DelayedSends delays =
-                new DelayedSends(node.clock(), node::delayLevels, state.groups().lanes()::areInUse, brokerName);
+                new DelayedSends(node.clock(), node::delayLevels, state.groups().lanes()::isDeclared, brokerName);
         MessageIds ids = new MessageIds(node.storeHost(), replica.lookup(), pool);
         ReusedHalfPositions halfPositions =
                 new ReusedHalfPositions(state.halves(), state.losses(), replica.waitingLookup(), pool::tryExecute);

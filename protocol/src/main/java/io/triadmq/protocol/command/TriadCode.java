@@ -359,6 +359,12 @@ public final class TriadCode {
     /** Succeeds if consumer group {@code group} is the lane with the name {@code lane}. */
     public static final int CHECK_LANE = 21420;
 
+    /**
+     * Succeeds if the broker group obeys a time to live and the lane of a named message. A broker of 0.8.0 would store such a message
+     * and ignore that part, so a producer asks once before it sends one to {@code topic}.
+     */
+    public static final int CHECK_SEND_FEATURES = 21421;
+
     /** Response: the message may or may not have been stored. */
     public static final int OUTCOME_UNKNOWN = 21100;
 

@@ -453,7 +453,7 @@ final class LanesIT extends AdviceFixture {
     }
 
     @Test
-    void namesOfDelayedMessages_belongToTheirLane_onceALaneIsDeclared() {
+    void namesOfDelayedMessages_belongToTheirLane_butNotToAnApplicationsOwnProperty() {
         run(2, () -> {
             List<ReceivedMessage> causes = new ArrayList<>();
             start(() -> member("relay", "Orders", "*").startOrderly(all -> {
@@ -464,7 +464,8 @@ final class LanesIT extends AdviceFixture {
             consume("audit", "Orders", "*", audit);
             withProducer(producer -> {
                 producer.send(named("17", "replaced"));
-                producer.send(named("17", "ordinary").withLane("test"));
+                producer.send(named("17", "ordinary").putUserProperty("lane", "test"));
+                producer.send(Message.cancellation("Orders", "17").withLane("test")); // before that lane exists
             });
             assertReceived(audit, "ordinary");
 
@@ -475,7 +476,9 @@ final class LanesIT extends AdviceFixture {
                     producer.send(named(name, "real-" + name.length()));
                     producer.send(named(name, "cancelled").withLane("test"));
                 }
-                producer.send(named("17", "marked").withLane("test"));
+                producer.send(named("17", "marked").putUserProperty("lane", "test"));
+                producer.send(named("20", "own").putUserProperty("lane", "3"));
+                producer.send(Message.cancellation("Orders", "20"));
                 // As the Spring starter does for a listener's message.
                 try (PassedLane _ = PassedLane.of(causes.getFirst().withLanesInUse())) {
                     producer.send(Message.cancellation("Orders", "18"));

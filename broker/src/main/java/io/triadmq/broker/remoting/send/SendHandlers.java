@@ -73,6 +73,11 @@ public final class SendHandlers {
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
                     .handledBy(it -> new EndTransactionHandler(it.transactions)),
+            traffic(TriadCode.CHECK_SEND_FEATURES)
+                    .requires(Rights.topic("topic", PUB))
+                    .retry(IDEMPOTENT)
+                    .runs(EVENT_LOOP)
+                    .handledBy(it -> new SendFeaturesHandler(it.produce)),
             traffic(TriadCode.FENCE_PRODUCER)
                     .requires(Rights.topic("topic", PUB))
                     .retry(IDEMPOTENT)

@@ -112,6 +112,11 @@ public final class Lanes {
         return parents != null && !parents.contains(parent);
     }
 
+    /** Whether any parent has or has had a lane of this name. */
+    public boolean isDeclared(String lane) {
+        return parsed().declaredBy().containsKey(lane);
+    }
+
     /** The consumer groups of a parent's lanes, by the lanes' names. */
     public SortedMap<String, String> lanesOf(String parent) {
         SortedMap<String, String> found = new TreeMap<>();

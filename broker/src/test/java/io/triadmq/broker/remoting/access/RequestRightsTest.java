@@ -47,6 +47,7 @@ final class RequestRightsTest {
             APPEND_AUDIT = C.Update
             REPORT_AUDIT LIST_PERMITTED_NAMES EXPLAIN_MESSAGE = none
             GET_CONSUMER_STATES = none
+            CHECK_SEND_FEATURES = T.Pub
             SEARCH_KEY = T.Sub | T.Get
             SEARCH_AUDIT LIST_QUOTAS = C.Get | C.Update
             PULL_MESSAGE LITE_PULL_MESSAGE POP_MESSAGE PEEK_MESSAGE NOTIFICATION ACK_MESSAGE = G.Sub+T.Sub

@@ -16,8 +16,8 @@ import io.triadmq.protocol.message.SystemTopic;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +37,15 @@ public final class DelayedSends {
 
     private final InstantSource clock;
     private final Supplier<DelayLevels> levels;
-    private final BooleanSupplier lanesInUse;
+    private final Predicate<String> isLane;
     private final String brokerName;
 
+    /** @param isLane whether any consumer group has or has had a lane of this name */
     public DelayedSends(
-            InstantSource clock, Supplier<DelayLevels> levels, BooleanSupplier lanesInUse, String brokerName) {
+            InstantSource clock, Supplier<DelayLevels> levels, Predicate<String> isLane, String brokerName) {
         this.clock = clock;
         this.levels = levels;
-        this.lanesInUse = lanesInUse;
+        this.isLane = isLane;
         this.brokerName = brokerName;
     }
 
@@ -90,7 +91,7 @@ public final class DelayedSends {
         return new SendRequest.Later(later.dueMillis(), Timer.NONE, /* waits= */ true, change);
     }
 
-    /** Reads and validates the name of a send that must have one. While any consumer group has lanes, each lane has its own names. */
+    /** Reads and validates the name of a send that must have one. Each lane has its own names. An application's own property of that name changes nothing. */
     NameChange nameOf(SendHeader header, SendProperties properties) {
         String name = Objects.requireNonNullElse(MessageProperties.get(properties.text, PropertyName.MESSAGE_NAME), "");
         String problem = MessageNames.problem(name);
@@ -105,9 +106,9 @@ public final class DelayedSends {
         boolean cancels = header.choice() instanceof QueueChoice.MovedName
                 || Boolean.parseBoolean(MessageProperties.get(properties.text, PropertyName.CANCELS_NAME));
         NameChange change = new NameChange(name, cancels);
-        return lanesInUse.getAsBoolean()
-                ? change.inLane(MessageProperties.get(properties.text, LaneNames.PROPERTY))
-                : change;
+        String lane = MessageProperties.get(properties.text, LaneNames.PROPERTY);
+        boolean isStated = MessageProperties.get(properties.text, PropertyName.NAME_IN_LANE) != null;
+        return lane != null && (isStated || isLane.test(lane)) ? change.inLane(lane) : change;
     }
 
     /** Returns the delivery time for a delay level, counted from now. */

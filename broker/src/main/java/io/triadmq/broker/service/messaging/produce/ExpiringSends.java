@@ -69,6 +69,11 @@ public final class ExpiringSends {
         return Long.parseLong(text);
     }
 
+    /** Whether every node of the broker group obeys a time to live. */
+    boolean isSupported() {
+        return level.allows(Feature.MESSAGE_EXPIRY);
+    }
+
     private long own(String text) {
         long millis = TimeToLive.parse(text)
                 .orElseThrow(() -> new RefusedException(

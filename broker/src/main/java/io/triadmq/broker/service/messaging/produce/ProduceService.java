@@ -186,6 +186,11 @@ public final class ProduceService {
         }
     }
 
+    /** Whether the broker group's feature level allows a time to live. The same level brings lanes. Any node. */
+    public boolean takesTimeToLive() {
+        return records.takesTimeToLive();
+    }
+
     /** Starts a new epoch of a producer on one queue. Calls {@code done} exactly once. */
     public void fence(FenceRequest request, Consumer<Outcome<FenceResult>> done) {
         QueueId queue;

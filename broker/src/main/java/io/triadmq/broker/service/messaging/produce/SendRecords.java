@@ -75,6 +75,11 @@ public final class SendRecords {
         return delays.withStartTime(header, new SendProperties(text));
     }
 
+    /** See {@link ExpiringSends#isSupported}. */
+    boolean takesTimeToLive() {
+        return expiry.isSupported();
+    }
+
     void checkSize(byte[] body) {
         if (body.length > maxBodyBytes) {
             throw new RefusedException(

@@ -103,7 +103,7 @@ final class ProduceServiceTest {
         CommandProposer proposer = new CommandProposer(node.proposals(), outcomes);
         TopicMaker maker =
                 new TopicMaker(state.topics(), state.groups(), new GroupDirectory(), config::topics, node.proposals());
-        DelayedSends delays = new DelayedSends(node.clock(), config::delayLevels, () -> false, "broker-a");
+        DelayedSends delays = new DelayedSends(node.clock(), config::delayLevels, _ -> false, "broker-a");
         Supplier<Duration> retention = () -> Duration.ofDays(3);
         topics = new TopicService(
                 state.topics(),

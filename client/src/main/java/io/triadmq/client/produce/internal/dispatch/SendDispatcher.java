@@ -70,6 +70,7 @@ public final class SendDispatcher {
 
     private final WaitingSends waiting;
     private final NamedSends named;
+    private final SendFeatures features;
     private final StrictKeys strictKeys = new StrictKeys();
 
     private final KeysInFlight keysInFlight = new KeysInFlight();
@@ -119,6 +120,7 @@ public final class SendDispatcher {
         this.config = config;
         this.runtime = runtime;
         this.chooser = chooser;
+        this.features = new SendFeatures(runtime);
         this.pending = new MessageEncoder(
                 runtime.address(),
                 config.maxMessageBytes(),
@@ -389,7 +391,11 @@ public final class SendDispatcher {
     /** Chooses the queue, and reports a refusal to the tracing. */
     QueueChoice queueOf(Message message, Address address, long deadline) {
         try {
-            return chooseQueue(message, address, deadline);
+            QueueChoice choice = chooseQueue(message, address, deadline);
+            if (!callbacks.isCurrentThread()) { // a callback must not wait for a response
+                features.require(message, choice.queue(), deadline);
+            }
+            return choice;
         } catch (SendRefusedException e) {
             traceRefusal(message, e);
             throw e;
