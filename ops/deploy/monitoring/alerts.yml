@@ -277,13 +277,16 @@ groups:
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/consumer-states.md#stuck"
 
       # Expired messages are no lag, so TriadConsumerLag stays silent for a consumer group that is too slow for them.
+      # The counter moves only on reads, so the gauge covers a consumer group that has stopped.
       - alert: TriadConsumerExpiring
         expr: |
           sum by (namespace, cluster, consumer_group, team) (
             (
-              rate(triad_consumer_expired_total[5m]) * on (job, instance, consumer_group) group_left (team)
+              (rate(triad_consumer_expired_total[5m]) > 0 or delta(triad_consumer_expired_unread[5m]) > 0)
+                * on (job, instance, consumer_group) group_left (team)
                 topk by (job, instance, consumer_group) (1, timestamp(triad_consumer_group_team)) ^ 0
-              or on (job, instance, consumer_group) rate(triad_consumer_expired_total[5m])
+              or on (job, instance, consumer_group)
+                (rate(triad_consumer_expired_total[5m]) > 0 or delta(triad_consumer_expired_unread[5m]) > 0)
             ) * on (job, instance) group_left (cluster) group by (job, instance, cluster) (triad_node_info)
           ) > 0
         for: 15m
@@ -292,7 +295,7 @@ groups:
           scope: application
         annotations:
           summary: "Messages keep expiring before {{ $labels.consumer_group }} handles them"
-          description: "Its consumers are too slow, or fail until the time to live is over. triad group show {{ $labels.consumer_group }} shows their state."
+          description: "Its consumers are down or too slow, or fail until the time to live is over. triad group show {{ $labels.consumer_group }} shows their state."
           runbook_url: "{{ $externalLabels.triadmq_docs }}docs/develop/expiry.md#see-what-has-expired"
 
       - alert: TriadDeadLetters

@@ -149,6 +149,9 @@ tests:
       - {series: 'triad_node_info{instance="a0", cluster="c", broker="a"}', values: 1x30}
       - {series: 'triad_consumer_expired_total{instance="a0", topic="Offers", consumer_group="slow"}', values: 0+10x30}
       - {series: 'triad_consumer_expired_total{instance="a0", topic="Offers", consumer_group="restarted"}', values: 0x17 500x12}
+      - {series: 'triad_consumer_expired_total{instance="a0", topic="Offers", consumer_group="stopped"}', values: 7x30}
+      - {series: 'triad_consumer_expired_unread{instance="a0", topic="Offers", consumer_group="stopped"}', values: 0+10x30}
+      - {series: 'triad_consumer_expired_unread{instance="a0", topic="Offers", consumer_group="idle"}', values: 0 40x29}
     alert_rule_test:
       - alertname: TriadConsumerExpiring
         eval_time: 20m
@@ -156,7 +159,12 @@ tests:
           - exp_labels: {severity: warning, scope: application, cluster: c, consumer_group: slow}
             exp_annotations:
               summary: Messages keep expiring before slow handles them
-              description: Its consumers are too slow, or fail until the time to live is over. triad group show slow shows their state.
+              description: Its consumers are down or too slow, or fail until the time to live is over. triad group show slow shows their state.
+              runbook_url: docs/develop/expiry.md#see-what-has-expired
+          - exp_labels: {severity: warning, scope: application, cluster: c, consumer_group: stopped}
+            exp_annotations:
+              summary: Messages keep expiring before stopped handles them
+              description: Its consumers are down or too slow, or fail until the time to live is over. triad group show stopped shows their state.
               runbook_url: docs/develop/expiry.md#see-what-has-expired
 
   # The link to the learner "bad" is cut, so only the leaders report it. The leader changes a minute before the end.

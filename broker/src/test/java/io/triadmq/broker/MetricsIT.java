@@ -91,6 +91,23 @@ final class MetricsIT {
                     scrape(group.broker(0)),
                     "triad_consumer_expired_total" + consumer + "1.0",
                     "triad_messages_out_total" + consumer + "1.0");
+
+            ok(client.ask(broker, heartbeat("c1", "stopped", TOPIC, "*")));
+            ok(client.ask(
+                    broker,
+                    Command.request(RequestCode.UPDATE_CONSUMER_OFFSET)
+                            .with("consumerGroup", "stopped")
+                            .with("topic", TOPIC)
+                            .with("queueId", 0)
+                            .with("commitOffset", 0)));
+            String unread = "triad_consumer_expired_unread" + consumer.replace("billing", "stopped") + "1.0";
+            Waits.until(unread, () -> {
+                try {
+                    return scrape(group.broker(0)).contains(unread);
+                } catch (Exception e) {
+                    throw new AssertionError(e);
+                }
+            });
         }
     }
 

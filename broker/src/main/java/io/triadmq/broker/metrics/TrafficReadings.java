@@ -86,7 +86,13 @@ public final class TrafficReadings {
     private static final Metric CONSUMER_EXPIRED = Metric.counter(
             Area.CONSUMERS,
             "triad_consumer_expired_total",
-            "Messages that a consumer group's reads have passed, because their time to live was over.",
+            "Messages whose time to live was over, so that a read has passed them, or a TriadMQ consumer has dropped them.",
+            "topic",
+            "consumer_group");
+    private static final Metric CONSUMER_EXPIRED_UNREAD = Metric.gauge(
+            Area.CONSUMERS,
+            "triad_consumer_expired_unread",
+            "Expired messages that a consumer group has not read past yet. They are no backlog.",
             "topic",
             "consumer_group");
     private static final Metric FILTER_CPU_SECONDS = Metric.counter(
@@ -189,10 +195,14 @@ public final class TrafficReadings {
 
     private void readBacklogs(Readings readings) {
         Family backlog = readings.family(CONSUMER_BACKLOG);
+        Family expired = readings.family(CONSUMER_EXPIRED_UNREAD);
         ConsumerStateReadings states = new ConsumerStateReadings(groups);
         for (String group : health.groups()) {
             Map<String, Long> left = progress.left(group);
             left.forEach((topic, count) -> add(backlog, groupTopics.of(NamedTraffic.groupKey(topic, group)), count));
+            progress.expiredUnread(group)
+                    .forEach(
+                            (topic, count) -> add(expired, groupTopics.of(NamedTraffic.groupKey(topic, group)), count));
             states.add(
                     group, health.waitsOf(group, left), health.retriesOf(group).waiting());
         }

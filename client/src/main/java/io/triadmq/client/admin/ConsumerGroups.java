@@ -475,7 +475,8 @@ public final class ConsumerGroups {
                             offsets.consumerOffset(),
                             offsets.lastTimestamp(),
                             offsets.acknowledgedAhead(),
-                            offsets.lagMillis())));
+                            offsets.lagMillis(),
+                            offsets.expiredUnread())));
         }
         progress.sort(Comparator.comparing(QueueProgress::queue));
         return progress;

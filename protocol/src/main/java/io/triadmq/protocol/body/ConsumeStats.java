@@ -26,7 +26,9 @@ public record ConsumeStats(
      * @param consumerOffset committed offset of the consumer group
      * @param pullOffset offset up to which the group has pulled
      * @param lastTimestamp store time of the last message that was read in milliseconds; 0: unknown
-     * @param acknowledgedAhead messages after the committed offset that POP consumers have acknowledged; only TriadMQ sends it
+     * @param acknowledgedAhead messages after the committed offset that are finished: acknowledged by POP consumers, of another lane, or
+     *     expired. Only TriadMQ sends it
+     * @param expiredUnread the part of {@code acknowledgedAhead} that has expired before a read; only TriadMQ sends it
      * @param lagMillis the age of the oldest unconsumed message; 0 without one. Null unless the request has {@code withLagTime=true}
      */
     public record OffsetWrapper(
@@ -35,6 +37,7 @@ public record ConsumeStats(
             long pullOffset,
             long lastTimestamp,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long acknowledgedAhead,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long expiredUnread,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Long lagMillis) {

@@ -79,7 +79,7 @@ class BodyCodecTest {
         assertEquals(table, BodyCodec.decode(table.toJson(), ResetOffsetTable.class));
         Map<MessageQueue, ConsumeStats.OffsetWrapper> wrappers = new LinkedHashMap<>();
         offsets.forEach(
-                (queue, offset) -> wrappers.put(queue, new ConsumeStats.OffsetWrapper(offset, 1, 2, 3, 0, null)));
+                (queue, offset) -> wrappers.put(queue, new ConsumeStats.OffsetWrapper(offset, 1, 2, 3, 0, 0, null)));
         ConsumeStatsList list =
                 new ConsumeStatsList("h:1", List.of(Map.of("g", List.of(new ConsumeStats(wrappers, 0.5)))), 7);
         assertEquals(list, BodyCodec.decode(list.toJson(), ConsumeStatsList.class));

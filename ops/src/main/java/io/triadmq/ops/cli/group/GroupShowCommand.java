@@ -104,6 +104,11 @@ final class GroupShowCommand implements Callable<Integer> {
                 output.warn("The members differ in subscription or message model, which is normal only during"
                         + " a deployment: triad group members " + ShellWords.quote(group));
             }
+            long expired =
+                    progress.stream().mapToLong(QueueProgress::expiredUnread).sum();
+            if (expired > 0) {
+                output.note("\n" + expired + " message(s) have expired unread, and do not count as left.");
+            }
             GroupLanes.of(admin, group).describe().ifPresent(line -> output.note("\n" + line));
             printState(survey);
         }

@@ -162,7 +162,7 @@ public final class Sampler implements AutoCloseable {
             return; // The lag is unknown, and not 0.
         }
         long saved = queues.stream()
-                .mapToLong(queue -> queue.savedOffset() + queue.acknowledgedAhead())
+                .mapToLong(queue -> queue.savedOffset() + queue.acknowledgedAhead() - queue.expiredUnread())
                 .sum();
         add(values, Metric.LAG, group, (double)
                 queues.stream().mapToLong(QueueProgress::lag).sum());

@@ -323,6 +323,31 @@ final class ExpiryIT extends MessagingFixture {
     }
 
     @Test
+    void stoppedConsumerGroup_showsItsCommittedOffset_andWhatHasExpiredUnread() {
+        withTopic(1, () -> {
+            send(offer("handled", LIFE));
+            try (var consumer = consume(Style.CONCURRENT, message -> true)) {
+                explains("handled", "drivers: committed; no failure");
+            }
+            try (Admin admin = new Admin(cluster.addresses(), TIMEOUT)) {
+                QueueProgress stopped = admin.progress("drivers", "Offers").getFirst();
+                sim.sleep(LIFE);
+                send(offer("stale", LIFE), offer("also stale", LIFE));
+                sim.sleep(LIFE);
+                send(offer("live", DAY));
+                sim.sleep(Duration.ofSeconds(2));
+
+                QueueProgress now = admin.progress("drivers", "Offers").getFirst();
+                assertEquals(1, now.savedOffset());
+                assertEquals(stopped.lastConsumedMillis(), now.lastConsumedMillis());
+                assertEquals(1, now.lag());
+                assertEquals(2, now.lagTime().orElseThrow().toSeconds());
+            }
+            assertContains(succeed("triad group show drivers"), "2 message(s) have expired unread");
+        });
+    }
+
+    @Test
     void valueThatIsNoDuration_getsOneClearError_andStoresNothing() {
         withTopic(1, () -> {
             assertPrints("triad message send Offers x --ttl 30", 2, "expected a duration from 1ms to 365d");

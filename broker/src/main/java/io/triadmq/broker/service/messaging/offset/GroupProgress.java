@@ -152,6 +152,38 @@ public final class GroupProgress {
         return index.pastExpired(queue, recorded.position(group, queue));
     }
 
+    /** The expired messages that a consumer group has not read past, for each of its topics that has messages with a time to live. */
+    public Map<String, Long> expiredUnread(String group) {
+        Map<String, Long> unread = new TreeMap<>();
+        for (TopicSettings topic : topicsOf(group)) {
+            for (int number : queues(group, topic)) {
+                QueueId queue = new QueueId(topic.id(), number);
+                if (index.hasExpiring(queue)) {
+                    long saved = recorded.position(group, queue);
+                    long count = expiredUnread(group, topic, queue, saved, index.pastExpired(queue, saved));
+                    unread.merge(topic.name(), count, Long::sum);
+                }
+            }
+        }
+        return unread;
+    }
+
+    /**
+     * Leaves out the messages that a member has received and not committed yet, because it may have handled them in time.
+     *
+     * @param live the end of the expired messages that begin at the committed offset {@code saved}
+     */
+    private long expiredUnread(String group, TopicSettings topic, QueueId queue, long saved, long live) {
+        if (live <= saved) {
+            return 0;
+        }
+        long delivered = directory.members(group).isEmpty()
+                ? shared.next(group, queue).orElse(0)
+                : taken(group, queue, index.range(queue));
+        long from = Math.max(firstWanted(group, queue, saved), delivered);
+        return Math.max(0, live - from - shares.of(group, topic, queue).others(from, live));
+    }
+
     /** The messages from {@code consumed} to before {@code to} that are acknowledged, or that belong to other lanes. */
     private long finishedAhead(String group, QueueId queue, Share share, long consumed, long to) {
         // POP counts the messages that it has left out as acknowledged.
@@ -247,7 +279,7 @@ public final class GroupProgress {
 
     /**
      * Returns the offsets of each queue of a topic. A queue without a consumer offset counts from its recorded start, or else
-     * from its first message.
+     * from its first message. The expired messages at the consumer offset count as finished ahead, so they are no backlog.
      */
     public Map<MessageQueue, ConsumeStats.OffsetWrapper> of(String group, TopicSettings topic) {
         boolean consuming = !directory.members(group).isEmpty();
@@ -255,16 +287,19 @@ public final class GroupProgress {
         for (int number : queues(group, topic)) {
             QueueId queue = new QueueId(topic.id(), number);
             QueueRange range = index.range(queue);
-            long consumed = position(group, queue);
-            IndexRow last = consumed > range.min() ? index.get(queue, consumed - 1) : null;
+            long saved = recorded.position(group, queue);
+            long live = index.pastExpired(queue, saved);
+            long finished = finishedAhead(group, queue, shares.of(group, topic, queue), live, range.next());
+            IndexRow last = saved > range.min() ? index.get(queue, saved - 1) : null;
             table.put(
                     new MessageQueue(topic.name(), brokerName, number),
                     new ConsumeStats.OffsetWrapper(
                             range.next(),
-                            consumed,
-                            consuming ? Math.max(consumed, taken(group, queue, range)) : consumed,
+                            saved,
+                            consuming ? Math.max(saved, taken(group, queue, range)) : saved,
                             last == null ? 0 : last.storeTime(),
-                            finishedAhead(group, queue, shares.of(group, topic, queue), consumed, range.next()),
+                            live - saved + finished,
+                            expiredUnread(group, topic, queue, saved, live),
                             null));
         }
         return table;
@@ -276,7 +311,8 @@ public final class GroupProgress {
         Map<MessageQueue, ConsumeStats.OffsetWrapper> table = of(group, topic);
         table.replaceAll((key, row) -> {
             QueueId queue = new QueueId(topic.id(), key.queueId());
-            long first = shares.of(group, topic, queue).firstOwn(firstWanted(group, queue, row.consumerOffset()));
+            long live = index.pastExpired(queue, row.consumerOffset());
+            long first = shares.of(group, topic, queue).firstOwn(firstWanted(group, queue, live));
             long since = visibleSince(queue, index.range(queue), first);
             return new ConsumeStats.OffsetWrapper(
                     row.brokerOffset(),
@@ -284,6 +320,7 @@ public final class GroupProgress {
                     row.pullOffset(),
                     row.lastTimestamp(),
                     row.acknowledgedAhead(),
+                    row.expiredUnread(),
                     age(since, nowMillis));
         });
         return table;
