@@ -177,6 +177,7 @@ final class ExpiryIT extends MessagingFixture {
                 until("two calls", () -> calls.size() >= 2);
                 sim.sleep(LIFE.multipliedBy(2)); // The next long poll carries the report.
                 assertEquals(1, reported.get());
+                assertContains(String.join("\n", sim.trace().lines()), "drivers has dropped 1 message(s)");
             }
             assertEquals(List.of("slow", "live"), calls);
             assertEquals(List.of("stale"), dropped);
