@@ -27,9 +27,6 @@ public final class Message {
     private final Map<String, String> properties = new LinkedHashMap<>();
     private int flag;
 
-    /** Whether {@link #withLane} has set the lane. An application may have its own property of that name. */
-    private boolean hasStatedLane;
-
     /**
      * Creates a message without a tag or keys.
      *
@@ -70,7 +67,7 @@ public final class Message {
         this.topic = original.topic;
         this.body = original.body.clone();
         this.flag = original.flag;
-        this.hasStatedLane = original.hasStatedLane;
+
         this.properties.putAll(original.properties);
     }
 
@@ -178,7 +175,7 @@ public final class Message {
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }
-        return put(PropertyName.MESSAGE_NAME, name).markNameInLane();
+        return put(PropertyName.MESSAGE_NAME, name);
     }
 
     /**
@@ -253,13 +250,7 @@ public final class Message {
      * @throws IllegalArgumentException unless the name has 1 to 63 characters of {@code A-Za-z0-9._-}, the first a letter or digit
      */
     public Message withLane(String lane) {
-        put(LaneNames.PROPERTY, LaneNames.require(lane));
-        hasStatedLane = true;
-        return markNameInLane();
-    }
-
-    private Message markNameInLane() {
-        return hasStatedLane && name() != null ? put(PropertyName.NAME_IN_LANE, "true") : this;
+        return put(LaneNames.PROPERTY, LaneNames.require(lane)).put(PropertyName.LANE_IS_STATED, "true");
     }
 
     /** Rejects null with an error that names the parameter. */

@@ -104,8 +104,8 @@ public final class PropertyName {
     /** In a delivered message only: when it expires. Brokers remove it from a sent message. */
     public static final String EXPIRY = "__TRIAD_EXPIRY";
 
-    /** {@code true}: the producer has stated this named message's lane, so the name belongs to that lane even before the lane exists. */
-    public static final String NAME_IN_LANE = "__TRIAD_NAME_IN_LANE";
+    /** {@code true}: the property {@code lane} is meant as a lane, even if no such lane exists. An application may have its own of that name. */
+    public static final String LANE_IS_STATED = "__TRIAD_LANE_STATED";
 
     /** Those that ask for a delivery at a later time. */
     public static final List<String> DELAYS = List.of(DELAY, TIMER_DELAY_SEC, TIMER_DELAY_MS, TIMER_DELIVER_MS);

@@ -494,6 +494,31 @@ final class LanesIT extends AdviceFixture {
     }
 
     @Test
+    void misspeltLaneThatIsPassedOn_leavesProductionsNamedMessageAlone() {
+        run(1, () -> {
+            createLane();
+            List<ReceivedMessage> causes = new ArrayList<>();
+            start(() -> member("relay", "Orders", "*").startOrderly(all -> {
+                causes.addAll(all);
+                return OrderlyListener.Result.SUCCESS;
+            }));
+            List<String> audit = new ArrayList<>();
+            consume("audit", "Orders", "*", audit);
+            withProducer(producer -> producer.send(named("cause", "misspelt").withLane("tset")));
+            assertReceived(audit, "misspelt");
+
+            withProducer(producer -> {
+                producer.send(named("17", "real"));
+                try (PassedLane _ = PassedLane.of(causes.getFirst().withLanesInUse())) {
+                    producer.send(Message.cancellation("Orders", "17"));
+                }
+            });
+
+            assertReceived(audit, "misspelt", "real");
+        });
+    }
+
+    @Test
     void deletedLane_keepsItsMessagesInATopicOfItsOwn_andTakesNoOffsets() {
         run(1, () -> {
             createLane();

@@ -107,7 +107,7 @@ public final class DelayedSends {
                 || Boolean.parseBoolean(MessageProperties.get(properties.text, PropertyName.CANCELS_NAME));
         NameChange change = new NameChange(name, cancels);
         String lane = MessageProperties.get(properties.text, LaneNames.PROPERTY);
-        boolean isStated = MessageProperties.get(properties.text, PropertyName.NAME_IN_LANE) != null;
+        boolean isStated = MessageProperties.get(properties.text, PropertyName.LANE_IS_STATED) != null;
         return lane != null && (isStated || isLane.test(lane)) ? change.inLane(lane) : change;
     }
 

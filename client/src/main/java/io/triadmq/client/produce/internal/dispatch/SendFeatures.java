@@ -32,7 +32,8 @@ final class SendFeatures {
             return;
         }
         boolean expires = message.properties().containsKey(PropertyName.TIME_TO_LIVE);
-        if (!expires && !message.properties().containsKey(PropertyName.NAME_IN_LANE)) {
+        boolean isNamedInLane = message.name() != null && message.properties().containsKey(PropertyName.LANE_IS_STATED);
+        if (!expires && !isNamedInLane) {
             return;
         }
         Command answer = ask(queue, deadline);
