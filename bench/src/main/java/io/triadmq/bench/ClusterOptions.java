@@ -85,7 +85,7 @@ final class ClusterOptions {
     }
 
     /** The script preloads the library that adds the delay. Without it, the figures would claim a disk that they did not have. */
-    private static void checkSlowDisk(double millis) {
+    static void checkSlowDisk(double millis) {
         if (!(millis > 0 && millis <= MAX_FSYNC_MILLIS)) {
             throw new IllegalArgumentException(
                     "--slow-disk takes more than 0 and at most " + MAX_FSYNC_MILLIS + " ms, got " + millis);

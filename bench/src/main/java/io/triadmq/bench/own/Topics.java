@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Creates topics by the requests that admin tools send. */
-final class Topics {
+public final class Topics {
     private static final int UPDATE_AND_CREATE_TOPIC = 17;
     private static final int GET_ROUTEINFO_BY_TOPIC = 105;
     private static final int GET_BROKER_CLUSTER_INFO = 106;
@@ -26,17 +26,25 @@ final class Topics {
     private final RpcClient rpc;
     private final String nameServer;
 
-    Topics(RpcClient rpc, String nameServers) {
+    public Topics(RpcClient rpc, String nameServers) {
         this.rpc = rpc;
         this.nameServer = nameServers.split(";", -1)[0];
     }
 
-    /** Returns when the route has all queues. */
     void create(String topic, int queues) throws InterruptedException {
+        create(topic, queues, "");
+    }
+
+    /**
+     * Returns when the route has all queues.
+     *
+     * @param attributes as {@code mqadmin} takes them, for example {@code +message.type=FIFO}
+     */
+    public void create(String topic, int queues, String attributes) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         String problem = "not tried";
         while (System.nanoTime() < deadline) {
-            problem = tryToCreate(topic, queues);
+            problem = tryToCreate(topic, queues, attributes);
             if (problem == null) {
                 return;
             }
@@ -45,7 +53,7 @@ final class Topics {
         throw new IllegalStateException("topic " + topic + " cannot be created: " + problem);
     }
 
-    private @Nullable String tryToCreate(String topic, int queues) throws InterruptedException {
+    private @Nullable String tryToCreate(String topic, int queues, String attributes) throws InterruptedException {
         Command clusters = call(nameServer, Command.request(GET_BROKER_CLUSTER_INFO));
         if (clusters == null || clusters.code() != 0) {
             return "no answer from the name server: " + clusters;
@@ -54,7 +62,8 @@ final class Topics {
                 .brokerAddrTable()
                 .values()) {
             String leader = group.leaderAddress();
-            Command answer = leader == null ? null : call(leader, request(topic, queues));
+            Command answer =
+                    leader == null ? null : call(leader, request(topic, queues).with("attributes", attributes));
             if (answer == null || answer.code() != 0) {
                 return group.brokerName() + " answers " + answer;
             }

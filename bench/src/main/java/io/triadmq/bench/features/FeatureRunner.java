@@ -1,0 +1,98 @@
+package io.triadmq.bench.features;
+
+import io.triadmq.bench.cluster.Cluster;
+import io.triadmq.bench.own.Topics;
+import io.triadmq.protocol.transport.RpcClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the trials of each row in turn, each under a time limit. Used by one thread. */
+public final class FeatureRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureRunner.class);
+
+    private final Cluster ours;
+    private final @Nullable Cluster peer;
+    private final RpcClient rpc;
+    private final Duration limit;
+    private final Map<String, Outcome> floors = new HashMap<>();
+    private int trials;
+
+    /**
+     * @param peer null if no row has a {@link Baseline.Peer}
+     * @param limit of a trial, with its preparation
+     */
+    public FeatureRunner(Cluster ours, @Nullable Cluster peer, RpcClient rpc, Duration limit) {
+        this.ours = ours;
+        this.peer = peer;
+        this.rpc = rpc;
+        this.limit = limit;
+    }
+
+    /** Runs a task and drops its outcome. */
+    public void warmUp(Task task, int items) throws InterruptedException {
+        run(task, items, ours);
+        if (peer != null) {
+            run(task, items, peer);
+        }
+    }
+
+    public FeatureResult measure(Feature feature) throws InterruptedException {
+        Outcome small = run(feature.task(), feature.smallItems(), ours);
+        Outcome smallBaseline = baseline(feature, feature.smallItems());
+        Outcome large = run(feature.task(), feature.largeItems(), ours);
+        return new FeatureResult(feature, small, large, smallBaseline, baseline(feature, feature.largeItems()));
+    }
+
+    private Outcome baseline(Feature feature, int items) throws InterruptedException {
+        if (!(feature.baseline() instanceof Baseline.Floor floor)) {
+            return run(feature.task(), items, Objects.requireNonNull(peer));
+        }
+        String key = floor.name() + " " + items;
+        Outcome outcome = floors.get(key);
+        if (outcome == null) {
+            outcome = run(floor.task(), items, ours);
+            floors.put(key, outcome);
+        }
+        return outcome;
+    }
+
+    private Outcome run(Task task, int items, Cluster cluster) throws InterruptedException {
+        Trial trial = new Trial(cluster, new Topics(rpc, cluster.nameServers()), "f" + ++trials, items);
+        Outcome outcome = within(task, () -> task.run(trial));
+        if (within(task, trial::closeResources) != null) {
+            LOG.warn("the clients of trial {} did not close", trials);
+        }
+        return outcome == null ? trial.outcome() : outcome;
+    }
+
+    /** Returns null if the work ended well. */
+    private @Nullable Outcome within(Task task, Trial.Work work) throws InterruptedException {
+        FutureTask<Boolean> running = new FutureTask<>(() -> {
+            work.run();
+            return true;
+        });
+        Thread thread = Thread.ofPlatform().name("bench-trial").daemon().unstarted(running);
+        thread.setContextClassLoader(task.getClass().getClassLoader()); // a peer's client finds its services there
+        thread.start();
+        try {
+            running.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return null;
+        } catch (TimeoutException _) {
+            return new Outcome.TooSlow(limit);
+        } catch (ExecutionException e) {
+            LOG.error("trial {} failed", trials, e.getCause());
+            return new Outcome.Failed(String.valueOf(e.getCause()));
+        } finally {
+            running.cancel(true);
+        }
+    }
+}
