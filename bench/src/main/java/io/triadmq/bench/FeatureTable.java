@@ -7,10 +7,17 @@ import io.triadmq.bench.features.Baseline;
 import io.triadmq.bench.features.Feature;
 import io.triadmq.bench.features.FeatureResult;
 import io.triadmq.bench.features.FeatureRunner;
+import io.triadmq.bench.features.PeerRows;
+import io.triadmq.bench.features.own.AdminRows;
+import io.triadmq.bench.features.own.ConsumeRows;
+import io.triadmq.bench.features.own.DatabaseRows;
+import io.triadmq.bench.features.own.Databases;
 import io.triadmq.bench.features.own.SendRows;
+import io.triadmq.bench.features.spring.SpringRows;
 import io.triadmq.bench.report.Report;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.transport.RpcClient;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.logging.LogManager;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -36,7 +46,18 @@ import picocli.CommandLine.Spec;
 public final class FeatureTable implements Callable<Integer> {
     private static final String HEAP = "1g";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-    private static final int WARM_UP_MESSAGES = 50_000;
+    private static final String STOCK_ROWS = "io.triadmq.bench.features.stock.StockRows";
+    private static final String GRPC_ROWS = "io.triadmq.bench.features.grpc.GrpcRows";
+
+    /** Each runs once before the table, if the run uses its interface. */
+    private static final Set<String> WARM_UP_ROWS = Set.of(
+            "java/send-sync",
+            "java/send-async",
+            "java/consume-concurrent",
+            "rocketmq/send-async",
+            "rocketmq/consume-concurrent",
+            "grpc/send-async",
+            "grpc/consume-push");
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -57,21 +78,40 @@ public final class FeatureTable implements Callable<Integer> {
     private Path peerLibraries = Path.of("");
 
     public static void main(String[] args) {
+        LogManager.getLogManager().reset(); // a closing gRPC SDK logs a stack trace for each call in flight
         System.exit(new CommandLine(new FeatureTable())
                 .setOverwrittenOptionsAllowed(true)
                 .execute(args));
     }
 
-    private List<Feature> allRows() {
+    private List<Feature> allRows(Databases databases) throws IOException, ReflectiveOperationException {
+        List<Feature> stock = PeerRows.load(STOCK_ROWS, peerLibraries);
+        Function<String, Baseline> peers = name -> stock.stream()
+                .filter(row -> row.name().equals("rocketmq/" + name))
+                .findFirst()
+                .orElseThrow()
+                .baseline();
+        DatabaseRows databaseRows = new DatabaseRows(databases);
         List<Feature> rows = new ArrayList<>();
-        rows.addAll(SendRows.all());
+        rows.addAll(SendRows.all(peers));
+        rows.addAll(ConsumeRows.all(peers));
+        rows.addAll(AdminRows.all());
+        rows.addAll(databaseRows.all());
+        rows.addAll(new SpringRows(databases, databaseRows).all());
+        rows.addAll(stock);
+        rows.addAll(PeerRows.load(GRPC_ROWS, peerLibraries.resolveSibling("grpc-sdk")));
         return rows;
     }
 
     @Override
     public Integer call() throws Exception {
-        CommandLine command = Objects.requireNonNull(spec).commandLine();
-        List<Feature> rows = chosenRows(command);
+        try (Databases databases = new Databases()) {
+            return run(Objects.requireNonNull(spec).commandLine(), allRows(databases));
+        }
+    }
+
+    private int run(CommandLine command, List<Feature> all) throws Exception {
+        List<Feature> rows = chosenRows(command, all);
         PrintWriter out = command.getOut();
         if (list) {
             rows.forEach(row -> out.println(row.name()));
@@ -94,7 +134,15 @@ public final class FeatureTable implements Callable<Integer> {
                     "%s; %s ms added to each fsync. Commit %s on %s.%n%n",
                     ours.setUp(), fsyncMillis, conditions.get("commit"), conditions.get("machine"));
             FeatureRunner runner = new FeatureRunner(ours, peer, rpc, Duration.ofSeconds(limitSeconds));
-            runner.warmUp(SendRows.ASYNC.task(), WARM_UP_MESSAGES);
+            System.setProperty("user.home", data.path().toString()); // RocketMQ's clients write logs and offsets there
+            for (Feature row : all) {
+                boolean isUsed = row.interfaceName().equals("java")
+                        || rows.stream()
+                                .anyMatch(chosen -> chosen.interfaceName().equals(row.interfaceName()));
+                if (isUsed && WARM_UP_ROWS.contains(row.name())) {
+                    runner.warmUp(row);
+                }
+            }
             out.println(FeatureResult.HEADER);
             boolean passed = true;
             for (Feature row : rows) {
@@ -106,11 +154,10 @@ public final class FeatureTable implements Callable<Integer> {
         }
     }
 
-    private List<Feature> chosenRows(CommandLine command) {
+    private List<Feature> chosenRows(CommandLine command, List<Feature> rows) {
         if (limitSeconds < 1) {
             throw new ParameterException(command, "--limit must be at least 1, got " + limitSeconds);
         }
-        List<Feature> rows = allRows();
         for (String prefix : prefixes) {
             if (rows.stream().noneMatch(row -> row.name().startsWith(prefix))) {
                 throw new ParameterException(command, "no row starts with '" + prefix + "'; --list prints the rows");

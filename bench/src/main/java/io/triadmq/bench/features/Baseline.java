@@ -1,14 +1,15 @@
 package io.triadmq.bench.features;
 
-/** The work that a row's time is divided by. */
+/** The work that a row's time is divided by. Rows with equal baselines and sizes share one measurement. */
 public sealed interface Baseline {
-    /** The row's own task, run against RocketMQ's synchronous pair. */
-    record Peer() implements Baseline {}
+    Task task();
+
+    /** The same work with RocketMQ's client or gRPC SDK, on RocketMQ's synchronous pair. */
+    record Peer(Task task) implements Baseline {}
 
     /**
      * As many plain messages as the row has items, written or read through the same interface with the same concurrency.
-     *
-     * @param name rows that share a name and a size share one measurement
+     * If the feature both reads and writes, or runs the application's SQL, the floor does so too.
      */
     record Floor(String name, Task task) implements Baseline {}
 }

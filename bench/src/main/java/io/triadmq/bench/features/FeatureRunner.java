@@ -23,8 +23,10 @@ public final class FeatureRunner {
     private final @Nullable Cluster peer;
     private final RpcClient rpc;
     private final Duration limit;
-    private final Map<String, Outcome> floors = new HashMap<>();
+    private final Map<Measured, Outcome> baselines = new HashMap<>();
     private int trials;
+
+    private record Measured(Baseline baseline, int items) {}
 
     /**
      * @param peer null if no row has a {@link Baseline.Peer}
@@ -37,11 +39,11 @@ public final class FeatureRunner {
         this.limit = limit;
     }
 
-    /** Runs a task and drops its outcome. */
-    public void warmUp(Task task, int items) throws InterruptedException {
-        run(task, items, ours);
-        if (peer != null) {
-            run(task, items, peer);
+    /** Runs the row and its peer with the large input, and drops the outcomes. */
+    public void warmUp(Feature feature) throws InterruptedException {
+        run(feature.task(), feature.largeItems(), ours);
+        if (peer != null && feature.baseline() instanceof Baseline.Peer(Task task)) {
+            run(task, feature.largeItems(), peer);
         }
     }
 
@@ -53,14 +55,13 @@ public final class FeatureRunner {
     }
 
     private Outcome baseline(Feature feature, int items) throws InterruptedException {
-        if (!(feature.baseline() instanceof Baseline.Floor floor)) {
-            return run(feature.task(), items, Objects.requireNonNull(peer));
-        }
-        String key = floor.name() + " " + items;
-        Outcome outcome = floors.get(key);
+        Baseline baseline = feature.baseline();
+        Measured key = new Measured(baseline, items);
+        Outcome outcome = baselines.get(key);
         if (outcome == null) {
-            outcome = run(floor.task(), items, ours);
-            floors.put(key, outcome);
+            Cluster cluster = baseline instanceof Baseline.Peer ? Objects.requireNonNull(peer) : ours;
+            outcome = run(baseline.task(), items, cluster);
+            baselines.put(key, outcome);
         }
         return outcome;
     }

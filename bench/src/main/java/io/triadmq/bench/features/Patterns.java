@@ -8,12 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The two ways in which a row makes its calls. A row and its floor use the same one. */
+/** The ways in which a row makes its calls. A row and its floor use the same one. */
 public final class Patterns {
     /** The callers of {@link #inThreads}. */
     public static final int THREADS = 16;
+
+    private static final int IN_FLIGHT = 256;
 
     private Patterns() {}
 
@@ -41,6 +44,22 @@ public final class Patterns {
                 result.get();
             }
         }
+    }
+
+    /** Makes one synchronous call per item, from this thread. */
+    public static void inTurn(int items, Call call) throws Exception {
+        for (int item = 0; item < items; item++) {
+            call.run(item);
+        }
+    }
+
+    /** As {@link #inLoop}, for RocketMQ's clients. They have no backpressure, and fail when too many calls wait. */
+    public static void inBoundedLoop(int items, AsyncCall call) throws Exception {
+        Semaphore room = new Semaphore(IN_FLIGHT);
+        inLoop(items, item -> {
+            room.acquire();
+            return call.start(item).whenComplete((_, _) -> room.release());
+        });
     }
 
     /** Starts one call per item from one thread, and then waits for all of them. */

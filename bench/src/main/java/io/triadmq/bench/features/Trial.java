@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public final class Trial {
     public static final int QUEUES = 4;
 
     private static final int BODY_BYTES = 700;
+    private static final long POLL_MILLIS = 10;
 
     private final Cluster cluster;
     private final Topics topics;
@@ -46,6 +48,11 @@ public final class Trial {
     /** How many messages, topics or other items the timed work must handle. */
     public int items() {
         return items;
+    }
+
+    /** One of 1,000 sharding keys. */
+    public static String keyOf(int item) {
+        return "k" + item % 1_000;
     }
 
     /** The body of a plain message: 700 random bytes. Callers must not change it. */
@@ -115,6 +122,13 @@ public final class Trial {
             throw new IllegalStateException("expected " + expected + " " + what + ", found " + found);
         }
         checked = true;
+    }
+
+    /** Polls a count until it reaches {@link #items}. */
+    public void awaitItems(Callable<Long> count) throws Exception {
+        while (count.call() < items) {
+            Thread.sleep(POLL_MILLIS);
+        }
     }
 
     Outcome outcome() {

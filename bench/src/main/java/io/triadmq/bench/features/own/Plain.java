@@ -36,9 +36,30 @@ public final class Plain {
         Patterns.inLoop(messages, item -> producer.sendAsync(message.apply(item)));
     }
 
+    /** Sends one message with a sharding key per item. */
+    public static void fillWithKeys(Trial trial, String topic) throws Exception {
+        fill(trial, trial.items(), item -> SendRows.keyed(new Message(topic, trial.body()), item));
+    }
+
+    /** As {@link #stored}, for both systems: RocketMQ adds a message to its queue only after the acknowledgement. */
+    public static long settled(Trial trial, String topic) throws Exception {
+        Admin admin = admin(trial);
+        awaitStored(trial, admin, topic);
+        return stored(admin, topic);
+    }
+
     /** Counts the messages in the topic's queues. */
     public static long stored(Trial trial, String topic) {
-        return admin(trial).content(topic).stream()
+        return stored(admin(trial), topic);
+    }
+
+    /** Waits until the topic's queues hold one message per item. */
+    public static void awaitStored(Trial trial, Admin admin, String topic) throws Exception {
+        trial.awaitItems(() -> stored(admin, topic));
+    }
+
+    private static long stored(Admin admin, String topic) {
+        return admin.content(topic).stream()
                 .mapToLong(queue -> queue.endOffset() - queue.beginOffset())
                 .sum();
     }

@@ -1,0 +1,131 @@
+package io.triadmq.bench.features.own;
+
+import io.triadmq.bench.features.Baseline;
+import io.triadmq.bench.features.Deliveries;
+import io.triadmq.bench.features.Feature;
+import io.triadmq.bench.features.Patterns;
+import io.triadmq.bench.features.Trial;
+import io.triadmq.client.Message;
+import io.triadmq.client.SendResult;
+import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.ConsumerGroups;
+import io.triadmq.client.admin.GroupSpec;
+import io.triadmq.client.admin.QueueProgress;
+import io.triadmq.client.admin.TopicSpec;
+import io.triadmq.client.produce.Producer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/** The rows of {@link Admin}: lookups of messages, and changes. */
+public final class AdminRows {
+    private static final int LOOKUPS = 20;
+
+    /** The floor of a lookup reads one plain message by its offset. */
+    private static final Baseline.Floor READ_ONE = new Baseline.Floor(
+            "plain read by offset",
+            trial -> lookUp(
+                    trial,
+                    (admin, sent, _) -> admin.messages()
+                            .at(sent.messageQueue(), sent.queueOffset())
+                            .isPresent()));
+
+    @FunctionalInterface
+    private interface Lookup {
+        boolean finds(Admin admin, SendResult sent, String key);
+    }
+
+    private AdminRows() {}
+
+    public static List<Feature> all() {
+        return List.of(
+                lookup(
+                        "java/find-by-id",
+                        (admin, sent, _) -> admin.messages()
+                                .byId(sent.messageQueue().topic(), sent.msgId())
+                                .isPresent()),
+                lookup(
+                        "java/find-by-key",
+                        (admin, sent, key) -> admin.messages()
+                                        .byKey(sent.messageQueue().topic(), key, 0, Long.MAX_VALUE, 32)
+                                        .size()
+                                == 1),
+                lookup(
+                        "java/find-by-time",
+                        (admin, sent, _) -> admin.messages().firstOffsetAt(sent.messageQueue(), 1) == 0),
+                new Feature("java/browse", ConsumeRows.ITEMS, AdminRows::browse, ConsumeRows.READ),
+                new Feature("java/create-topic", 1, AdminRows::createTopics, SendRows.IN_TURN),
+                new Feature("java/create-group", 1, AdminRows::createGroups, SendRows.IN_TURN),
+                new Feature("java/reset-group", 1, AdminRows::reset, SendRows.IN_TURN));
+    }
+
+    private static Feature lookup(String name, Lookup lookup) {
+        return new Feature(name, LOOKUPS, trial -> lookUp(trial, lookup), READ_ONE);
+    }
+
+    private static void lookUp(Trial trial, Lookup lookup) throws Exception {
+        String topic = trial.newTopic();
+        Producer producer = Plain.producer(trial);
+        List<CompletableFuture<SendResult>> sent = IntStream.range(0, trial.items())
+                .mapToObj(
+                        item -> producer.sendAsync(new Message(topic, trial.body()).withKeys(List.of("order-" + item))))
+                .toList();
+        Patterns.inLoop(trial.items(), sent::get);
+        Admin admin = Plain.admin(trial);
+        AtomicInteger found = new AtomicInteger();
+        trial.time(() -> Patterns.inThreads(
+                trial.items(),
+                item -> found.addAndGet(lookup.finds(admin, sent.get(item).get(), "order-" + item) ? 1 : 0)));
+        trial.expect("messages", trial.items(), found.get());
+    }
+
+    private static void browse(Trial trial) throws Exception {
+        String topic = Plain.filledTopic(trial);
+        Admin admin = Plain.admin(trial);
+        Deliveries deliveries = new Deliveries(trial.items());
+        trial.time(() -> admin.messages().browse(topic, 0, message -> {
+            deliveries.add(message.msgId());
+            return true;
+        }));
+        deliveries.check(trial);
+    }
+
+    private static void createTopics(Trial trial) throws Exception {
+        String prefix = trial.newName() + "_";
+        Admin admin = Plain.admin(trial);
+        trial.time(() ->
+                Patterns.inTurn(trial.items(), item -> admin.putTopic(TopicSpec.of(prefix + item, Trial.QUEUES))));
+        long created = IntStream.range(0, trial.items())
+                .filter(item -> !admin.topicSettings(prefix + item).isEmpty())
+                .count();
+        trial.expect("topics", trial.items(), created);
+    }
+
+    private static void createGroups(Trial trial) throws Exception {
+        String prefix = trial.newName() + "_";
+        ConsumerGroups groups = Plain.admin(trial).consumerGroups();
+        trial.time(() -> Patterns.inTurn(trial.items(), item -> groups.put(GroupSpec.of(prefix + item))));
+        trial.expect(
+                "consumer groups",
+                trial.items(),
+                groups.names().stream().filter(name -> name.startsWith(prefix)).count());
+    }
+
+    /** An item is one reset of all queues, to the end and to the start in turn. */
+    private static void reset(Trial trial) throws Exception {
+        String topic = trial.newTopic();
+        Plain.fill(trial, ConsumeRows.ITEMS, _ -> new Message(topic, trial.body()));
+        String group = trial.newGroup(topic);
+        ConsumerGroups groups = Plain.admin(trial).consumerGroups();
+        long end = System.currentTimeMillis() + 1_000;
+        trial.time(() -> Patterns.inTurn(
+                trial.items(), item -> groups.reset(group, topic, (trial.items() - item) % 2 == 1 ? end : 1)));
+        trial.expect(
+                "skipped messages",
+                ConsumeRows.ITEMS,
+                groups.progress(group, topic).stream()
+                        .mapToLong(QueueProgress::savedOffset)
+                        .sum());
+    }
+}
