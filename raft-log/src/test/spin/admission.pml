@@ -1,9 +1,83 @@
 /*
  * One broker group under elections, power cuts, wipes, a change of the voters and a site takeover.
- * .ci/model checks it. docs/design/model-checking.md explains the parameters, and lists what the model leaves out.
+ * .ci/model checks it. The model restates the rules and runs no Java, so change both together.
  *
  * Each step is one request between two nodes, or one local event. No step has to happen, which stands for lost requests,
  * partitions and frozen nodes. WEAK(rule) marks the places where a case can weaken a rule to get a counterexample.
+ *
+ * In a counterexample, an entry is a power of 2, and a log or a floor is the sum of its entries. Entry 1 founds the broker group. Term
+ * 1 has a message (2), the joint configuration (4), the final one (8) and a later message (16). Term 2 begins at 32.
+ *
+ * Parameters, with their defaults:
+ *
+ *   VOTERS (3): the voters at the start; the model has at most 6 nodes.
+ *   ELECTIONS (1): how often nodes may run for election after term 1; at most 2.
+ *   WIPES, CUTS (0): the most wipes, and power cuts of one node under ASYNC_FLUSH.
+ *   LEAVING (0): with 1, the change removes a voter.
+ *   JOINING (0): the learners that the change promotes, at most 3. With LEAVING, 1 is a replacement. triad site return promotes a whole
+ *       site.
+ *   ZONE (0): the number of nodes in the zone that takes over. They are the last nodes, so they include the joining ones.
+ *   OLD_ZONE (0): with 1, the zone has the first nodes instead: the returning site is lost again.
+ *   RUNS (1): with 2, a second run of the takeover proves again or cancels, while the first run's force may be in flight.
+ *   WEAKENED (none): one of the weakened rules below.
+ *
+ * Properties:
+ *
+ *   oneLeaderPerTerm: no term has two leaders.
+ *   leaderHasAcknowledged: a leader has every acknowledged entry of earlier terms.
+ *   baseHasAcknowledged: the forced log has every entry that the old generation acknowledges, before or after the force.
+ *   forcedTermIsUnused: the old generation never has a leader in the forced entry's term, or in a later one.
+ *   oneNewGeneration: at most one force takes effect.
+ *
+ * If a majority has lost data at once, a message that no voter holds any more is an accepted loss. A change of the voters never is.
+ *
+ * Weakened rules, each of which must give a counterexample:
+ *
+ *   silent_voter: a wiped voter joins while one voter is silent. That is safe with 3 voters. It fails with 5, and with 4 after two
+ *       wipes.
+ *   new_half_answers: during a change, only the new voters must answer.
+ *   term_not_adopted: a wiped node does not take the highest term of the answers.
+ *   second_vote: a wiped node may vote in the term that it adopts.
+ *   floor_ignored: a node votes for a log below its floor.
+ *   member_below_floor: a node becomes a full member with the committed entries alone.
+ *   power_cut_ignored: a node stays a full member after a power cut.
+ *   change_not_fsynced: a power cut can take a configuration entry.
+ *   no_joint_majority: during a change, a majority of the new voters decides. That is safe when 1 voter joins 3. It fails in a
+ *       replacement, and when 3 join 3.
+ *   no_seal: the takeover reads the logs without stopping Raft.
+ *   one_witness: one sealed node is a proof.
+ *   unadmitted_witness: the proof counts a node that may have lost entries.
+ *   newer_witness: the proof counts a node whose log is newer than the base's.
+ *   new_half_proves: during a change, the proof covers only the new voters.
+ *   term_of_base: the forced term follows the base's term, not the highest sealed one.
+ *   silent_base: a later run proves or cancels without a node that the earlier run may force.
+ *   stale_force: a new seal does not void the force of an earlier run.
+ *
+ * Assumptions about the operator: No other takeover runs, or has run unknown to the command. The model has one zone that takes over. A
+ * second run knows of the first, and of the nodes that the first may force. A real run learns that only from a node that the first has
+ * sealed. Two runs with --single-voter that reach different nodes of one zone do not meet this assumption, and can both prove. The
+ * operator adds or removes no other member while a change is in flight. A case has one change, and the joining nodes are learners at
+ * its start.
+ *
+ * Assumptions about time: The nodes keep these assumptions only by timeouts, so a frozen process or a very late message can break them.
+ * A voter that is leaving or joining does not stay a candidate or leader while another voter loses its data and passes admission.
+ * WEAKENED=frozen_non_voter drops this assumption, and loses an acknowledged entry with the real rules. A round of probes is one step.
+ * A real round takes up to 1 s, and no other node may lose its data and restart within it. A learner without a floor gets every entry
+ * that it had acknowledged, within the election timeout between its two Raft reads.
+ *
+ * The model leaves these out:
+ *
+ *   Sizes: more than 3 terms or one change. No case combines all kinds of events, because each multiplies the states.
+ *   A site's return: the steps before the change of the voters, in which the old nodes enter the new generation. When 3 voters join 3,
+ *       no case has two elections, or one together with a wipe, a power cut or a takeover: those searches take too long.
+ *   Progress: the model checks only safety. AdmissionSimTest checks that the nodes elect a leader again.
+ *   Raft: pre-votes, transfers, snapshots, several uncommitted entries of one leader, entries that a leader sends before it writes
+ *       them, and requests that outlive their sender's role.
+ *   Admission: the founding, discarded and corrupt logs, rollbacks, a lost vote file, a floor from a former leader, a lost majority of
+ *       the stores, join-without-majority and term gaps.
+ *   Takeover: everything that the new generation does after the force; --accept-loss; two zones that both take over; several broker
+ *       groups; the archive; the loss of a forced store.
+ *   Disks: each change of a node's state is atomic, and a seal is durable. DurabilityIT tests the real writes.
  */
 
 #define NODES (VOTERS + JOINING)
