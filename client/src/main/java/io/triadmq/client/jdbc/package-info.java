@@ -62,7 +62,8 @@
  *   <li>An <i>incarnation</i> is one database server from a start to the next shutdown or crash.
  * </ul>
  *
- * <p>{@code docs/design/transactions.md} describes the design, including the brokers' part.
+ * <p>The comments of the packages {@code internal.outcome}, {@code internal.transaction} and {@code internal.outbox}
+ * have the details. The broker's package {@code service.messaging.transaction} describes the brokers' part.
  */
 @NullMarked
 package io.triadmq.client.jdbc;

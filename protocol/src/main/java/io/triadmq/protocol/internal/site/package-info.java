@@ -1,4 +1,6 @@
-/** The requests between {@code triad site} and the nodes; see docs/design/takeover.md. */
+/**
+ * The requests between {@code triad site} and the nodes. The package {@code io.triadmq.ops.site} describes the steps.
+ */
 @NullMarked
 package io.triadmq.protocol.internal.site;
 
