@@ -21,6 +21,17 @@
 
     <dependencies>
         <dependency><groupId>io.triadmq</groupId><artifactId>triadmq-chaos-tests</artifactId></dependency>
+        <!-- Makes Maven build the starter first, because SpringPageTest reads its configuration metadata. -->
+        <dependency>
+            <groupId>io.triadmq</groupId>
+            <artifactId>triadmq-spring-boot-starter</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+            </exclusions>
+        </dependency>
     </dependencies>
 
     <build>

@@ -1,6 +1,7 @@
 # The alert for an application in outbox mode, or for `triad outbox relay`. Copy the rule for each producer group, and replace "shop".
 # Add the label team to route the alert to the application's team.
 # The rule judges each environment apart. To watch only one, add a label such as namespace="prod" to the four selectors with "shop".
+# Instances with different databases must differ in one of the labels cluster, namespace, job, env and environment.
 groups:
   - name: triadmq-outbox
     rules:

@@ -180,10 +180,30 @@ console:
     limits:
       memory: 768Mi
 
-# A Deployment of "triad outbox relay" for each entry. docs/reference/outbox-relay.md lists all values. For example:
+# A Deployment of "triad outbox relay" for each entry. For example:
 #   shop:
 #     url: jdbc:postgresql://db/shop?user=relay
 #     existingSecret: shop-relay  # has TRIAD_JDBC_PASSWORD
+# An entry has these values:
+#   url: the JDBC URL, without a password. Required.
+#   group: the producer group. Default: the entry's name.
+#   replicas: the number of relays. Default: 2.
+#   existingSecret: a Secret with TRIAD_JDBC_PASSWORD, and if needed TRIAD_ACCESS_KEY and TRIAD_SECRET_KEY.
+#   securitySecret: a Secret with a client's certificate that was issued for the entry's name.
+#   args, env: more options and variables, such as [--driver=/drivers/mariadb.jar].
+#   volumes, volumeMounts: for a driver's jar, or the database's CA.
+#   serviceAccountName: an existing ServiceAccount, as for a cloud's workload identity. Default: the namespace's default one.
+#   automountServiceAccountToken: mounts that account's token, as for an agent that logs in with it. Default: false.
+#   initContainers, sidecars: containers that run before the relay, or beside it. They can mount the volumes, and run under
+#     podSecurityContext. A sidecar stops at the same time as the relay, so the relay's last rows can stay for another relay.
+#     From Kubernetes 1.29, list a proxy under initContainers with "restartPolicy: Always", and it stops after the relay.
+#   alert: adds a PrometheusRule with TriadOutboxStuck for these pods. It needs the labels namespace and pod, which podMonitor
+#     provides. Default: prometheusRule.enabled.
+#   resources, podLabels, podAnnotations, priorityClassName, nodeSelector, tolerations: as for the other pods.
+# A new pod is ready once it has reached its database and its cluster, so an upgrade with a wrong URL or certificate leaves the old
+# pods running. "helm upgrade --wait" then fails, as it does if the database or the brokers are down. An outage restarts no pod.
+# After a change of the password, the relays exit and restart with the Secret's new content. Kubernetes waits up to 5 minutes
+# before it restarts a container that keeps failing, and "kubectl rollout restart" ends that wait.
 outboxRelays: {}
 
 # Needs the Prometheus Operator. Replaces the prometheus.io annotations of the pods, so a change restarts them.

@@ -1,5 +1,6 @@
 -- The table of JdbcProducer's outbox mode, format 1, for H2. Times are milliseconds since 1970.
--- docs/reference/outbox-table.md describes the columns.
+-- docs/develop/outbox-any-language.md describes the columns. A producer in outbox mode needs SELECT, INSERT, UPDATE and DELETE on the table.
+-- It needs H2 2.2 or newer. Keep the index and its name.
 CREATE TABLE IF NOT EXISTS triad_outbox (
     id BIGINT AUTO_INCREMENT,
     producer_group VARCHAR(255) NOT NULL,

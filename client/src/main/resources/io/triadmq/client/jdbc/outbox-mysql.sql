@@ -1,5 +1,6 @@
 -- The table of JdbcProducer's outbox mode, format 1, for MariaDB and MySQL. Times are milliseconds since 1970.
--- docs/reference/outbox-table.md describes the columns.
+-- docs/develop/outbox-any-language.md describes the columns. A producer in outbox mode needs SELECT, INSERT, UPDATE and DELETE on the table.
+-- It needs MySQL 8.0.13 or MariaDB 10.6, one writable server, and a binlog_format other than STATEMENT. Keep the index and its name.
 CREATE TABLE IF NOT EXISTS triad_outbox (
     id BIGINT NOT NULL AUTO_INCREMENT,
     producer_group VARCHAR(255) NOT NULL,

@@ -1,5 +1,6 @@
 -- The table of JdbcProducer's outbox mode, format 1, for PostgreSQL. Times are milliseconds since 1970.
--- docs/reference/outbox-table.md describes the columns.
+-- docs/develop/outbox-any-language.md describes the columns. A producer in outbox mode needs SELECT, INSERT, UPDATE and DELETE on the table.
+-- It needs PostgreSQL 13 or newer. Keep the index and its name. The producer refuses to start unless the cache of the sequence is 1.
 CREATE TABLE IF NOT EXISTS triad_outbox (
     id BIGINT GENERATED ALWAYS AS IDENTITY,
     producer_group VARCHAR(255) NOT NULL,
