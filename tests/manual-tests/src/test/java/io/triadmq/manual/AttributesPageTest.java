@@ -8,22 +8,25 @@ import io.triadmq.broker.service.catalog.setting.SettingSupport.Treatment;
 import io.triadmq.protocol.attribute.Attribute;
 import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.attribute.TopicAttributes;
-import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Generates the tables of attributes: the declared ones, then those of RocketMQ that have no effect. */
+/** Generates the settings reference's tables about topics, consumer groups and gRPC SDKs. */
 final class AttributesPageTest {
-    @Test
-    void page_matchesTheDeclaredAttributes() throws IOException {
-        GeneratedTables.check(
-                "docs/reference/supported-settings.md",
-                Map.of(
-                        Scope.TOPIC_ATTRIBUTE.name(), table(Scope.TOPIC_ATTRIBUTE, TopicAttributes.ALL),
-                        Scope.GROUP_ATTRIBUTE.name(), table(Scope.GROUP_ATTRIBUTE, GroupAttributes.ALL)));
+    /** The tables by the names in their markers. {@link SettingsPageTest} writes them to the page. */
+    static Map<String, String> tables() {
+        return Map.of(
+                Scope.TOPIC_ATTRIBUTE.name(),
+                table(TopicAttributes.ALL),
+                Scope.GROUP_ATTRIBUTE.name(),
+                table(GroupAttributes.ALL),
+                "FIELDS",
+                fields());
     }
 
     @Test
@@ -42,13 +45,11 @@ final class AttributesPageTest {
         }
     }
 
-    private static String table(Scope scope, List<Attribute<?>> declared) {
-        StringBuilder table =
-                new StringBuilder(GeneratedTables.header("attribute", "treatment", "values", "default", "effect"));
+    private static String table(List<Attribute<?>> declared) {
+        StringBuilder table = new StringBuilder(GeneratedTables.header("attribute", "values", "default", "effect"));
         for (Attribute<?> attribute : declared) {
             table.append(GeneratedTables.row(
                     "`" + attribute.name() + "`",
-                    word(Treatment.HONOURED),
                     attribute.type().limits(),
                     attribute.defaultText(),
                     attribute.help()
@@ -57,20 +58,34 @@ final class AttributesPageTest {
                                     .map(flag -> " Its option is `" + flag + "`.")
                                     .orElse("")));
         }
-        for (SettingSupport ignored : SettingSupport.of(scope)) {
-            if (ignored.treatment() != Treatment.HONOURED) {
-                table.append(GeneratedTables.row(
-                        "`" + ignored.name() + "`",
-                        word(ignored.treatment()),
-                        "",
-                        ignored.harmless().isEmpty() ? "" : "`" + ignored.harmless() + "`",
-                        "None: " + ignored.instead() + "."));
-            }
-        }
         return table.toString();
     }
 
-    private static String word(Treatment treatment) {
-        return treatment.name().toLowerCase(Locale.ROOT);
+    /** RocketMQ's fields, and its attributes without effect. Those that the broker treats alike share a row. */
+    private static String fields() {
+        Map<List<String>, List<String>> names = new LinkedHashMap<>();
+        for (SettingSupport row : SettingSupport.ALL) {
+            boolean attribute = row.scope() == Scope.GROUP_ATTRIBUTE || row.scope() == Scope.TOPIC_ATTRIBUTE;
+            if (!attribute || row.treatment() != Treatment.HONOURED) {
+                String treatment = row.treatment().name().toLowerCase(Locale.ROOT);
+                names.computeIfAbsent(List.of(word(row.scope()), treatment, row.instead()), _ -> new ArrayList<>())
+                        .add("`" + row.name() + "`");
+            }
+        }
+        StringBuilder table =
+                new StringBuilder(GeneratedTables.header("of", "field", "treatment", "what happens instead"));
+        names.forEach((cells, fields) ->
+                table.append(GeneratedTables.row(cells.get(0), String.join(", ", fields), cells.get(1), cells.get(2))));
+        return table.toString();
+    }
+
+    private static String word(Scope scope) {
+        return switch (scope) {
+            case GROUP -> "consumer group";
+            case GROUP_ATTRIBUTE -> "consumer group attribute";
+            case TOPIC -> "topic";
+            case TOPIC_ATTRIBUTE -> "topic attribute";
+            case SDK -> "gRPC SDK";
+        };
     }
 }

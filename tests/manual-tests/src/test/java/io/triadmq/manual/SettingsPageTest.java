@@ -24,6 +24,7 @@ final class SettingsPageTest {
     void page_matchesTheDeclaredKeys() throws IOException {
         Map<String, String> tables = rowsByTable();
         tables.replaceAll((name, rows) -> (name.equals(NAME_SERVERS) ? HEADER : BROKER_HEADER) + rows);
+        tables.putAll(AttributesPageTest.tables());
         GeneratedTables.check(PAGE, tables);
     }
 

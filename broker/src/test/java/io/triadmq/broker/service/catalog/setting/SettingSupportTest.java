@@ -16,7 +16,6 @@ import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -80,13 +79,10 @@ final class SettingSupportTest {
     }
 
     @Test
-    void manual_hasEveryRow_withItsTreatment() throws IOException {
-        List<String> page = Files.readAllLines(Path.of("..", "docs/reference/supported-settings.md"));
+    void manual_namesEveryRow() throws IOException {
+        String page = Files.readString(Path.of("..", "docs/reference/settings.md"));
         for (SettingSupport row : SettingSupport.ALL) {
-            String treatment = "| " + row.treatment().name().toLowerCase(Locale.ROOT) + " |";
-            assertTrue(
-                    page.stream().anyMatch(line -> line.contains("`" + row.name() + "`") && line.contains(treatment)),
-                    row.name());
+            assertTrue(page.contains("`" + row.name() + "`"), row.name());
         }
     }
 }
