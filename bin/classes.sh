@@ -1,5 +1,15 @@
 # Sourced after jvm.sh; POSIX sh. Finds and creates the installation's class archive: a file of parsed and verified classes,
 # which shortens the start of a JVM. Every start also works without it. The class ClassArchive does the same for local clusters.
+#
+# TRIAD_CLASS_ARCHIVE=auto, the default, creates and uses the archive, "existing" only uses it, and "off" does neither; local clusters
+# then keep their own in ~/.cache/triadmq. TRIAD_CACHE_DIR names the directory. The default is a unit's CacheDirectory, then
+# ~/.cache/triadmq, then the log directory. If the directory of a unit is missing, root creates it with "install -d -o USER
+# /var/cache/triadmq-USER". The cache keeps 4 archives of about 60 MB each, and may be deleted at any time. triad-class-archive creates
+# the archive with a temporary broker on loopback ports, and needs the same release directory as the later starts.
+#
+# A process silently starts without an archive if another user than its own or root can change the file or a directory above it, if the
+# archive is corrupt or still being created, or if it could not be created, as with less than 1 GiB free. It also does so if the JVM
+# options choose ZGC, control class sharing or come from a file, and if "java" is a wrapper and JAVA_HOME is not set.
 
 # Java's own wildcard follows the directory's order, which differs between copies of an image. An archive needs a fixed order.
 sorted_jars() (

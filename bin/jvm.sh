@@ -1,5 +1,21 @@
 # Sourced by the scripts beside it; POSIX sh. Finds the installation and Java, and sizes the JVM.
 # The sourcing script has set SCRIPT (its own path, symlinks resolved) and WHAT (its name in messages).
+#
+# The default heap is a quarter of the memory, between 128 MiB and 4 GiB, shared by TRIAD_BROKERS_ON_HOST brokers; "triad init" sets that
+# variable from 3 brokers on. A heap below 1 GiB gets the serial collector, and any other G1 with a pause target of 50 ms.
+#
+# JAVA_OPT, JAVA_OPTS and JAVA_OPT_EXT add JVM options. A collector, -Xmx or a larger -Xms in them replaces the default, and so does
+# -XX:MaxRAMPercentage unless MAX_POSSIBLE_HEAP is set. Of these variables and the heap, local clusters use only JAVA_OPT_EXT.
+# JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS work alike, but the other variables override their heap. Only the servers, "triad dev" and "triad
+# console" get JMX options, agents, -Xlog and flight recordings. The scripts do not look into a file of options. To measure other JVM
+# flags, run "bench/against HEAD --jvm=FLAGS" in a checkout.
+#
+# TRIAD_HOME names another release. By default a script finds its own, also through symbolic links, and then tries ROCKETMQ_HOME. The
+# release may be read-only if the logs and the store are elsewhere. If the temporary directory is mounted noexec, native libraries go into
+# native/ below the store, ~/.cache/triadmq or the log directory; ROCKSDB_SHAREDLIB_DIR names another place.
+#
+# TRIAD_MACHINE_NAME sets a broker's machineName. With TRIAD_EXPECTED_GROUPS, a starting NameServer serves no routes until that many
+# broker groups have registered, for at most 45 s. classes.sh describes TRIAD_CACHE_DIR and TRIAD_CLASS_ARCHIVE.
 
 OLDEST_JAVA=25
 NATIVE_DIR=

@@ -1,5 +1,7 @@
 #!/bin/sh
 # Runs the programs of RocketMQ's quick start, or a class of your own:  tools.sh CLASS [ARGUMENT...]
+#
+# CLASS may also be a .java file. TriadMQ's client and CLASSPATH are on the class path.
 WHAT=tools.sh
 SCRIPT=$0
 while [ -L "$SCRIPT" ]; do

@@ -2,6 +2,13 @@
 #   docker build -f deploy/docker/Dockerfile -t triadmq:0.9.0 .
 # or in a checkout, after ./mvnw -DskipTests package:
 #   docker build -f ops/deploy/docker/Dockerfile -t triadmq:0.9.0 ops
+#
+# The image runs as user and group 3000, or as any user in group 0, as on OpenShift. The store is /home/rocketmq/store, unless
+# storePathRootDir is set, or /root/store or /opt/store is mounted. Logs go to the standard output, and to rocketmqlogs/ in
+# /home/rocketmq/logs or in a mounted /root/logs or /opt/logs. "docker run --read-only" needs "--tmpfs /tmp", for the settings and the
+# native libraries. With TRIAD_CONF_metricsExporterType=PROM, "triad-probe 5557 /readyz" is a health check. Only the gRPC port of a single
+# broker may be published under another number. The build fails if it cannot create the class archive; "--build-arg CLASS_ARCHIVE=false"
+# leaves the archive out.
 
 # Any Debian or Ubuntu image with a JRE 25 or newer works. The tag names Ubuntu 24.04, because a tag without that suffix moves
 # to each new Ubuntu. It names no patch of the JRE, so a rebuild gets security fixes.

@@ -1,6 +1,11 @@
 #!/bin/sh
 # Starts a container's process:  broker | namesrv | console [ARGUMENT...], or any other command.
-# RocketMQ's forms "sh mqbroker" and "sh mqnamesrv" work too. docs/operate/deploy-docker.md lists the environment variables.
+# RocketMQ's forms "sh mqbroker" and "sh mqnamesrv" work too.
+#
+# TRIAD_CONF_key overrides a file given with -c. It is spelt as TRIAD_CONF_flushDiskType or TRIAD_CONF_FLUSH_DISK_TYPE, with __ for a dot.
+# A change with "triad broker config" lasts only until the restart, unless the broker has a writable configuration file.
+# TRIAD_ALLOW_ANONYMOUS=true gives a server authenticationEnabled=false, unless its settings ask for passwords or client certificates.
+# Without TRIAD_CONSOLE_ADMIN_PASSWORD, the console makes a password at each start, and writes it to /tmp/console-password.
 set -eu
 RELEASE=$(cd "$(dirname "$0")/../.." && pwd -P)
 BIN=$RELEASE/bin

@@ -1,6 +1,11 @@
 #!/bin/sh
 # Installs or upgrades a release of the chart with TLS and passwords. It needs helm and kubectl, and uses their current context.
 # docs/operate/deploy-kubernetes.md has an example.
+#
+# For the release mq, it creates the Secrets mq-broker, which all brokers share, mq-namesrv and mq-console with the issued files, and
+# mq-admin with the user admin for the console's pod. DIR/helm-values.yaml names these four, for your own "helm upgrade" or for Argo CD.
+# The script refuses a directory with another cluster key, and an existing release without these Secrets. Turn on Kubernetes' encryption
+# of Secrets at rest. To change the console's password, change console.existingSecret and restart its Deployment.
 set -eu
 umask 077
 HERE=$(cd "$(dirname "$0")" && pwd -P)

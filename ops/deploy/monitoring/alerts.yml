@@ -1,6 +1,10 @@
 # Prometheus alert rules for TriadMQ. docs/operate/alerts.md explains them. Adjust the thresholds to your workload.
 # Route by the labels scope and team. Prometheus's external label triadmq_docs is the address before each runbook's path.
 # The label namespace keeps Kubernetes releases apart, which share their default names. The rules also work without that label.
+#
+# All nodes of one cluster need the same label namespace, or none, so relabel the targets of a cluster that spans namespaces.
+# TriadUnreadMessagesExpired concerns the whole log, and has no team. If a consumer group must get every message of its topics, add an
+# alert on rate(triad_consumer_filtered_total[5m]) > 0, which fires when its filter leaves a message out.
 groups:
   - name: triadmq-availability
     rules:

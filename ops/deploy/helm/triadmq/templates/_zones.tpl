@@ -1,3 +1,13 @@
+{{- /*
+Five nodes in three zones are placed as 2+2+1, because no zone gets more than two pods of a broker group. Before Kubernetes 1.35,
+topologyKey=topology.kubernetes.io/zone spreads three nodes over three zones, but the brokers do not learn their zones. A volume stays in
+its zone, so set zones on a running cluster only if its volumes are already spread evenly. Kubernetes' control plane and DNS must survive
+the zone too.
+
+While a standby's new pod has no machine, the upgrade waits and stops no broker. But if a pod of the main zone is evicted meanwhile, a new
+pod takes its place; delete that pod and its volume claim once the standby has machines. A raised disruption budget lets Kubernetes evict
+all learners at once, and must be set back before the next upgrade or takeover.
+*/}}
 {{/* Refuses layouts that the zones would not protect. Takes the root. After --reuse-values from an older chart, there are no zones. */}}
 {{- define "triadmq.checkZones" -}}
 {{- $zones := len (.Values.zones | default list) }}

@@ -1,3 +1,9 @@
+{{- /*
+Each broker group is a StatefulSet with a volume per pod, anti-affinity and a disruption budget of one pod, so a drain of a Kubernetes
+node waits until the previous pod votes and has caught up. The preStop hook runs "triad node prepare-stop", so with groupAddress=false a
+leader's pod takes about 45 s to stop. A Service has only ready pods, so RocketMQ's consumers cannot read through it without a majority.
+broker.nodes is an odd number up to 9, or 4 or 6 with two zones. "helm uninstall" keeps the volumes.
+*/}}
 {{- /* After "helm upgrade --reuse-values" from an older chart, there are no restore values. */}}
 {{- $restore := .Values.broker.restore | default dict }}
 {{- include "triadmq.checkRestore" (dict "restore" $restore "archiveUrl" .Values.broker.archiveUrl) }}

@@ -1,3 +1,8 @@
+{{- /*
+The controller should redirect HTTP to HTTPS, if need be through annotations. The console sees the controller's address for all visitors,
+so they share one limit on wrong passwords. For single sign-on, publicUrl is this Ingress's address, and console.existingSecret must have
+the console's own TRIAD_ACCESS_KEY and TRIAD_SECRET_KEY. A changed sso.yaml needs a restart of the console's Deployment.
+*/}}
 {{- $ingress := .Values.console.ingress | default dict }}
 {{- if $ingress.enabled }}
 {{- if not .Values.console.enabled }}

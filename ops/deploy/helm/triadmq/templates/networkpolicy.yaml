@@ -1,3 +1,8 @@
+{{- /*
+external.host opens ports 10911 and 19876 to every source, because a NodePort hides the client's address, and external.grpcPort adds 8081.
+A load balancer or Ingress controller outside the pod network needs an ipBlock in the list "console". A policy of your own must allow port
+8081 between all broker pods.
+*/}}
 {{- $values := .Values.networkPolicy | default dict }}
 {{- if $values.enabled }}
 {{- $release := dict "matchLabels" (dict "app.kubernetes.io/name" "triadmq" "app.kubernetes.io/instance" .Release.Name) }}

@@ -1,3 +1,26 @@
+{{- /*
+The StatefulSets use OnDelete, and this Job deletes their outdated pods. It continues for up to 24 hours after Helm has timed out, and
+another "helm upgrade" resumes it. It replaces a pod at once if that is not scheduled or its container does not run; if the broker group
+has a leader, the pods that wait for "triad node add" must have machines first. Of the running pods it stops one of each StatefulSet at a
+time: learners first, when the broker group has a leader; then voters, when the check of safe-to-stop passes with the available pods; and
+the leader last. It stops a NameServer when another available one knows all its brokers. It replaces the only NameServer, or a broker
+group's only voter, at once and with downtime.
+
+A voter is available after 10 s of readiness, and a NameServer after 30 s. A broker without a vote is never ready, so it only has to
+answer. While an updated pod is not scheduled, the Job stops no running pod, because the scheduler could give away the only place where
+that pod's volume fits. While an updated pod is unavailable, the Job stops no ready pod and no running learner. It stops no running pod of
+a broker group without a leader, so delete those pods yourself if the new values repair it. The Job ends when no pod is outdated and all
+pass these checks.
+
+A change of broker.nodes or broker.groups restarts no other pod, unless a zone's share of the pods changes. Lowering broker.nodes fails
+while the removed nodes vote, and the log of the Job rollout-prepare gives the reason. Before a rollback to a revision with another volume
+size, delete the StatefulSets with --cascade=orphan.
+
+The Job's Role lists pods, deletes the release's server pods, and reads and patches its StatefulSets. The Job must reach the API server,
+and ports 10911 and 9876 of the pods. It uses ca.crt and broker.pem of broker.securitySecret, and needs no user. A sidecar that never
+exits keeps it from finishing; configure that with rollout.podAnnotations. "helm uninstall" leaves the hooks and one ConfigMap, which this
+command deletes: kubectl delete job,rolebinding,role,serviceaccount,configmap -l app.kubernetes.io/instance=RELEASE
+*/}}
 {{- /* After "helm upgrade --reuse-values" from the 0.2.0 chart, there are no rollout values. */}}
 {{- $values := .Values.rollout | default dict }}
 {{- if dig "enabled" true $values }}
