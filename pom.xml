@@ -133,7 +133,7 @@
             ${test.jvm.memory} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -XX:+IgnoreUnrecognizedVMOptions
             -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
         </test.jvm.args>
-        <!-- JUnit tags that the default tier leaves out; docs/design/testing.md lists them. -->
+        <!-- JUnit tags that the default tier leaves out; tests/README.md lists them. -->
         <excluded.test.groups>long,release,system</excluded.test.groups>
         <!-- JVMs that run test classes side by side, which wait for elections and timeouts for more than half of their time.
              Other modules may be built beside this one (.mvn/maven.config). -->

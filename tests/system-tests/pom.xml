@@ -12,7 +12,7 @@
 
     <artifactId>triadmq-system-tests</artifactId>
     <name>TriadMQ :: system-tests</name>
-    <description>Tests that start servers and clients as processes. See docs/design/testing.md.</description>
+    <description>Tests that start servers and clients as processes. See tests/README.md.</description>
 
     <properties>
         <!-- No test here has this tag, so none runs without -Psystem or -Dgroups. -->

@@ -1,4 +1,4 @@
-# Adds TLS and passwords to compose.yaml. docs/operate/deploy-docker.md has the commands that create the files in ./cluster.
+# Adds TLS and passwords to compose.yaml. docs/operate/containers.md#docker has the commands that create the files in ./cluster.
 x-namesrv: &namesrv
   command: [namesrv, -c, /etc/triadmq/namesrv.security.properties]
   volumes:

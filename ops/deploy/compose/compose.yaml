@@ -8,7 +8,7 @@
 #
 # Containers on the network triadmq_default use namesrv-0:9876;namesrv-1:9876, or broker-n0:8081 for gRPC.
 # The servers need no credentials while their ports are published on loopback. For clients on other machines, set TRIAD_HOST to
-# this machine's address and TRIAD_BIND to 0.0.0.0, and add compose.secure.yaml; see docs/operate/deploy-docker.md.
+# this machine's address and TRIAD_BIND to 0.0.0.0, and add compose.secure.yaml; see docs/operate/containers.md#docker.
 #
 # This file needs Compose 2 or newer. The brokers listen on 10911, 10921 and 10931, and create a topic at its first use. On any other
 # TRIAD_BIND than loopback, the servers refuse to start without credentials, unless TRIAD_ALLOW_ANONYMOUS is true. TRIAD_BROKER_HEAP sets

@@ -94,7 +94,7 @@ require_security_or_consent() { # the server's arguments
     fi
     case " $* " in
         *" -p "* | *" --printConfigItem "* | *" -m "* | *" --printImportantConfig "* | *" -h "* | *" --help "*) ;;
-        *) die "this server has no credentials, so anybody who reaches it could read and change everything. Either give it TLS and passwords, as in docs/operate/deploy-docker.md, or set TRIAD_ALLOW_ANONYMOUS=true to serve everybody" ;;
+        *) die "this server has no credentials, so anybody who reaches it could read and change everything. Either give it TLS and passwords, as in docs/operate/containers.md#docker, or set TRIAD_ALLOW_ANONYMOUS=true to serve everybody" ;;
     esac
 }
 

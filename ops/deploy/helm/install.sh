@@ -1,6 +1,6 @@
 #!/bin/sh
 # Installs or upgrades a release of the chart with TLS and passwords. It needs helm and kubectl, and uses their current context.
-# docs/operate/deploy-kubernetes.md has an example.
+# docs/operate/containers.md#kubernetes has an example.
 #
 # For the release mq, it creates the Secrets mq-broker, which all brokers share, mq-namesrv and mq-console with the issued files, and
 # mq-admin with the user admin for the console's pod. DIR/helm-values.yaml names these four, for your own "helm upgrade" or for Argo CD.
@@ -51,7 +51,7 @@ check_existing_release() {
         [ "$stored_key" = "$(base64 2>/dev/null <"$dir/secrets/cluster.key" | tr -d '\n')" ] ||
             die "the Secret $release-broker does not have the key in $dir/secrets/cluster.key; give the DIR that installed the release"
     elif helm status "$release" --namespace="$namespace" >/dev/null 2>&1; then
-        die "the release $release exists without the Secret $release-broker; use helm upgrade, or follow docs/operate/secure-running-cluster.md"
+        die "the release $release exists without the Secret $release-broker; use helm upgrade, or follow docs/operate/security.md#secure-a-running-cluster"
     fi
 }
 

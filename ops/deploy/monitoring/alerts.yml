@@ -1,4 +1,4 @@
-# Prometheus alert rules for TriadMQ. docs/operate/alerts.md explains them. Adjust the thresholds to your workload.
+# Prometheus alert rules for TriadMQ. docs/operate/monitoring.md#alerts explains them. Adjust the thresholds to your workload.
 # Route by the labels scope and team. Prometheus's external label triadmq_docs is the address before each runbook's path.
 # The label namespace keeps Kubernetes releases apart, which share their default names. The rules also work without that label.
 #
@@ -34,7 +34,7 @@ groups:
         annotations:
           summary: "The leader of broker group {{ $labels.broker }} makes no progress"
           description: "Sends time out, and no other node would do better. triad status names the cause."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/monitoring.md#a-node-is-slow"
 
       - alert: TriadNodeStalled
         expr: |
@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.broker }} does not write or apply entries"
           description: "Check its disks and its CPU. triad status names the stage."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/monitoring.md#a-node-is-slow"
 
       - alert: TriadGroupDegraded
         expr: sum by (namespace, cluster, broker) (triad_voting) < max by (namespace, cluster, broker) (triad_group_members)
@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: "Only {{ $value }} nodes of broker group {{ $labels.broker }} are up and vote"
           description: "Bring the missing node back. Run triad node safe-to-stop before you stop another one."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-down"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/monitoring.md#a-node-is-down"
 
       - alert: TriadNodeDown
         expr: |
@@ -72,7 +72,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer Prometheus"
           description: "The broker or NameServer is down or cut off. The last line of its log says why it stopped."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-down"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/monitoring.md#a-node-is-down"
 
       - alert: TriadNodeWaitingToJoin
         expr: triad_waiting_to_join * on (job, instance) group_left (cluster, broker, node) triad_node_info == 1
@@ -83,7 +83,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.broker }} waits to join its group"
           description: "The node is new or may have lost data, and needs other nodes or an operator. Its /readyz and triad status say which."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/recovery.md#when-a-node-waits"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/troubleshooting.md#a-broker-group-has-no-leader"
 
       # The leader and the learner both report the lag, so the rule fires on either side of a cut link.
       - alert: TriadLearnerLagging
@@ -112,7 +112,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.broker }} is more than a minute behind"
           description: "Check its disk and its network link to the leader."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/monitoring.md#a-node-is-slow"
 
       - alert: TriadFrequentElections
         expr: |
@@ -125,7 +125,7 @@ groups:
         annotations:
           summary: "Broker group {{ $labels.broker }} changes its leader often"
           description: "Look for slow disks, long garbage collections and packet loss."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/leaders.md#why-the-leader-changed"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/nodes.md#why-the-leader-changed"
 
   - name: triadmq-storage
     rules:
@@ -199,7 +199,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} received corrupt messages from another node"
           description: "The node refused them. Check the memory and the network hardware of both machines."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#messages-between-nodes-are-corrupt"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/monitoring.md#messages-between-nodes-are-corrupt"
 
   - name: triadmq-traffic
     rules:
@@ -221,7 +221,7 @@ groups:
         annotations:
           summary: "{{ $labels.consumer_group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
           description: "triad group show {{ $labels.consumer_group }} --clients shows each queue and its consumer."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/backlog.md"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/consumer-states.md#reduce-consumer-lag"
 
       # A new leader must detect the stall again, so a former leader's report counts for another 90 s.
       - alert: TriadQueueBlocked
@@ -240,7 +240,7 @@ groups:
         annotations:
           summary: "A message blocks a queue of {{ $labels.consumer_group }}"
           description: "Repair the consumer, or skip the message. triad status --scope application names the queue and the offset."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/bad-messages.md#skip-a-blocking-message"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/consumer-states.md#skip-a-blocking-message"
 
       # A new leader needs a moment to see the deliveries, so a former leader's report counts for another 90 s.
       - alert: TriadConsumerFailing
@@ -318,7 +318,7 @@ groups:
         annotations:
           summary: "{{ $labels.consumer_group }} has {{ $value }} open dead letter{{ if ne $value 1.0 }}s{{ end }}"
           description: "Resend or discard them before retention deletes them. triad dlq list {{ $labels.consumer_group }} shows them."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/bad-messages.md#work-through-dead-letters"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/consumer-states.md#work-through-dead-letters"
 
       # This alert has one rule for each scope. The second line covers a node of an older release, which reports no scope,
       # and a scrape job whose own label scope replaces the node's.
@@ -359,7 +359,7 @@ groups:
         annotations:
           summary: "The archive of {{ $labels.broker }} is {{ $value | humanizeDuration }} behind"
           description: "A restore would lose the messages since. triad status names the cause."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/archive-health.md"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/backup.md#is-the-archive-restorable"
 
       - alert: TriadArchiveNotRestorable
         expr: max by (namespace, cluster, broker) (triad_archive_restorable_age_seconds * on (job, instance) group_left (cluster, broker) triad_node_info) > 300
@@ -370,7 +370,7 @@ groups:
         annotations:
           summary: "A restore of {{ $labels.broker }} would fail, or lose more than 5 minutes"
           description: "triad status names the newest restorable moment, the cause and the files."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/archive-health.md"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/backup.md#is-the-archive-restorable"
 
       - alert: TriadWrongClock
         expr: abs(triad_clock_offset_seconds) > 5
@@ -381,7 +381,7 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from its broker group's time by {{ $value | humanizeDuration }}"
           description: "The node expires no messages. Correct the clock; triad status says whether it needs a confirmation."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/clocks.md"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/troubleshooting.md#a-clock-is-wrong"
 
       - alert: TriadBrokerGroupTimesDiffer
         expr: abs(triad_time_seconds - timestamp(triad_time_seconds)) > 30
@@ -392,7 +392,7 @@ groups:
         annotations:
           summary: "The broker group of {{ $labels.instance }} keeps a time that is off by {{ $value | humanizeDuration }}"
           description: "Most of its clocks are wrong, or that of Prometheus is. triad status compares the broker groups."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/clocks.md"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/troubleshooting.md#a-clock-is-wrong"
 
       - alert: TriadSubscriptionConflict
         expr: |
@@ -416,7 +416,7 @@ groups:
         annotations:
           summary: "The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "Replace its file, for example with triad cert renew. The server needs no restart."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/certificates.md#renew-a-certificate"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/rotation.md#renew-a-certificate"
 
       - alert: TriadCertificateNotReloaded
         expr: triad_tls_reload_failed > 0
@@ -427,7 +427,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use the changed files of its {{ $labels.use }} certificate"
           description: "It keeps the previous ones. Its log has the reason; repair the files before it restarts."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/certificates.md#reloading"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/rotation.md#renew-a-certificate"
 
       # This alert and the next fire once for each team that has the condition. Their value is that of the whole broker group.
       - alert: TriadTransactionOpen
@@ -471,7 +471,7 @@ groups:
         annotations:
           summary: "1% of the sends on {{ $labels.instance }} take more than {{ $value | humanizeDuration }}"
           description: "Check the fsync time of the disks and the links between the nodes."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/monitoring.md#a-node-is-slow"
 
       # Response code 2 is SYSTEM_BUSY.
       - alert: TriadOverloaded
@@ -483,4 +483,4 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses requests because it is overloaded"
           description: "Slow the clients down or add a broker group."
-          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/alerts.md#a-node-is-slow"
+          runbook_url: "{{ $externalLabels.triadmq_docs }}docs/operate/monitoring.md#a-node-is-slow"

@@ -52,11 +52,11 @@ broker:
   settings:
     autoCreateTopicEnable: false
     autoCreateSubscriptionGroup: false
-  # s3://BUCKET/PREFIX for the continuous archive; see docs/operate/archive.md. Empty: no archive.
+  # s3://BUCKET/PREFIX for the continuous archive; see docs/operate/backup.md#the-archive. Empty: no archive.
   archiveUrl: ""
   # With an archive: the hours of messages that stay on the volumes. Consumers read older ones from the archive. 0: all stay.
   archiveLocalHours: 0
-  # Restores every broker group before its first start; see docs/operate/archive-restore.md. It never changes a volume with data.
+  # Restores every broker group before its first start; see docs/operate/restore.md. It never changes a volume with data.
   restore:
     # The archiveUrl of the lost cluster. archiveUrl above must be a new one. Empty: no restore.
     url: ""
@@ -84,11 +84,11 @@ broker:
   affinity: {}
   topologySpreadConstraints: []
   storage:
-    # To raise it later, follow docs/operate/helm-upgrades.md#enlarging-the-volumes.
+    # To raise it later, follow docs/operate/containers.md#enlarging-the-volumes.
     size: 50Gi
     # Default: the cluster's default class.
     className: ""
-  # The heap is a quarter of the memory limit. docs/operate/heap.md says when to raise it.
+  # The heap is a quarter of the memory limit. docs/operate/sizing.md#memory says when to raise it.
   resources:
     requests:
       cpu: 500m
@@ -119,7 +119,7 @@ namesrv:
     limits:
       memory: 512Mi
 
-# The Jobs that replace the pods at each upgrade and rollback; see docs/operate/helm-upgrades.md.
+# The Jobs that replace the pods at each upgrade and rollback; see docs/operate/containers.md#upgrade-with-helm.
 rollout:
   # false: the chart creates no Job and no Role, and you delete the outdated pods yourself.
   enabled: true
@@ -153,7 +153,7 @@ console:
   existingSecret: ""
   # A Secret with the files of "triad cert issue console --for client", for the console's calls to the cluster.
   securitySecret: ""
-  # More options of "triad console", such as those for single sign-on; see docs/operate/helm-options.md.
+  # More options of "triad console", such as those for single sign-on; see docs/operate/containers.md#network-policy-alerts-and-ingress.
   args: []
   env: {}
   ingress:
@@ -219,7 +219,7 @@ prometheusRule:
   # The text of your own rules file, from --set-file. Empty: the shipped rules.
   rules: ""
 
-# Limits the connections to the release's pods, which can always reach each other; see docs/operate/helm-options.md.
+# Limits the connections to the release's pods, which can always reach each other; see docs/operate/containers.md#network-policy-alerts-and-ingress.
 # Each list has entries of a NetworkPolicy's "from". An empty list admits nobody.
 networkPolicy:
   enabled: false

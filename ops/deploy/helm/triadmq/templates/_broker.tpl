@@ -123,7 +123,7 @@ env:
 {{- range dig "spec" "volumeClaimTemplates" list (lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name) }}
 {{- $present := toString .spec.resources.requests.storage }}
 {{- if and (eq .metadata.name "store") (ne (include "triadmq.mebibytes" $present) (include "triadmq.mebibytes" $wanted)) }}
-{{- fail (printf "broker.storage.size is %s, but the StatefulSet %s has %s, which Kubernetes cannot change. Enlarge the volume claims, delete the StatefulSet with --cascade=orphan, and upgrade again; see docs/operate/helm-upgrades.md#enlarging-the-volumes" $wanted $.name $present) }}
+{{- fail (printf "broker.storage.size is %s, but the StatefulSet %s has %s, which Kubernetes cannot change. Enlarge the volume claims, delete the StatefulSet with --cascade=orphan, and upgrade again; see docs/operate/containers.md#enlarging-the-volumes" $wanted $.name $present) }}
 {{- end }}
 {{- end }}
 {{- end -}}

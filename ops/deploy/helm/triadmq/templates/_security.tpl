@@ -10,7 +10,7 @@ stops before it replaces a pod. Takes the root.
 {{- $decided = or $decided (regexMatch "^(triadconf)?auth(entic|oriz)ationenabled$" (lower $key | replace "_" "")) }}
 {{- end }}
 {{- if not $decided }}
-{{- fail (printf "%s.securitySecret is empty, so anybody could read and change everything. For TLS and passwords, run deploy/helm/install.sh RELEASE NAMESPACE DIR, and give later upgrades -f DIR/helm-values.yaml. To install an open cluster, or to upgrade one, add --set allowAnonymous=true. See docs/operate/deploy-kubernetes.md" $component) }}
+{{- fail (printf "%s.securitySecret is empty, so anybody could read and change everything. For TLS and passwords, run deploy/helm/install.sh RELEASE NAMESPACE DIR, and give later upgrades -f DIR/helm-values.yaml. To install an open cluster, or to upgrade one, add --set allowAnonymous=true. See docs/operate/containers.md#kubernetes" $component) }}
 {{- end }}
 {{- end }}
 {{- end -}}

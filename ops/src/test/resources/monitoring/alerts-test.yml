@@ -142,7 +142,7 @@ tests:
             exp_annotations:
               summary: billing has 30 open dead letters
               description: Resend or discard them before retention deletes them. triad dlq list billing shows them.
-              runbook_url: docs/operate/bad-messages.md#work-through-dead-letters
+              runbook_url: docs/operate/consumer-states.md#work-through-dead-letters
 
   - interval: 1m
     input_series:

@@ -37,7 +37,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code mqbroker}: runs a broker until the process is told to stop. */
+/**
+ * {@code mqbroker}: runs a broker until the process is told to stop.
+ *
+ * <p>If neither {@code triad} nor {@code mqbroker} starts the broker, a flight recording needs {@code
+ * _JAVA_SR_SIGNUM=30} in its environment, because JRaft takes over the signal that the JVM normally uses to sample
+ * threads. After exit code 70, as with a full disk or while the node's own name does not resolve, a supervisor can keep
+ * trying.
+ */
 @Command(
         name = "mqbroker",
         description = "Run a TriadMQ broker node.",

@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A received message. Immutable for applications, and thread-safe. It may keep the other messages of its response in
  * memory, so copy any data that you keep for long.
+ *
+ * <p>A message has two ids. {@code msgId()} is the sender's {@code UNIQ_KEY}, which stays the same in every retry of a
+ * send, in every delivery and after a failover; use it to deduplicate. {@code offsetMsgId()} names one stored copy, and
+ * serves to look a message up. A retried or delayed message gets a new one, and so does a copy that a repeated send
+ * leaves.
  */
 public final class ReceivedMessage {
     /** Limits the size of a decompressed body. Brokers accept 4 MiB by default. */

@@ -131,7 +131,7 @@ final class DocSnippetsTest {
 
     @Test
     void sendInterceptorOfTheManual_worksWithAndWithoutATenant() throws Exception {
-        List<JavaBlock> blocks = JavaBlock.allOf(ROOT.resolve("docs/reference/spring-boot.md")).stream()
+        List<JavaBlock> blocks = JavaBlock.allOf(ROOT.resolve("docs/develop/spring.md")).stream()
                 .filter(block -> block.code().contains("tenantHeader()"))
                 .toList();
         assertEquals(List.of(), errors(blocks));

@@ -25,7 +25,21 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the recipe for fairness between tenants. Small tenants send after a backlog, into the same queue. */
+/**
+ * Runs the recipe for fairness between tenants. Small tenants send after a backlog, into the same queue.
+ *
+ * <p>In one run on 2 cores, with one broker and one queue, busy tenants sent 1,500 jobs of 10 ms, and then 5 small
+ * tenants sent one job each. With order per key and 2 busy tenants (8 keys), the small tenants' jobs were delivered at
+ * the positions 25 to 29. Without order per key, and with 25 busy tenants (100 keys), they were delivered at 1,501 to
+ * 1,505.
+ *
+ * <p>The recipe caps each tenant's concurrency. It does not serve tenants in turn, and it does not limit their sends,
+ * as quotas do. A tenant gets at most 4 workers even while the others are idle. Each key also waits for 2 commits
+ * between its jobs. A tenant's jobs keep their order only within a key. If jobs of one document need order, use a hash
+ * of the document's id as {@code number}. A failing job blocks its key, and so a quarter of its tenant's jobs, until it
+ * succeeds or becomes a dead letter. The number of workers is that of the threads of all consumers in the consumer
+ * group.
+ */
 @Tag("system")
 final class TenantJobsIT {
     private static final int BACKLOG = 1500;
@@ -36,7 +50,7 @@ final class TenantJobsIT {
         String source = Files.readString(Path.of("src/test/java/io/triadmq/examples/TenantJobs.java"));
         assertEquals(
                 source.substring(source.indexOf("import ")).strip(),
-                JavaBlock.allOf(Path.of("../docs/develop/tenant-fairness.md"))
+                JavaBlock.allOf(Path.of("../docs/develop/consuming.md"))
                         .get(0)
                         .code());
     }

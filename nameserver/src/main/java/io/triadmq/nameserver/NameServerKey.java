@@ -7,7 +7,7 @@ import java.util.Objects;
 public enum NameServerKey {
     BIND_ADDRESS("bindAddress", """
             The address to listen on. A value other than loopback needs
-            [security or `authenticationEnabled=false`](../operate/access-control.md#whom-a-server-serves)."""),
+            [security or `authenticationEnabled=false`](../operate/security.md#whom-a-server-serves)."""),
     LISTEN_PORT("listenPort", "The port to listen on."),
     EXTERNAL_PORT("externalListenPort", """
             A second port; 0 opens none. Its clients get the brokers' [external
@@ -31,12 +31,12 @@ public enum NameServerKey {
     TOPIC_LISTS("enableTopicList", """
             Clients may list the topics of a cluster. `triad` and the console need this list."""),
     AUTHENTICATION("authenticationEnabled", """
-            Registrations and changes [must be signed](../operate/access-control.md#nameservers).
+            Registrations and changes [must be signed](../operate/security.md#passwords).
             `authorizationEnabled=true` has the same effect. `false`, written out, lets the NameServer
-            [serve everybody](../operate/access-control.md#whom-a-server-serves)."""),
+            [serve everybody](../operate/security.md#whom-a-server-serves)."""),
     CREDENTIALS("innerClientAuthenticationCredentials", """
             The same value as on the brokers. `authenticationEnabled` requires it. A second secret is for a
-            [rotation](../operate/rotating-secrets.md#the-node-credentials).""");
+            [rotation](../operate/rotation.md#the-node-credentials).""");
 
     private final String key;
     private final String description;

@@ -6,6 +6,8 @@ package io.triadmq.raftlog;
  *
  * <p>The width of the gap tells what may be lost. A narrow gap follows a power cut, which takes only entries that were not fsynced.
  * A wide gap follows any other loss. When both happen before the next leader, the wide gap remains.
+ *
+ * <p>The term jumps by about 1,000 after a power cut, and by 100,000 after a restore or a recovery.
  */
 public final class TermGap {
 

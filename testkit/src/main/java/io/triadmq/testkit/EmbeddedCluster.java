@@ -31,6 +31,27 @@ import org.slf4j.LoggerFactory;
 /**
  * A NameServer and one broker group in this JVM, on free loopback ports and in a temporary directory. It does not need JUnit;
  * {@link TriadMqExtension} starts and closes it around JUnit tests. Thread-safe.
+ *
+ * <p>The cluster runs on Linux, macOS, and Windows with an x86-64 JDK. The brokers run in development mode. They refuse
+ * sends when the disk of {@code java.io.tmpdir} is 90 % full and has less than 1 GiB free. They use {@code
+ * ASYNC_FLUSH}, unless a setting says otherwise. The servers log through your SLF4J backend. To quiet them, set {@code
+ * io.triadmq} and {@code com.alipay} to {@code WARN}. The first start sets tuning properties of SOFAJRaft ({@code
+ * jraft.*}) that are not set yet. Netty, protobuf, gRPC and most others are private copies, so Spring Boot's managed
+ * versions do not affect them. SOFAJRaft is in the jar under its own name. RocksDB is an ordinary dependency. Each wait
+ * fails after 60 s.
+ *
+ * <p>In outbox mode, {@code advanceTime} waits for a held row only if that row has a delay or a name. After 60 s it
+ * logs a warning and goes on. It does not see uncommitted rows, or the tables that only other processes relay. A
+ * message in a queue does not expire by {@code advanceTime}, so give a test's messages a short time to live. The call
+ * does bring the deadline of a delayed message or a retry forward, together with its due time.
+ *
+ * <p>After {@code killLeader}, connections close with requests in flight, and the node does not unregister from the
+ * NameServer. Unlike with a killed process, the client port closes just before the Raft connections. The testkit
+ * therefore tests an application through a failover, and not the broker's crash recovery.
+ *
+ * <p>With Spring Boot, declare the cluster as a bean, so that it lives as long as the cached context. In outbox mode,
+ * the cluster of the running test gets the rows of all cached contexts that share its database, so do not run their
+ * tests in parallel.
  */
 public final class EmbeddedCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);

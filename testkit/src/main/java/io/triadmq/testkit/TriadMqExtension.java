@@ -20,6 +20,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  *
  * <p>In a static field, the tests of the class share one cluster and its data, and killed nodes are restarted before each
  * test. In an instance field, each test gets a new cluster.
+ *
+ * <p>Nested classes share the cluster of a static field. With the test instance lifecycle {@code PER_CLASS}, the tests
+ * share the cluster of an instance field too.
  */
 public final class TriadMqExtension
         implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback {

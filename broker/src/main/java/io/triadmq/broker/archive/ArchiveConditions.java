@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the results of the archive's uploads, checks and reads into conditions: the problems that a node reports in its
  * status, log and metrics. Thread-safe; never blocks.
+ *
+ * <p>The archive is unrestorable until its first checkpoint, which uploads the whole store, and for some seconds after
+ * a start. It is behind when the oldest entry that is not uploaded has waited for 12 intervals, counted at most from
+ * the leader's election. It is unreadable for 15 s after a reader was refused. A node that finds the archive missing
+ * writes nothing there and hands leadership over; if that archive is lost for good, the operator creates the empty
+ * directory that the text names. The warning of a replaced file stays until the next regular checkpoint.
  */
 final class ArchiveConditions {
     private final ArchiveConfig archive;
@@ -103,7 +109,7 @@ final class ArchiveConditions {
                     ConditionKind.ARCHIVE_UNREADABLE.of(
                             node,
                             node + " cannot read older messages from " + name + ": " + unreadable,
-                            "their consumers wait and skip nothing; repair the storage or the file; if it is lost for good, see docs/operate/archive-health.md"));
+                            "their consumers wait and skip nothing; repair the storage or the file; if it is lost for good, see docs/operate/backup.md#is-the-archive-restorable"));
         }
         String lacking = segments.lacking();
         if (lacking != null) {

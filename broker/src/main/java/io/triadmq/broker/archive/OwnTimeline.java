@@ -18,6 +18,16 @@ import java.util.List;
  * of the log; a loss of acknowledged messages, as in a restore, starts a new one. So does a site takeover.
  *
  * <p>The directory's name consists of the broker group's creation time and its last loss. Thread-safe.
+ *
+ * <p>In an archive, a broker name belongs to the first broker group that wrote under it. Any other writes nothing, and
+ * reports an error until it gets another {@code archiveUrl}. That applies to a broker group of the same name in a
+ * second cluster, to a wiped or restored one, to a renamed restore whose original is in the archive, and to a copied or
+ * rolled-back store whose log differs from the archive's. A file copy of a store must not run beside its original with
+ * the same URL.
+ *
+ * <p>A new timeline begins with a full checkpoint, and a restore to a time chooses the timeline of that moment. A
+ * takeover starts one even if it loses nothing, so that two sites never write into one directory. The earlier timeline
+ * ends with the old leader's last upload, and the entries after it can be restored only from the new checkpoint on.
  */
 final class OwnTimeline {
     private final ArchiveLocations locations;

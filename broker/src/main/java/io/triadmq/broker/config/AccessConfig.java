@@ -14,6 +14,20 @@ import tools.jackson.databind.JsonNode;
 /**
  * The broker's authentication and authorization settings.
  *
+ * <p>With {@code authenticationEnabled} instead of {@code authorizationEnabled}, brokers check who sends a request, but
+ * apply no rules. Only {@code triad upgrade finalize} still needs a right. If rules are stored, {@code triad status}
+ * warns of {@code security-half-open}. The nodes also prove the node credentials on the Raft port, unless {@code
+ * raftTlsMode=enforcing} protects it. If the cluster is running, first give every server the credentials with {@code
+ * authenticationEnabled=false}, and turn the checks on in a second round of restarts. A broker refuses RocketMQ 4's
+ * {@code aclEnable=true} unless you also set {@code authorizationEnabled} or {@code authenticationEnabled}.
+ *
+ * <p>In a running cluster, first give every broker the same {@code innerClientAuthenticationCredentials}. A broker that
+ * has them signs its registrations, even with {@code authenticationEnabled=false}. Then restart the NameServers one at
+ * a time.
+ *
+ * <p>The configuration file holds {@code initAuthenticationUser} and the node credentials as you wrote them. Brokers
+ * and NameServers never print or log these values. Remove {@code initAuthenticationUser} once the user exists.
+ *
  * @param authenticate whether each request must be signed by a user
  * @param authorize whether the user's rights are checked; implies {@code authenticate}
  * @param firstUser the super user that a new broker group creates; null for none

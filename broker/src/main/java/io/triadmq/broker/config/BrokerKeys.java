@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * <p>{@link #used} declares a key that has an effect. Its arguments are the section in that page, whether the nodes of
  * a broker group must agree on the value, the name, the default, whether {@code mqbroker -m} prints the key, and the
  * description. {@link #accepted} declares a key of RocketMQ that is read but ignored, with the reason.
+ *
+ * <p>To add a setting, declare it here, or in {@code NameServerKey} or {@code TlsKey}, and read it in a config record.
+ * Then generate the reference pages, as {@code CONTRIBUTING.md} shows.
  */
 final class BrokerKeys {
     private static final String ROCKSDB = "the index is in RocksDB, which has no such files";
@@ -65,20 +68,20 @@ final class BrokerKeys {
                         The cluster that the broker group belongs to."""),
                 used(Section.GROUP, PER_NODE, "previousClusterName", "", false, """
                         The store's present `brokerClusterName`, while you [rename the
-                        cluster](../operate/changing-settings.md#renaming-a-cluster)."""),
+                        cluster](../operate/operations.md#renaming-a-cluster)."""),
                 used(Section.GROUP, IDENTITY, "brokerName", "broker-a", true, """
                         The broker group's name, the same on all its nodes. Letters, digits, `.`, `-`, `_` and one
                         `@` are allowed."""),
                 used(Section.GROUP, PER_NODE, "brokerId", "", true, """
                         Without `dLegerPeers`, a value above 0 marks a
-                        [slave](../operate/deploy-master-slave.md#what-counts-as-a-slave) and gives it its node id. Otherwise
+                        [slave](../start/migrating.md#master-and-slave-files) and gives it its node id. Otherwise
                         only checked: the broker reports `0` on a node that is not the first peer.
                         Default: from `dLegerPeers`"""),
                 used(Section.GROUP, PER_NODE, "brokerRole", "ASYNC_MASTER", true, """
                         The nodes elect a leader, and every acknowledgement waits for a majority of the voters.
                         The only slave of a `SYNC_MASTER` votes, and that of an `ASYNC_MASTER` does not. A `SLAVE`
-                        [leads only while no other node can](../operate/leaders.md#preferred-leaders); without
-                        `dLegerPeers` it [joins its master](../operate/deploy-master-slave.md)."""),
+                        [leads only while no other node can](../operate/nodes.md#choose-which-node-leads); without
+                        `dLegerPeers` it [joins its master](../start/migrating.md#master-and-slave-files)."""),
                 used(Section.NAME_SERVERS, SHARED, "namesrvAddr", "", true, """
                         `host:port;host:port`. `-n`, `-Drocketmq.namesrv.addr` and `NAMESRV_ADDR` set it too."""),
                 used(Section.ADDRESSES, PER_NODE, "brokerIP1", "", true, """
@@ -98,7 +101,7 @@ final class BrokerKeys {
                         The load balancer's address for clients outside the brokers' network."""),
                 used(Section.ADDRESSES, PER_NODE, "bindAddress", "0.0.0.0", true, """
                         The address to listen on. A value other than loopback needs [security or
-                        `authenticationEnabled=false`](../operate/access-control.md#whom-a-server-serves)."""),
+                        `authenticationEnabled=false`](../operate/security.md#whom-a-server-serves)."""),
                 used(Section.ADDRESSES, PER_NODE, "listenPort", "10911", true, "The port for clients."),
                 used(Section.ADDRESSES, PER_NODE, "raftPort", "", true, """
                         The port for the other nodes. `authenticationEnabled` or
@@ -130,7 +133,7 @@ final class BrokerKeys {
                         ([`QueueSelector.byZone`](../develop/ordering.md))."""),
                 used(Section.GROUP, PER_NODE, LiveConfig.SPREAD_LEADERS, "true", false, """
                         The node gives and takes leadership to [spread the
-                        leaders](../operate/leaders.md#spreading-leaders) of broker groups that share
+                        leaders](../operate/nodes.md#spreading-leaders) of broker groups that share
                         machines."""),
                 used(Section.GROUP, PER_NODE, LiveConfig.MACHINE_NAME, "", false, """
                         The node's machine, for spreading leaders. `TRIAD_MACHINE_NAME` sets it too.
@@ -141,7 +144,7 @@ final class BrokerKeys {
                         Default: `brokerName`"""),
                 used(Section.GROUP, PER_NODE, "dLegerPeers", "", true, """
                         The founders of a new broker group, or the nodes that a [new
-                        member](../operate/membership.md) asks, and itself:
+                        member](../operate/nodes.md#add-replace-and-remove-nodes) asks, and itself:
                         `n0-host:raftPort;n1-host:raftPort;n2-host:raftPort`.
                         Default: this node alone"""),
                 used(Section.GROUP, PER_NODE, "dLegerSelfId", "", true, """
@@ -177,13 +180,13 @@ final class BrokerKeys {
                         The older spelling of `mappedFileSizeCommitLog`."""),
                 used(Section.GROUP, PER_NODE, "raftCompression", "none", false, """
                         `none` or `zstd`. Two nodes with `zstd` [compress the
-                        entries](../operate/tuning.md#compression-between-nodes) between them."""),
+                        entries](../operate/sizing.md#compression-between-nodes) between them."""),
                 used(Section.GROUP, SHARED, "electionTimeout", "1000", false, """
                         Milliseconds of silence after which the followers replace the leader. Above 1000 it also
-                        scales the [limits for a stalled leader](../design/replication.md#stalled-leaders)."""),
+                        scales the [limits for a stalled leader](../../raft-log/src/main/java/io/triadmq/raftlog/jraft/leadership/package-info.java)."""),
                 used(Section.SENDS, PER_NODE, "maxInFlightBytes", "", false, """
                         Bytes of sends that are not stored yet. Above this, the broker answers "busy". It must
-                        [fit the heap](../operate/heap.md#the-minimum-heap).
+                        [fit the heap](../operate/sizing.md#the-minimum-heap).
                         Default: 1/16 of the heap, 8 to 64 MiB"""),
                 used(Section.GROUP, PER_NODE, "maxHaTransferByteInSecond", "52428800", false, """
                         The rate limit for a snapshot that a node fetches from the leader. Entries written
@@ -204,7 +207,7 @@ final class BrokerKeys {
                 used(Section.RETENTION, PER_NODE, "diskSpaceWarningLevelRatio", "0.90", false, """
                         Above this, the node refuses sends and transfers leadership."""),
                 used(Section.ARCHIVE, PROTECTION, ArchiveConfig.URL, "", false, """
-                        `s3://BUCKET/PREFIX` with its [options](../operate/archive.md#urls), or a directory that
+                        `s3://BUCKET/PREFIX` with its [options](../operate/backup.md#urls), or a directory that
                         all nodes share. Use the same value on all nodes of the cluster."""),
                 used(Section.ARCHIVE, SHARED, ArchiveConfig.INTERVAL, "5000", false, """
                         Milliseconds between two uploads of the log. A lost site loses about this much."""),
@@ -213,10 +216,10 @@ final class BrokerKeys {
                 used(Section.ARCHIVE, RETENTION, ArchiveConfig.KEEP, "168", false, """
                         Hours that a restore can go back. With 0 the broker never deletes from the archive."""),
                 used(Section.ARCHIVE, PER_NODE, ArchiveConfig.SCRUB_BYTES, "-1", false, """
-                        Bytes that the leader may [download per day](../operate/archive-costs.md#the-scrub) to find
+                        Bytes that the leader may [download per day](../operate/backup.md#is-the-archive-restorable) to find
                         corrupt files. -1 is 0.4 % of the archive, but at most 1 GiB. 0 turns the scrub off."""),
                 used(Section.ARCHIVE, PER_NODE, ArchiveConfig.LOCAL_TIME, "0", false, """
-                        Hours of the log that a node keeps on a [small disk](../operate/archive.md#small-disks).
+                        Hours of the log that a node keeps on a [small disk](../operate/backup.md#small-disks).
                         Consumers read older messages from the archive. 0 is no limit."""),
                 used(Section.ARCHIVE, PER_NODE, ArchiveConfig.LOCAL_BYTES, "0", false, """
                         The same limit in bytes. The lower of the two applies."""),
@@ -238,7 +241,7 @@ final class BrokerKeys {
                         The most queues that an automatically created topic gets."""),
                 used(Section.SENDS, SHARED, "maxMessageSize", "4194304", true, """
                         Larger bodies are refused. The maximum is 8 MiB, and no more than a segment. It must [fit
-                        the heap](../operate/heap.md#the-minimum-heap); if it is not set, a small heap lowers the default."""),
+                        the heap](../operate/sizing.md#the-minimum-heap); if it is not set, a small heap lowers the default."""),
                 used(Section.SENDS, PER_NODE, "syncFlushTimeout", "5000", false, """
                         Milliseconds after which a send without an outcome fails. The message may still be stored."""),
                 used(Section.CONSUMERS, PER_NODE, "longPollingEnable", "true", false, """
@@ -295,7 +298,7 @@ final class BrokerKeys {
                         The delays of levels 1, 2, 3, … The file sets them for a new broker group. Later, `mqadmin
                         updateBrokerConfig` changes them on all its nodes."""),
                 used(Section.METRICS, SHARED, "traceTopicEnable", "false", false, """
-                        Lets consumers of client 5.5 write [traces](../develop/tracing.md#traces). It costs 25
+                        Lets consumers of client 5.5 write [traces](../develop/java-client.md#metrics-and-traces). It costs 25
                         bytes per message."""),
                 accepted("msgTraceTopicName", "the trace topic is RMQ_SYS_TRACE_TOPIC"),
                 accepted("haListenPort", RAFT),
@@ -344,7 +347,7 @@ final class BrokerKeys {
                 accepted("aclEnable", "users and their rights are kept by the group: authenticationEnabled"),
                 used(Section.ACCESS, PROTECTION, "authenticationEnabled", "false", true, """
                         Every request must be signed by a user. `false`, written out, lets the broker [serve
-                        everybody](../operate/access-control.md#whom-a-server-serves)."""),
+                        everybody](../operate/security.md#whom-a-server-serves)."""),
                 used(Section.ACCESS, PROTECTION, "authorizationEnabled", "false", true, """
                         A normal user also needs a rule that allows the request. Implies `authenticationEnabled`."""),
                 used(Section.ACCESS, PER_NODE, "initAuthenticationUser", "", false, """
@@ -354,13 +357,13 @@ final class BrokerKeys {
                         The key with which nodes sign requests to each other:
                         `{"accessKey":"...","secretKey":"..."}`. It is the same on all nodes, and has all rights.
                         The field `nextSecretKey` or `previousSecretKey` adds a second secret for a
-                        [rotation](../operate/rotating-secrets.md#the-node-credentials)."""),
+                        [rotation](../operate/rotation.md#the-node-credentials)."""),
                 used(Section.ACCESS, PER_NODE, ClusterKeyFile.KEY, "", false, """
                         The file with the key that [encrypts stored
-                        passwords](../operate/cluster-key.md), the same on all nodes."""),
+                        passwords](../operate/rotation.md#the-cluster-key), the same on all nodes."""),
                 used(Section.ACCESS, SHARED, "loginsWaitForCatalog", "false", false, """
                         After a start or an outage, a node refuses users until it has reached the [catalog's
-                        owner](../design/catalog.md#revocations). Their sends then depend on the owner."""),
+                        owner](../../broker/src/main/java/io/triadmq/broker/cluster/catalog/package-info.java). Their sends then depend on the owner."""),
                 accepted("timerWheelEnable", TIMERS),
                 accepted("timerPrecisionMs", TIMERS),
                 accepted("enableConsumeQueueExt", ROCKSDB),

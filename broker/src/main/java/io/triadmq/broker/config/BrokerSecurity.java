@@ -12,7 +12,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Applies {@link StartRule} to a broker's configuration. */
+/**
+ * Applies {@link StartRule} to a broker's configuration.
+ *
+ * <p>A server obeys a setting that asks for safety, or does not start. It refuses {@code aclEnable=true} without {@code
+ * authenticationEnabled}, an application's own class as a provider or strategy of authentication or authorization,
+ * {@code socksProxyConfig} and {@code messageStorePlugIn}. It refuses {@code tls.test.mode.enable=true} together with a
+ * key that asks for a certificate check. RocketMQ ignores {@code tls.server.mode=enforcing} and {@code tls.enable=true}
+ * in {@code tls.config.file}, so the server refuses them there unless the same value is in force. It also refuses a
+ * misspelt key of authentication, authorization, TLS, {@code flushDiskType} or the number of copies.
+ *
+ * <p>While {@code minInSyncReplicas} or {@code inSyncReplicas} exceeds the size of a majority, the leader refuses
+ * sends. With {@code enableControllerMode=true} and no {@code dLegerPeers}, such a value stops the start. {@code
+ * allAckInSyncStateSet} needs no treatment, because only a node with all acknowledged messages can be elected.
+ */
 public final class BrokerSecurity {
     private BrokerSecurity() {}
 

@@ -8,6 +8,11 @@ import java.util.Map;
  *
  * <p>Such a machine differs from a server: other files fill most of its disk, its clock jumps after a sleep, and it may run
  * Windows. {@code docs/reference/settings.md#development-mode} says what the broker does about each.
+ *
+ * <p>In this mode, at most 9 GiB of the disk count as used, also in the log's percentages. So on a large disk, early
+ * deletion starts at 1.6 GiB of free space, and sends are refused at 1 GiB. The leader confirms a clock that has jumped
+ * ahead at once, where a server waits for witnesses or an operator. Java cannot fsync a directory on Windows, so
+ * outside this mode a broker refuses to start there.
  */
 public final class DevelopmentMode {
     public static final String KEY = "developmentMode";

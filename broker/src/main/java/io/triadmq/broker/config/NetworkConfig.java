@@ -5,6 +5,11 @@ import io.triadmq.protocol.command.AddressAliases;
 /**
  * The addresses and ports on which a broker serves clients.
  *
+ * <p>Clients and other broker groups connect to {@code brokerIP1}. The nodes of one broker group use each other's inner
+ * address, the host in {@code dLegerPeers}, with {@code listenPort}, {@code grpcPort} and {@code raftPort}. The Raft
+ * port listens on the inner address if that is local. Otherwise it listens on {@code bindAddress}, as the other ports
+ * do.
+ *
  * @param bindAddress the address that the ports bind to
  * @param advertisedHost the host name or IP address in the routes
  * @param listenPort the remoting port; 0 chooses a free one

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The data on disk takes precedence over the configuration file. A node that has joined keeps its id when its role
  * is edited. A node that ran alone with a {@code brokerId} above 0 keeps its own broker group.
+ *
+ * <p>A node is a slave if it has {@code brokerRole=SLAVE}, or a {@code brokerId} above 0 and no role. As in RocketMQ, a
+ * master's role outweighs its {@code brokerId}. The master is {@code n0}, and the slave with {@code brokerId=2} is
+ * {@code n2}. {@code enableControllerMode=true} with {@code brokerRole=SLAVE} exits with 2, because no controller would
+ * appoint a master; such a node needs {@code dLegerPeers}.
  */
 final class SlaveKeys {
     private final ConfigValues values;

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Earlier releases took a path literally, with its comment, quotes and variables, and ignored
  * {@code storePathDLedgerCommitLog}. A store that exists at such a place stays in use, because a node that looked
  * elsewhere would start empty.
+ *
+ * <p>The broker warns about such a store. To leave it, stop the broker and move the directory to the path that was
+ * meant.
  */
 record StorePaths(Path root, Path log, Path state) {
     private static final String ROOT = "storePathRootDir";

@@ -55,6 +55,11 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>Every step may be repeated, so the next leader continues an interrupted import.
+ *
+ * <p>A store below feature level 3 does not name the other broker groups, so those must start together. One that starts
+ * after the import forms a cluster of its own and keeps its data, and {@code triad broker add} adds it. All broker
+ * groups need the same node credentials. {@code triad catalog adopt} from a broker group that has no copy deletes the
+ * entry. A new broker group creates no topic while another one has other node credentials, or has no catalog yet.
  */
 public final class CatalogImport implements Importer {
 

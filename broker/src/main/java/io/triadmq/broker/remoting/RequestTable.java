@@ -56,6 +56,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks up the declaration of a remoting request code: the rights that it needs, its audit record, and whether it is
  * safe to retry. Each {@code *Handlers} class declares its own requests, and this table collects them.
+ *
+ * <p>To add a request, add its code to {@code RequestCode} if it is RocketMQ's, or to {@code TriadCode} if it is new.
+ * Write a handler in the matching package of {@code broker.remoting}. It decodes the frame, calls one service, and
+ * encodes the outcome. Messaging rules belong in {@code broker.service}. A handler that only reads may use the state
+ * directly. Declare the code in the {@code TYPES} list of its family, such as {@code SendHandlers}.
+ *
+ * <p>The declaration begins with {@code change} for an operator's change, which names its audit record, {@code traffic}
+ * for the work of applications and nodes, {@code read} or {@code query}. {@code requires} then gives the {@code
+ * Rights}, {@code retry} the {@code RetrySafety}, {@code runs} the {@code Placement}, and {@code handledBy} the
+ * handler. If a team's tools need a list of the whole cluster, add {@code orPart(…)} to its rights. Declare its handler
+ * with {@code listedBy(…)}. That handler gets the user's {@code Viewer}, and lists only what the user may see. A new
+ * command or console route also needs a line in {@code TeamUserIT}.
+ *
+ * <p>Add the expected rights to {@code RequestRightsTest}. A new family also needs an entry here and in {@code
+ * RemotingLayer}. During a rolling upgrade, an older leader answers a new code with "not supported", so its sender must
+ * cope with that.
  */
 public final class RequestTable {
     private static final Map<Integer, RequestType<?>> BY_CODE = index(List.of(

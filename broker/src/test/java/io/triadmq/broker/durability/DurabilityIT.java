@@ -13,7 +13,18 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs the seeds of each power-cut scenario side by side, because they mostly wait. */
+/**
+ * Runs the seeds of each power-cut scenario side by side, because they mostly wait.
+ *
+ * <p>Even seeds use {@code SYNC_FLUSH}, and odd seeds {@code ASYNC_FLUSH}. {@code -Ddurability.first=N} chooses the
+ * first batch, and {@code -Ddurability.scenarios=REGEX} the scenarios. A failure prints the seed, its last steps and
+ * the last operations of each disk. The threads are real, so a seed need not fail again at the same operation. The
+ * stores lie in {@code /dev/shm} if it has 1 GiB free, and otherwise in the temporary directory.
+ *
+ * <p>The scenario {@code tools} calls the classes that write backups and stores, not the {@code triad} commands. The
+ * files of the Java client are not covered. {@code FaultyDiskIT} and {@code FailedFsyncTest} cover I/O errors, and
+ * {@code PowerCutIT} runs whole brokers on the same disk and checks the catalog.
+ */
 final class DurabilityIT {
     private static final int FIRST_BATCH = Integer.getInteger("durability.first", 0);
     private static final int BATCHES = Integer.getInteger("durability.batches", 4);

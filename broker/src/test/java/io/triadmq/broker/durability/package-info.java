@@ -1,4 +1,4 @@
-/** Cuts the power under everything that writes durably. See docs/design/power-cuts.md, and start at {@code DurabilityIT}. */
+/** Cuts the power under everything that writes durably. See tests/README.md, and start at {@code DurabilityIT}. */
 @NullMarked
 package io.triadmq.broker.durability;
 

@@ -9,6 +9,10 @@ import java.util.Set;
 /**
  * Bugs that other systems have had. The harness injects them into brokers to show that its checkers can fail. Each constant
  * names the class with the bug's hooks, and the methods of the product that call them.
+ *
+ * <p>{@code BugAgentTest} runs in the default tier and fails when a method or field that a bug needs is gone. Then
+ * update {@code PlantedBug} or the bug's hooks in {@code io.triadmq.chaos.plant}. A node whose agent cannot inject a
+ * bug exits with code 1.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The list and the patches are immutable.
 public enum PlantedBug {

@@ -6,7 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Commands that run an application of RocketMQ's gRPC SDK for Java. The SDK cannot share a class path with a broker. */
+/**
+ * Commands that run an application of RocketMQ's gRPC SDK for Java. The SDK cannot share a class path with a broker.
+ *
+ * <p>The SDK runs on its default settings. It sends FIFO messages in the workload {@code log}, and normal ones in
+ * {@code queue} and {@code pop}. In {@code queue}, two of its PushConsumers consume them. The SDK stays with a silent
+ * node, even with a follower. So {@code progress-in-minority-faults} judges only faults that end a process or move the
+ * leadership, and {@code follower-slows-nobody} is not checked.
+ */
 public final class GrpcSdkProgram {
     public static final String VERSION = "5.2.2";
 

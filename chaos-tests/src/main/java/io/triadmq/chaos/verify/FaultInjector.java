@@ -18,7 +18,20 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Injects the user's faults into one node at a time, only while the cluster is whole, and undoes each. Used by one thread. */
+/**
+ * Injects the user's faults into one node at a time, only while the cluster is whole, and undoes each. Used by one thread.
+ *
+ * <p>The seed decides the order of the faults, their broker groups and their durations. Two of three faults hit a
+ * leader. Each broker group needs at least three voters. The run first tries the undo command once on each healthy
+ * node, and waits until all nodes have caught up. It then runs the fault's command, checks its effect, holds the fault,
+ * undoes it with up to three attempts, and waits for the recovery.
+ *
+ * <p>At Ctrl-C, SIGTERM or SIGHUP, the run lets a running command finish, undoes the fault and gives its verdict. If a
+ * command fails, has no effect or times out, the run kills it, undoes the fault and ends; it cannot kill a remote
+ * process. It undoes the fault at once if a second node of the broker group stops answering. If the undo keeps failing,
+ * it names the node to repair. After {@code kill -9} of the run, nothing is undone, and the last entry of {@code
+ * faults.log} names the node.
+ */
 final class FaultInjector {
     private static final Duration CALM = Duration.ofSeconds(2);
     private static final Duration POLL = Duration.ofMillis(200);

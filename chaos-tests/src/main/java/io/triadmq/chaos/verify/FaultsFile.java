@@ -18,6 +18,14 @@ import java.util.stream.Stream;
 /**
  * The user's shell commands that inject and undo faults: one {@code action = command} on each line.
  *
+ * <p>Each line is {@code ACTION = COMMAND}, or a comment that starts with {@code #}. The run executes each command with
+ * {@code sh} in the file's directory, and writes its output to {@code faults.log}. A command cannot prompt, and must
+ * use one of its arguments. {@code $1} is the node's name, such as {@code broker-a-n0}. {@code $2} and {@code $3} are
+ * the host and port of its Raft address, and {@code $4} and {@code $5} its broker group and node id. {@code
+ * NAMESRV_ADDR} names the cluster. If the run uses a context, the commands get no credentials or TLS variables, so give
+ * {@code --context} to any {@code triad} in them. The run refuses a name with characters other than letters, digits and
+ * {@code _.:-}, because ssh would pass such characters to the remote shell unquoted.
+ *
  * @param directory the commands' working directory
  * @param commands by action
  */

@@ -35,7 +35,47 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the harness's workloads on a running cluster, and leaves their histories for {@link Judgement}. Used once, by one thread. */
+/**
+ * Runs the harness's workloads on a running cluster, and leaves their histories for {@link Judgement}. Used once, by one thread.
+ *
+ * <p>Every broker must be up at the start, and no broker group may be draining or closed to producers. The run needs no
+ * root. Exit code 1 means that the run could not be done, and 2 means wrong usage, a wrong faults file or no
+ * confirmation. A run is inconclusive if it saw no fault, a replica could not be read, a fault command failed, or the
+ * cluster did not recover. The output names the first messages of each finding by producer and sequence number. The
+ * lines above the verdict say what the run compared, and which faults it did and did not try. {@code report.json} has
+ * the same facts in {@code coverage}. A restarted broker reports whether it had crashed, so a clean stop does not count
+ * as a crash. The run recognizes isolation and pauses only with {@code --faults}. It always lists power cuts, disk
+ * faults, wrong clocks and NameServer outages as not tried.
+ *
+ * <p>Three workloads run: ordered queues and a consumer group with two members, each at {@code --rate} (200) messages
+ * per second, and transactions at a tenth of that. Ordered messages and transactions are read back from every replica
+ * too. Most bodies have up to 1 KiB, and one in 200 has up to 64 KiB. Each workload has a topic on all broker groups
+ * and a consumer group, named {@code triad-verify-ID-*} with a random ID. The run touches no other topic. At the end it
+ * rolls back its open transactions, and deletes its topics and consumer groups with their retry and dead-letter topics.
+ * With {@code --keep}, or if the clean-up fails, it prints the commands that delete them. Retention frees the disk
+ * space. After a killed run, look for {@code triad-verify-} in {@code triad transaction list}, {@code triad group list}
+ * and {@code triad topic list}.
+ *
+ * <p>If all nodes answer, the load continues until every workload has received new acknowledgements. If a workload
+ * receives none within {@code --timeout}, the run is inconclusive. The run omits the check {@code recovers-by-itself}
+ * in that case, and also if a node is still down. After the load, the run waits up to {@code --timeout} for nodes that
+ * are down. It then waits for transaction checks, which can take 96 s on default settings. It writes the report and
+ * histories of a chaos run below {@code ./chaos-runs}, and {@code triad chaos check DIR} judges them again. If the
+ * working directory is read-only, as in the image, {@code chaos-runs} is in the home directory or else in {@code /tmp}.
+ *
+ * <p>A missed time limit gives exit code 7, also if your servers were busy: their load is part of what the run tests.
+ * Only a stall of the tool itself makes the miss inconclusive, with exit code 3. A stall is a time of at least 100 ms
+ * in which the tool's JVM did not run, as in a garbage collection or on an overloaded machine. The stalls must fall
+ * into the slow wait, and add up to the time by which the limit was missed, or to 10 % of the wait. {@code
+ * outside-load.csv} records them. No stall excuses a safety violation.
+ *
+ * <p>The run notices a new leader, a restart, a node without a leader, and a node that is silent for 2 s. A
+ * NameServer's outage does not count as a fault. Availability is judged only for {@code --faults}. For other faults,
+ * the reported wait starts when the run noticed them. With an {@code electionTimeout} above the default of 1000 ms,
+ * availability, progress and the delay of commits are not judged. The run compares the messages that the replicas
+ * serve. It reads neither their files nor their logs. Under {@code ASYNC_FLUSH}, a power cut of a majority can lose
+ * messages. The run reports that loss with exit code 7.
+ */
 public final class VerifyRun {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(10);
     /** A message that has not arrived counts as lost, so a short --timeout must not shorten this wait. */

@@ -24,6 +24,16 @@ import org.springframework.util.backoff.BackOffExecution;
  * }</pre>
  *
  * <p>The rule of the nearest superclass applies. If the exception has none, its causes are tried from the outside in.
+ *
+ * <p>No thread waits during a backoff, but an orderly or broadcasting listener holds up its queue, or its key with
+ * {@code keysInParallel}. {@code maxRetries} also ends a backoff. To give a concurrent listener more than 16 retries,
+ * raise {@code maxRetries}. With {@code shared}, raise the consumer group's {@code retryMaxTimes}.
+ *
+ * <p>Suppose that a producer sends a new enum value before the listener's next version runs. The body then counts as
+ * malformed. To make its key wait for that version even beyond a retry limit, add the rule {@code
+ * hold(InvalidFormatException.class)}, with the class of the Jackson version in use. {@code triad status} reports the
+ * wait. Each consumer group logs one warning a minute for its held messages, and one for its retries in place. The rest
+ * is logged at DEBUG.
  */
 public final class BackOffErrorHandler implements ListenerErrorHandler {
     private static final long LONGEST_DELAY_MILLIS = Duration.ofDays(3).toMillis();

@@ -9,6 +9,13 @@ import org.jspecify.annotations.Nullable;
  * All beans of this type apply to all listeners, in their {@code @Order}. With {@link TriadListener#batched}, one
  * interception surrounds all calls that share a transaction, which they do only if every interceptor overrides
  * {@link #batchKey}. Must be thread-safe.
+ *
+ * <p>If any interceptor lacks {@code batchKey}, the starter does not batch, and logs a warning at startup. With
+ * batches, the interceptors run outside the calls' traces. If an interceptor skips a batch or swallows its failure, the
+ * starter redelivers the messages one by one.
+ *
+ * <p>An aspect on the listener bean can choose a tenant too. If the method is transactional, give the aspect an order,
+ * so that it runs first.
  */
 @FunctionalInterface
 public interface ListenerInterceptor {

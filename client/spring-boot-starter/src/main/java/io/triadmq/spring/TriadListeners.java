@@ -6,6 +6,16 @@ import java.util.Set;
 /**
  * Controls this process's listeners by their consumer group. Thread-safe; listeners and error handlers may call it too. An unknown
  * consumer group causes an {@code IllegalArgumentException}.
+ *
+ * <p>The listeners start before the web server and before any {@code ApplicationRunner}, but after the beans'
+ * initialization methods. With {@code triadmq.listener.auto-startup=false}, the application starts them through the
+ * {@code Lifecycle} bean {@code triadListeners}. When the application stops, running calls finish and offsets are
+ * saved, after the web server stops and before any bean is destroyed.
+ *
+ * <p>{@code awaitIdle} waits for asynchronous sends, rows in the outbox table, transactions that have begun to commit,
+ * and the retries of orderly and broadcasting listeners. It does not wait for one-way sends, for the application's own
+ * threads, or for concurrent listeners' retries that are not due. With authentication, the user needs Get on the
+ * cluster, the topics and the consumer groups.
  */
 public interface TriadListeners {
     /** The consumer groups of all {@link TriadListener} methods. */

@@ -45,6 +45,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The cluster's shared metadata is its {@linkplain ClusterCatalog catalog}. One broker group, the <i>owner</i>,
  * decides all its changes, so a change needs only that one. NameServers learn of it within about a second. A topic's
  * <i>order entry</i> is its fixed queue list in {@link KeyValues#ORDERED_TOPICS}.
+ *
+ * <p>{@code putTopic} makes a change at once, even one that hides messages. {@code planTopic(TopicChange)} first
+ * returns a {@code TopicPlan}, with the settings before and after, the keys that move, the messages that would be
+ * hidden, and the {@code refusals()}. Its {@code apply(accepted)} makes the change in all broker groups or in none, and
+ * refuses a problem that is not in {@code accepted}. {@code planTopicDeletion} says what {@code deleteTopic} would
+ * delete.
  */
 public final class Admin implements AutoCloseable {
     private static final long POLL_NANOS = 100_000_000;

@@ -19,6 +19,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the brokers what this client's user may see, so that a tool causes no refusal. The answers enforce nothing: the brokers check
  * every request. Calls block and throw {@link RequestFailedException} when they fail. Thread-safe.
+ *
+ * <p>A user without rights on the cluster sees a topic in the list, with its settings and team, if it has Get, Sub or
+ * Pub on the topic. Get on the topic adds its size, traffic, problems and transactions, and the names of its consumer
+ * groups. Get or Sub shows its scheduled messages, and a message by its id. Get on a consumer group shows it in the
+ * list, with its settings, lag and filter counts. Get or Sub shows its state, problems and dead letters. A listener's
+ * error needs Get or Sub on both the consumer group and the message's topic. The trash shows a name on which the user
+ * has Delete. Get or List on {@code Topic:*} or {@code Group:*} allows the whole list.
+ *
+ * <p>Such a user sees no node's settings, disk use or traffic, no producers, users, quotas or failovers, and no audit
+ * trail, and cannot resolve a transaction. The tools refuse a name on which the user has no right at all before they
+ * look it up, so another team's name gets the same answer as an unused one.
+ *
+ * <p>A broker before 0.8.0 refuses a part of a list. The tools then ask it for each permitted topic and consumer group,
+ * and the refusals go to the audit trail. With such a broker, the user cannot list the trash or the transactions, and a
+ * team's verdict can be {@code UNKNOWN}.
  */
 public final class Permissions {
     private static final Logger LOG = LoggerFactory.getLogger(Permissions.class);

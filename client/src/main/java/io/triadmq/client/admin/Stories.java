@@ -23,6 +23,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Explains what has happened to messages: where each one is, and what each consumer group has done with it. It needs no tracing. An
  * answer has only the topics and consumer groups on which the user has Sub or Get. Every call blocks. Thread-safe.
+ *
+ * <p>An answer describes a message's last delivery. If a reset has taken the consumer group back to the message, an
+ * earlier delivery may have had an effect. A reset delivers only what the members subscribe to, so an answer advises
+ * one only if a current member may want the message. A scheduled retry is still delivered after retention or a deletion
+ * has removed its original from the queue, and its consumer group is listed. If a whole batch fails, any of its
+ * messages can be the cause.
+ *
+ * <p>For RocketMQ's orderly consumer, a message is {@code BLOCKED} or {@code FAILING} only once {@code triad status}
+ * reports the stall, which takes at least 15 s. Until then it is {@code WAITING}, or {@code IN_PROGRESS} during its
+ * call. The messages of a queue that only waits for a thread stay {@code WAITING}. The leader remembers only the last
+ * 32 reads of expired messages in a queue, and a follower reports only the reads of a consumer group that reads in its
+ * zone.
+ *
+ * <p>A listener's error has the class and message of the exception and of its root cause, up to 500 characters. Brokers
+ * keep it as long as the message's part of the log. A user sees it with Sub or Get on both the topic and the consumer
+ * group. For a retry or a dead letter, the right on the consumer group is enough.
+ *
+ * <p>Brokers store a key with a space, such as {@code order 17}, as two keys, and a search finds the whole text or
+ * either word. Sharding keys have no index, so that sends do not pay for one. If the log is too long for a scan and the
+ * search names the topic, the broker also scans the queue to which the key hashes. A continued search is never
+ * complete, because it does not know the gaps of its earlier pages. An answer names the producer groups whose outbox
+ * its messages came from, unless a relay of an older release has sent them.
  */
 public final class Stories {
     /** A search sends several requests in a row, each with the client's timeout. */

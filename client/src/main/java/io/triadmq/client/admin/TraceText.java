@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parses trace messages (docs/reference/protocol.md#trace-records) into the steps of one message. U+0001 separates the
+ * Parses trace messages (protocol/PROTOCOL.md#trace-records) into the steps of one message. U+0001 separates the
  * fields, and U+0002 ends a record.
  */
 final class TraceText {

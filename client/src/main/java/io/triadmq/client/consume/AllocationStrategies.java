@@ -12,6 +12,11 @@ import java.util.function.Function;
 /**
  * The built-in strategies. All but {@link #sticky} and {@link #acrossTopics} give the same result as RocketMQ's strategy of that name, so that both
  * kinds of clients can be members of one consumer group.
+ *
+ * <p>All members need the same strategy. To switch, deploy the change by itself, and replace all members without a
+ * pause, so use no canary. While both versions run, some queues have no member. Their messages wait until the last old
+ * member stops, and none is lost. Other queues have two members: the queue's lock keeps an orderly listener in order,
+ * but a concurrent listener can get a message twice.
  */
 public final class AllocationStrategies {
     /** Separates machine room and broker in a broker's name, as in {@code room1@broker-a}. */

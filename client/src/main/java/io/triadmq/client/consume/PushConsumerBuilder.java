@@ -11,7 +11,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of a {@link PushConsumer}. Not thread-safe. */
+/**
+ * Settings of a {@link PushConsumer}. Not thread-safe.
+ *
+ * <p>With {@code keysInParallel()}, the committed offset stays at a failing message, and the backlog still counts the
+ * later messages that are finished. An offset reset discards the list of those finished messages, and so does an
+ * orderly owner without {@code keysInParallel}. A busy key does not hold up the others either. If a key has more than a
+ * twentieth of the buffer and its messages wait there for 1.5 s, the consumer reads past its backlog. It keeps only
+ * those offsets in memory, and reads the messages a second time when their turn comes. The whole queue waits once
+ * blocked and busy keys have 10 times {@code maxBufferedMessages} messages in it, 10,000 by default. It also waits when
+ * about 200 blocked keys, or 20 busy ones, fill the buffer. Large messages reach a limit in bytes sooner.
+ */
 public final class PushConsumerBuilder extends ListenerBuilder<PushConsumerBuilder> {
     AllocationStrategy strategy = AllocationStrategies.averagely();
 

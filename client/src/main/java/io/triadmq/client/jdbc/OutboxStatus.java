@@ -8,6 +8,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes the rows that a producer group has in its outbox table. All processes of the producer group see the same rows.
  *
+ * <p>With 10,000 rows or more, the age is that of the oldest among the first 10,000 ready rows, held rows, and rows of
+ * the whole table. It is exact unless another producer group has 10,000 older rows. The counts are unknown when a
+ * measurement fails or is 30 s overdue. No round of the relay waits for a measurement.
+ *
+ * <p>Every producer that uses the same tables reports the rows of a producer group without a relay. It does so once
+ * their producer group's relays have written no heartbeat for 20 s, or have left its first ready row for that long. It
+ * checks the first 100 producer groups that have rows. A producer in the default mode needs SELECT on the table, and
+ * measures every 10 s. An instance in outbox mode also reports instances in the default mode as its error.
+ *
  * @param rows the number of committed messages that the brokers have not stored yet, up to {@link #MAX_COUNT}; or {@link #UNKNOWN}
  * @param heldRows how many of those rows have failed, or wait for a failed row of their key; with the same cap, or unknown too
  * @param oldestAge the time since the oldest row was inserted; zero without rows. It includes the rows of other producer groups

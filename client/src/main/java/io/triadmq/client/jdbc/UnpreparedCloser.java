@@ -37,6 +37,15 @@ import org.slf4j.LoggerFactory;
  * SessionCounter} that has outlived the transaction. This class never commits the application's work.
  *
  * <p>The thread that uses the transaction calls one of the two close methods. A late send may follow on another thread.
+ *
+ * <p>On PostgreSQL above READ COMMITTED, only the transaction's database session knows whether a transaction without
+ * {@code prepare} has committed. {@code close} queries your connection or, if that is closed, the next connection from
+ * the pool. If {@code close} finds no commit there, it sends nothing and logs a warning.
+ *
+ * <p>To protect later transactions, the producer can write a row at each send, so that the outcome does not depend on
+ * the session. Writing the row starts the transaction's snapshot. If {@code close} found no commit, and the connection
+ * was closed or goes through PgBouncer, the producer writes such rows until the application next calls {@code prepare}.
+ * If the application has committed without {@code prepare}, the producer writes them from then on.
  */
 final class UnpreparedCloser {
     /** Logs under the name of the public class, by which applications configure their logging. */

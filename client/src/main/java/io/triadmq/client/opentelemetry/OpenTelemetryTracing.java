@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * listener runs, its span is the current one. Needs the library {@code io.opentelemetry:opentelemetry-api}.
  *
  * <p>Thread-safe.
+ *
+ * <p>OpenTelemetry's Java agent does not know this client, so with the agent pass {@code new
+ * OpenTelemetryTracing(GlobalOpenTelemetry.get())}.
  */
 public final class OpenTelemetryTracing implements Tracing {
     private static final TextMapPropagator W3C = W3CTraceContextPropagator.getInstance();

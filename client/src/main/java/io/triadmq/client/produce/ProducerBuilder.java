@@ -17,7 +17,15 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of a {@link Producer}. Not thread-safe; may build several producers. */
+/**
+ * Settings of a {@link Producer}. Not thread-safe; may build several producers.
+ *
+ * <p>With {@code strictOrder()}, any failure pauses the key: an invalid message, a full buffer, a refusal or a timeout.
+ * A send with neither a sharding key nor a selector's key is never paused. After an unknown outcome, the sends that
+ * were in flight behind that message can be stored only if it is stored too, and sending it again may duplicate it.
+ * When a key changes its queue, or changes between delayed and immediate messages, the send call waits for the key's
+ * earlier outcomes. If more than 100,000 keys are paused, the producer pauses all keys until {@code resumeAll()}.
+ */
 public final class ProducerBuilder {
     /** Below this a buffer cannot hold one message of the largest size next to another. */
     private static final long MIN_BUFFER_BYTES = 8L << 20;

@@ -46,6 +46,20 @@ import org.slf4j.LoggerFactory;
  * <p>The messages of one sharding key are delivered in the order of their sends, also after a crash.
  *
  * <p>As with {@link Producer}, a send is retried until its deadline, and the message is stored once. Thread-safe.
+ *
+ * <p>If storing the half message took more than 1 s, the producer first confirms that the broker has sent no check.
+ * Without that confirmation {@code send} fails, the message is rolled back, and the local transaction does not run. If
+ * the commit of a message with a sharding key or a chosen queue gets no answer, {@code confirmed()} is {@code UNKNOWN}.
+ * The producer retries that commit before it runs the next such transaction for that broker group. Without an answer,
+ * that {@code send} throws {@code SendUnknownException} and runs nothing.
+ *
+ * <p>A delayed message is delivered after its commit, and not before it is due. Close the producer from outside a local
+ * transaction; otherwise a check resolves that transaction. At the end of {@code closeTimeout}, the futures that are
+ * still open complete with the confirmation {@code UNKNOWN}.
+ *
+ * <p>A lambda may throw checked exceptions without a declaration. Declare a variable or a class that throws them as a
+ * {@code ThrowingLocalTransaction} or a {@code ThrowingTransactionCheck}. With Spring Boot, build this producer in a
+ * bean method, because the starter's own transactions need a JDBC database.
  */
 public final class TransactionProducer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionProducer.class);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parses TopicRouteData (docs/reference/protocol.md#json-bodies).
+ * Parses TopicRouteData (protocol/PROTOCOL.md#json-bodies).
  *
  * <p>An ordered topic's write queues are those in its {@link OrderConf}, as in RocketMQ's producers. That includes
  * broker groups that are read-only or unregistered, so that their keys wait instead of moving.

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One trace event in RocketMQ's text format (docs/reference/protocol.md#trace-records). U+0001 separates the fields,
+ * One trace event in RocketMQ's text format (protocol/PROTOCOL.md#trace-records). U+0001 separates the fields,
  * and U+0002 ends the record. Immutable.
  *
  * @param keys the index keys: the traced message's id and keys

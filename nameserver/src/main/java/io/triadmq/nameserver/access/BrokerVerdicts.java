@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * answers decides, and the leader is asked first. Nothing is cached, so a revoked right ends at once.
  *
  * <p>Thread-safe; never blocks.
+ *
+ * <p>The broker verifies the signed request without executing it. A broker group's write permission, key-values and
+ * settings need Update on the cluster. For one topic's write permission or order entry, Create on the topic is enough,
+ * and Delete for a deletion. If the brokers have {@code authenticationEnabled} alone, every user may make changes. If
+ * no broker answers, or the brokers have no authentication, the change is refused; the node credentials still work.
  */
 public final class BrokerVerdicts implements AutoCloseable {
     /** Leaves time for a second node within the 5 s that mqadmin waits. */

@@ -23,7 +23,7 @@ import java.util.function.Function;
  * the broker groups.
  */
 final class TopicListHandlers {
-    /** Topics every broker group keeps for itself (docs/reference/protocol.md#names-and-system-topics). */
+    /** Topics every broker group keeps for itself (protocol/PROTOCOL.md#names-and-system-topics). */
     private static final List<String> SYSTEM_TOPICS = List.of(
             "TBW102",
             "SELF_TEST_TOPIC",

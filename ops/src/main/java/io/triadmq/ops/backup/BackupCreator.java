@@ -29,6 +29,17 @@ import org.jspecify.annotations.Nullable;
  * Adds a restore point to a backup directory by copying a snapshot from one node of the broker group. If that node
  * fails, or retention deletes a segment before it is copied, the next attempt takes a new snapshot and reuses the files
  * copied so far. Use an instance for one backup only.
+ *
+ * <p>Restore points share their files. A run fetches the log entries that the directory lacks, and the state files
+ * whose SHA-256 it does not have. After a change of node it fetches the whole state again, but not the log. A run reads
+ * every file that it reuses, so its time grows with the size of the backup. It replaces a corrupt file, which also
+ * repairs older restore points. It checks the checksums of every log entry and SST file that it fetches, so it does not
+ * copy a node's corruption. It deletes old restore points only after the new one is complete and fsynced.
+ *
+ * <p>The command makes 5 attempts in all; if retention overtakes each of them, {@code --rate} is too low. An
+ * interruption or a full disk leaves the restore points as they were. The command creates its directory readable only
+ * by its owner. It refuses a directory with other files or with another broker group's backup, and a wiped or restored
+ * broker group counts as another one.
  */
 public final class BackupCreator {
     private static final int ATTEMPTS = 5;

@@ -40,6 +40,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A backup holds restore points, which are copies of a broker group's data as of one log entry. An archive is a
  * continuous backup that also has the log after its restore points, so it can be restored to a chosen time.
+ *
+ * <p>The command never chooses another restore point by itself. {@code --point} alone restores exactly that checkpoint
+ * of an archive. A time without a zone is the host's, and a time in the future is refused. A node with a local limit
+ * reads the old archive with the credentials of the command's URL; if those fail and both archives have the same
+ * endpoint, it tries its own.
+ *
+ * <p>After a restore, new messages reuse the lost queue offsets and position ids. Idempotent producers go on in a new
+ * epoch, and do not resend what the old broker group acknowledged. The leader checks open transactions again. Each
+ * queue lock runs for the rest of its lease, from the first election on, and fencing tokens keep growing. Messages keep
+ * their age, and a drain is as it was at the restore point. After {@code --rename}, clients see the queues under the
+ * new name with their offsets, and older recall handles are refused.
+ *
+ * <p>The restored broker group fetches the current catalog, so a topic that was deleted since the backup goes to the
+ * trash, even if a newer topic has its name. The catalog goes back in time only if every member is restored. Until the
+ * broker group has reached the catalog's owner, or every member if it is the owner itself, it refuses keyed sends and
+ * changes of the catalog.
  */
 public final class BackupRestorer {
     private static final int GROUP_ID_DIGITS = 16;

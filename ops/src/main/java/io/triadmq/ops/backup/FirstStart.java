@@ -24,6 +24,10 @@ import java.util.Set;
  *
  * <p>A broker group has run before if one of its nodes has seen a leader, or if its own archive (the continuous backup
  * that its leader writes) is not empty. The second test works even when no node answers.
+ *
+ * <p>An empty node whose broker group has run is left to the leader to refill. If no other node answers and the broker
+ * group's own archive has data, the command fails until one does. An interrupted restore is repeated. If the source has
+ * no broker group of this name, the broker group starts empty.
  */
 public final class FirstStart {
 

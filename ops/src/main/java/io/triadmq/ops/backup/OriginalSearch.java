@@ -38,6 +38,23 @@ import java.util.stream.Stream;
  * <p>Each restore or recovery begins a new "generation" of a broker group. A successor is a newer generation, which
  * displaces the original's nodes. A copy instead yields the name to the original. All generations share one "origin",
  * the creation time of the first.
+ *
+ * <p>The search asks the configured NameServers whether the broker name is in use, and contacts the original nodes at
+ * the addresses in the backup. The restore is refused if a broker group with data has the name, unless that is another
+ * node of the same restore. It is also refused if the original runs and no NameServer answers. If the original runs and
+ * the name is free, the result is a copy. If the original does not answer, the result is a new generation, which needs
+ * {@code --replace} to take the name from an original that serves at the NameServers. The NameServers refuse a new
+ * generation while an original node that started earlier is still running. The restored node then serves no clients
+ * until it restarts.
+ *
+ * <p>With {@code --rename}, or under other NameServers without {@code --replace}, the result forms a cluster of its
+ * own, and is a guest at the original's NameServers. A copy that was renamed, or restored while its original ran,
+ * serves only at the NameServers of its first start, and only if those are not its original's. It stays out of the
+ * routes of any other NameServer, also while the original is down, and {@code triad status} fails there. {@code triad
+ * broker promote} lifts that. A restore under the original's name that did not find the original needs no promotion.
+ *
+ * <p>The group id has a hash of the restore point, {@code brokerName} and {@code dLegerPeers}. Nodes with different
+ * group ids refuse each other, so neither an old node nor a node from another restore point can join.
  */
 final class OriginalSearch {
     /** The retries must outlast the 3 s for which a starting NameServer is not ready. */

@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Checks that a restore point is compatible with the configuration and the store of the target node. Writes nothing.
  *
  * <p>A restore point is a backup's copy of a broker group's data as of one log entry, and its manifest describes it.
+ *
+ * <p>A restore is refused if the store is not empty, if {@code mappedFileSizeCommitLog} differs, if {@code brokerName}
+ * differs without {@code --rename}, if the backup has a newer format, or if the file belongs to a slave. A missing
+ * cluster key is a refusal if authentication is on, and otherwise a warning. Another {@code brokerClusterName} is a
+ * warning, and the restored cluster takes the new name.
  */
 final class RestoreChecks {
 

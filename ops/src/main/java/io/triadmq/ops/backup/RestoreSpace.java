@@ -13,7 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Compares the size of a scanned {@link RestorePlan} with the free space on one node's disk. Writes nothing. */
+/**
+ * Compares the size of a scanned {@link RestorePlan} with the free space on one node's disk. Writes nothing.
+ *
+ * <p>A backup needs its own size and two segments. From an archive, a node without a local limit gets the log of the
+ * last checkpoint and all the log since, which can be more than the old nodes had. A node with a limit gets the state,
+ * and the segments that the old leader had not yet archived. Either all nodes of a broker group have a limit, or none.
+ * Helm's {@code broker.restore.dropOldest} passes {@code --drop-oldest}.
+ */
 final class RestoreSpace {
     private final RestorePlan plan;
     private final BrokerConfig node;

@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The feature level says which formats the broker group may write to its log. Once it is raised, the nodes cannot go
  * back to the older release.
+ *
+ * <p>Every member must answer, because one that is down might run the old release. The results {@code raised}, {@code
+ * unchanged} and, in a dry run, {@code ready} exit with 0, while {@code refused} and {@code unknown} exit with 1. With
+ * authentication on, the caller must be a super user or have the right Update on the cluster, even when authorization
+ * is off. In {@code triad status -o json}, a node's {@code level} is the broker group's level as far as the node has
+ * applied the log, and {@code knownLevel} is the highest that its release supports, or 1 if it does not report one.
  */
 public final class Finalizer {
     /** Long enough for the leader to query its followers, plus one leader election. */

@@ -7,6 +7,24 @@ import java.util.Set;
 /**
  * Sums up a list of problems.
  *
+ * <p>The first verdict is {@code Healthy} if there are no errors and no consumer group is failing or stuck. It is
+ * {@code FAILING} or {@code STUCK} if there are only warnings, but a consumer group fails on most deliveries or makes
+ * no progress. It is {@code BLOCKED} if a consumer group is stuck at a message, crashes in a loop, or is paused with a
+ * backlog. All these give exit code 0. {@code NOT HEALTHY} means an error, and gives 1. So does {@code UNKNOWN}: a
+ * broker group has no leader to report the applications' problems, or a team is selected and a node hides a problem's
+ * team because it does not know the user.
+ *
+ * <p>Lag does not change a verdict. A team whose consumers have all stopped is {@code Healthy}, and the first line
+ * names them as stopped. A long call of a concurrent listener, or with {@code keysInParallel}, is not {@code BLOCKED},
+ * because other messages go on. Any other orderly call of more than 15 s is {@code BLOCKED}, and so is a key that keeps
+ * failing. With TriadMQ's client, a longer {@code memberTimeout} raises that limit, and delays the move of a frozen
+ * consumer's queues.
+ *
+ * <p>After a failover, the new leader must detect the problems again. A blocked consumer of RocketMQ's client reads as
+ * {@code Healthy} for about 15 s, and becomes an error only after another 5 minutes. If other queues keep all its
+ * threads busy, those 15 s begin at the next retry, which can take a minute or more. {@code TriadQueueBlocked} keeps
+ * firing through a gap of up to 90 s.
+ *
  * @param blockedGroups the consumer groups that a problem {@linkplain ClusterProblem#blocks blocks}; 0 for a user who may not see names
  */
 public record HealthVerdict(State state, int errors, int warnings, int blockedGroups) {

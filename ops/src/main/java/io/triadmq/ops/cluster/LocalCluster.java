@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #attach} finds them again.
  *
  * <p>Thread-safe: node starts and membership changes are serialized; queries run concurrently.
+ *
+ * <p>The cluster identifies a process by pid and start time, so a foreign process never gets a signal. It locks blocks
+ * of 10 ports below the ephemeral range, so a killed node finds its ports free. Leashed nodes hold a pipe to their
+ * parent, and exit when it closes.
  */
 public final class LocalCluster implements AutoCloseable {
     private volatile ClusterPlan plan;

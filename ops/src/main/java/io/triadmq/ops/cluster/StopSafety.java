@@ -14,6 +14,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether a broker group keeps a working majority without one of its nodes. A node whose state is unknown does not count.
  *
+ * <p>The check counts another node towards the majority if that node answers, votes, follows the current leader, has
+ * applied all committed entries, has disk space and is not stalled. If the node that you want to stop is running, the
+ * check also makes sure that it could rejoin. Its TLS files must be usable, and neither its certificates nor those of a
+ * voter may have expired. The command needs one NameServer and no credentials. The leader is safe to stop too, because
+ * it transfers leadership. A broker group of 1 or 2 nodes is never safe. If the stop is not safe, or the command cannot
+ * find out, the command exits with 1 and names the nodes that do not count.
+ *
  * @param safe the other nodes that vote and are caught up are a majority of all voters
  * @param explanation one line that names the nodes, without a final full stop
  */

@@ -6,6 +6,13 @@ import java.util.Locale;
 /**
  * What the loss of one zone would mean for one broker group. {@link ZoneOutlook} computes it.
  *
+ * <p>The outcome is {@code nothing} if the other zones have more than half of all voters intact, {@code takeover} with
+ * exactly half, and {@code lost-messages} with fewer. It is {@code unknown} if it depends on a voter that reports no
+ * zone. A voter is intact if it answers and has its vote. A silent node is listed in no zone. If only one zone answers
+ * and has no majority, status names the takeover command instead of judging that zone. In JSON and YAML, each node has
+ * {@code zone} and {@code zoneLoss}, which has {@code outcome}, {@code proofLacks}, {@code votersAfterTakeover} and
+ * {@code meaning}. Both are null for a node that is silent or has no zone.
+ *
  * @param nodes ids of the members that report this zone
  * @param proofLacks ids of the missing voters with which a takeover could prove that nothing is lost; empty if the proof needs none,
  *     or would fail with them too

@@ -58,7 +58,7 @@ public final class AccessCheck {
                 findings.add(Finding.warn(
                         "passwords of " + group.brokerName(),
                         "readable in stores and backups: no clusterKeyFile on " + String.join(", ", withoutKey),
-                        "set clusterKeyFile on every node; see docs/operate/cluster-key.md"));
+                        "set clusterKeyFile on every node; see docs/operate/rotation.md#the-cluster-key"));
             }
         }
         if (authenticates) {
@@ -133,7 +133,7 @@ public final class AccessCheck {
             return Finding.warn(
                     check,
                     address + " also accepts its " + second.get(),
-                    "finish the rotation of the node credentials; see docs/operate/rotating-secrets.md");
+                    "finish the rotation of the node credentials; see docs/operate/rotation.md");
         }
         return isTrue(settings, "authenticationEnabled")
                 ? Finding.ok(check, address + " accepts only signed registrations and changes")

@@ -24,6 +24,29 @@ import java.util.stream.Collectors;
  *
  * <p>All state is in the broker group, so an interrupted or failed call can be repeated. Every method blocks, returns
  * the members after the change, and throws {@link ClusterException} with the reason when it gives up.
+ *
+ * <p>A broker group has at most 10 members, learners included. With authentication on, a change needs a super user,
+ * because a new member receives every message. With {@code --learner}, the nodes get no votes until the command is
+ * repeated without it. A learner appears in the routes once it has caught up. A new node reads only its own file, so
+ * that file also needs the settings that were changed on the running brokers.
+ *
+ * <p>Before a broker group of one node grows, the new nodes must reach its Raft address, which changes with {@code
+ * dLegerPeers} and a restart. With authentication on it needs {@code innerClientAuthenticationCredentials}, and its
+ * heap must have room for the followers.
+ *
+ * <p>A removed node hands over any leadership, leaves the NameServers and refuses requests. It can be added again with
+ * an empty store, also under the same id. RocketMQ's clients use a removed leader for up to 30 s, unless {@code triad
+ * node prepare-stop} ran first.
+ *
+ * <p>A running broker group keeps its members in its replicated state. A node needs {@code dLegerPeers} only to found a
+ * broker group, or to find the members when it starts with an empty store. If the list names only the node itself, the
+ * node asks the NameServers. Moving a stopped broker group during an upgrade limits the rollback.
+ *
+ * <p>A command retries each step for {@code --timeout} seconds, but catching up has no time limit. Removing the learner
+ * gives the change up. The command refuses a change that would leave no majority. A new node must answer at its Raft
+ * address, reach the leader's client port with the same node credentials, and have all keys in its {@code
+ * clusterKeyFile}; otherwise it stays a learner. The command prints its progress to standard error; in a script, that
+ * is one line for each 10 percent. It prints the resulting members to standard output, also with {@code -o json}.
  */
 public final class MemberChanges {
     private static final long POLL_MILLIS = 100;

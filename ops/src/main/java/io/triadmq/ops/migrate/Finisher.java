@@ -13,6 +13,9 @@ import java.util.function.Consumer;
 /**
  * Decides whether one cluster of a migration can be shut down. Two checks must find no remaining messages, with no
  * write between them.
+ *
+ * <p>The checks are {@code --settle} seconds apart, and RocketMQ's retry topics are closed before the second. After a
+ * successful finish, TriadMQ registers all its topics at RocketMQ's NameServers, also those that are created later.
  */
 final class Finisher {
     private final Clusters clusters;

@@ -23,6 +23,13 @@ import org.jspecify.annotations.Nullable;
  * Counts the messages that would be lost if one cluster of a migration were shut down: half messages, delayed messages,
  * backlog, retries and dead letters. Messages move from transactions and timers into queues, so the queues are read
  * last. One pass can still miss a message that a consumer sends back meanwhile.
+ *
+ * <p>The kinds are {@code not-moved} for a topic that producers may still write there; {@code unread} and {@code
+ * retries} for unfinished messages; {@code delayed} for delayed messages, waiting retries and messages that POP
+ * consumers hold; {@code unresolved} for half messages, of which a resolved one counts until RocketMQ's next check;
+ * {@code no-consumer} and {@code dead-letters} for messages that no consumer group reads; {@code uncounted} if RocketMQ
+ * keeps timers, transactions or POP state in RocksDB and does not report them; and {@code still-written} if a switched
+ * topic has new messages.
  */
 public final class Leftovers {
     /** The kind of a topic whose writes do not all go to the other side. */

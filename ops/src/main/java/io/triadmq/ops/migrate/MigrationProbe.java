@@ -20,7 +20,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Finds out whether a migration runs, for commands that do something else. It asks all servers at once, and never retries. */
+/**
+ * Finds out whether a migration runs, for commands that do something else. It asks all servers at once, and never retries.
+ *
+ * <p>Until the migration is finished, the commands on topics, consumer groups, messages, brokers and users warn on
+ * standard error that they leave out RocketMQ's side. Every user may ask. The warning is missing if no leader answers
+ * within 2 s.
+ */
 public final class MigrationProbe {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

@@ -10,6 +10,9 @@ import java.util.Map;
 /**
  * Detects whether a migration must preserve a topic's order, from the topic's settings and its consumers.
  *
+ * <p>A topic is ordered if it has an order entry, {@code order=true}, {@code message.type=FIFO} or an orderly consumer
+ * group. If a consumer group is stopped, or does not report how it consumes, the operator must choose.
+ *
  * @param reason the evidence, for display
  */
 public record OrderNeed(Kind kind, String reason) {

@@ -15,6 +15,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gets the consumers of topics ready for a switch or a rollback, while producers still send. For a switch, it makes TriadMQ's
  * queues readable. Not thread-safe.
+ *
+ * <p>The command waits until every running consumer is connected to the target, and cannot check the producers. At a
+ * topic's first switch, it waits for at most twice {@code --settle} until the consumer groups report all queues, and
+ * makes the queues unreadable again if it gives up. A rollback leaves them readable, because delayed messages and
+ * transactions may still arrive there.
+ *
+ * <p>Start offsets are saved before the queues open, so {@code CONSUME_FROM_LAST_OFFSET} skips nothing. The command
+ * waits until each running broadcasting member holds the queues, while a stopped one starts where its {@code
+ * consumeFromWhere} says. To show the queues early to a consumer with its own offset store, run {@code triad topic
+ * create TOPIC --existing --permission 4}.
  */
 final class Preflight {
     private static final String CONNECTION_ADVICE =

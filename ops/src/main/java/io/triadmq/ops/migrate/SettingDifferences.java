@@ -7,9 +7,22 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 
-/** Compares the brokers' settings of both clusters, and describes each difference that applications notice, with its remedy. */
+/**
+ * Compares the brokers' settings of both clusters, and describes each difference that applications notice, with its remedy.
+ *
+ * <p>The comparison covers TLS and access, features that only RocketMQ has on, lower limits in TriadMQ, other values of
+ * the settings for delays, transactions and filters, and rules that only TriadMQ has. The plan also warns of a changed
+ * number of queues, of pauses and idle members, and of consumer groups that broadcast, have read bans or have other
+ * settings. {@code switch} repeats the warnings on settings, idle members and pauses. Brokers do not report whether an
+ * application uses TLS or credentials, so the operator must check those warnings.
+ *
+ * <p>{@code autoCreateSubscriptionGroup}, {@code autoCreateTopicEnable}, {@code enablePropertyFilter} and {@code
+ * fileReservedTime} change without a restart, by {@code triad broker config --cluster}. {@code messageDelayLevel} and
+ * {@code separateGrpcNamespaces} change only in that way. Other keys need {@code triad init --set KEY=VALUE --force} or
+ * {@code helm upgrade}, and a restart.
+ */
 final class SettingDifferences {
-    private static final String SECURE_CLUSTER = "docs/start/migrating-secure.md";
+    private static final String SECURE_CLUSTER = "docs/start/migrating.md#migrating-to-a-secure-cluster";
 
     /** @param matters takes RocketMQ's value and TriadMQ's, neither of them empty */
     private record Shared(String key, BiPredicate<String, String> matters, String effect) {}

@@ -16,6 +16,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A topic enters the routes without any permission. Its clients then connect to TriadMQ, but consumers divide only RocketMQ's
  * queues. Readable queues that stay empty would leave {@linkplain IdleMembers members idle}.
+ *
+ * <p>The copy includes POP modes, and spreads a topic's write queues evenly over TriadMQ's broker groups. It is
+ * repeated to add topics, after a broker group has joined either cluster, or with a new {@code --from}. It refuses, and
+ * changes nothing, if both clusters have the same broker name, if a consumer group of the same name reads other topics
+ * in TriadMQ, or if {@code --from} lists fewer NameServers than RocketMQ's brokers use. It skips static, compacted and
+ * lite topics, topics without read permission, and topics that have messages in TriadMQ. An empty topic of the same
+ * name gets RocketMQ's settings.
+ *
+ * <p>RocketMQ creates a consumer group at its first use. Without {@code autoCreateSubscriptionGroup=true} in TriadMQ, a
+ * new service gets no message of a switched topic until its consumer group is created.
  */
 final class Starter {
     private final Clusters clusters;

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An ordered producer picks its queue by a hash over the route's writable queues. It must therefore see either all
  * queues of one cluster or none. Broker groups change their permission one by one, so an order entry without queues
  * hides those steps.
+ *
+ * <p>A topic that had an entry gets one with TriadMQ's queues at both clusters' NameServers, and a rollback restores
+ * the old entry.
  */
 final class TopicWrites {
     private final Clusters clusters;

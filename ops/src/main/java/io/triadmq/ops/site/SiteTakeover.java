@@ -25,6 +25,19 @@ import java.util.stream.Stream;
  *
  * <p>All state is on the nodes, so another run continues an interrupted one. The methods block, and throw {@link ClusterException}
  * with the reason when they give up.
+ *
+ * <p>A refusal lifts the command's own seals, and names its reason for each broker group. Besides a missing proof, the
+ * reasons are a zone that does not catch up with a leader at the other site, a second broker group in the zone,
+ * archived segments that the zone cannot reach, and a broker group without a node in the zone. In the last case, {@code
+ * --accept-loss} moves the other broker groups, and exits with 1. That option affects only the broker groups without a
+ * proof, and also stops a site that still serves. With {@code --other-site-took-over}, every broker group records a
+ * loss at each run, because no node here knows of that site's messages.
+ *
+ * <p>Offsets, timers, transactions, users and the archive go on after a takeover. A queue whose orderly consumer ran at
+ * the lost site waits for 30 s. The gRPC SDKs stay with any server that answers, and the other clients with a site that
+ * has a leader. RocketMQ's client needs one route refresh, and up to one more for each NameServer of the old site. A
+ * gRPC SDK knows both sites again only 30 s after the return. After a standby's takeover, the former voters return as
+ * learners.
  */
 public final class SiteTakeover {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(90);

@@ -21,6 +21,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves {@code /metrics}, {@code /healthz} and {@code /readyz} over HTTP, on threads of its own. Numbers are read when somebody asks for them, by one scrape at
  * a time, so that they cost nothing otherwise. Thread-safe.
+ *
+ * <p>An unknown path answers 404. A node that cannot open the port logs an error and runs without it.
+ *
+ * <p>The server answers in OpenMetrics text if the scraper accepts it, and otherwise in Prometheus's text format, never
+ * in protobuf. Each metric has a {@code HELP} line. A node computes its metrics when it is scraped, on separate
+ * threads.
  */
 public final class MetricsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);

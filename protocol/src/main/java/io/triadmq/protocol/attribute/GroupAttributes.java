@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Declares the attributes of consumer groups that brokers obey. Validation, the flags of {@code triad group create}, the console's forms
- * and {@code docs/reference/supported-settings.md} derive from {@link #ALL}.
+ * and {@code docs/reference/settings.md#topics-consumer-groups-and-sdks} derive from {@link #ALL}.
  *
  * <p>The leader of the broker group that is asked to store the consumer group checks types and limits, in
  * {@code GroupValidator}. Tools and followers only pass the text on. An unknown attribute is stored, and raises a warning.
@@ -25,7 +25,7 @@ public final class GroupAttributes {
                     "team",
                     AttributeType.TEAM,
                     "",
-                    "Names the [team](../operate/teams.md) that owns the consumer group's problems and alerts. An empty value removes the team.")
+                    "Names the [team](../operate/users.md#teams) that owns the consumer group's problems and alerts. An empty value removes the team.")
             .defaultText("none")
             .flag("--team")
             .checkedOnlyWhenSet()

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Declares the topic attributes that brokers obey. Validation, the flags of {@code triad topic create}, the console's forms and
- * {@code docs/reference/supported-settings.md} derive from {@link #ALL}.
+ * {@code docs/reference/settings.md#topics-consumer-groups-and-sdks} derive from {@link #ALL}.
  *
  * <p>Two nodes validate a change before it is stored. Tools and followers only pass the text on.
  *
@@ -17,6 +17,11 @@ import java.util.Optional;
  *   <li>If an attribute with a limiting setting gets a new value, the owner asks the leader of each broker group that
  *       is to have the topic ({@code AttributeChecks}). That leader checks the value in {@code BrokerGroupLimits}.
  * </ol>
+ *
+ * <p>To add an attribute, declare a constant, add it to {@code ALL}, read it where it takes effect, and generate the
+ * reference pages as {@code CONTRIBUTING.md} shows. The same steps apply to {@code GroupAttributes}. The description is
+ * also the flag's help. A node of an older release ignores the attribute. If that would break a promise, add a {@code
+ * Feature} at a level that is not released yet, and refuse the attribute until the broker group has that level.
  */
 public final class TopicAttributes {
     private static final String FIFO = "FIFO";
@@ -81,7 +86,7 @@ public final class TopicAttributes {
                     "team",
                     AttributeType.TEAM,
                     "",
-                    "Names the [team](../operate/teams.md) that owns the topic's problems and alerts. An empty value removes the team.")
+                    "Names the [team](../operate/users.md#teams) that owns the topic's problems and alerts. An empty value removes the team.")
             .defaultText("none")
             .flag("--team")
             .build();

@@ -19,6 +19,29 @@ import org.jspecify.annotations.Nullable;
  * One entry of the audit trail. The constructor shortens all text and replaces control characters, so no input can break a line
  * or steer a terminal.
  *
+ * <p>{@code time} is when the request arrived, by the receiving node's clock. {@code node} is that broker, or {@code
+ * nameserver}, and {@code actor.connectedTo} is its address. {@code actor.authenticated} says whether the signature was
+ * verified. {@code actor.onBehalfOf} is the account that ran {@code triad}, or the console's user and the browser's
+ * address; the tool states it, and nobody verifies it. {@code request} has the parameters, and {@code detail} the
+ * response. {@code before} and {@code after} have the values that differ, and are absent if the node did not read them.
+ * {@code result} is {@code done}, {@code failed}, {@code denied}, {@code unknown} if the change may have happened, or
+ * {@code started} if no result is stored. A tool that sends a change to several broker groups or NameServers leaves one
+ * record at each.
+ *
+ * <p>The kind {@code change} covers topics, consumer groups, the trash, users, rules, quotas, transactions, settings,
+ * leaders, members, sites, upgrades, migrations and the catalog. {@code messaging} covers changes of offsets, dead
+ * letters, skipped and delivered messages, and the console's {@code reported.*} sign-ins and sends. {@code nameserver}
+ * covers write bans, key-value entries, routes, forgotten broker groups and settings. {@code refusal} has the action
+ * {@code login} for a missing or wrong signature, and the change's own action or {@code access} for a missing right.
+ * One {@code dead-letter.resend} record covers up to 500 dead letters. It names their queue and offsets ({@code 7x3} is
+ * 7, 8 and 9), and their message ids if there are at most 50. Its detail says how many of the first ones were {@code
+ * stored}.
+ *
+ * <p>Passwords, secret keys and credentials appear as {@code (hidden)}. Signatures, message bodies and message
+ * properties are left out. The node replaces control characters, and cuts a text at 500 characters and a set of values
+ * at 16,000. A name cannot add a line or a field. With authentication on, only the node credentials can append a record
+ * or bypass the trail. Without it, any client can do both.
+ *
  * @param id the same for the {@link #STARTED} record of a change and the record of its result
  * @param time when the request arrived, by the node's clock, in ISO 8601
  * @param kind one of {@link #KINDS}

@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Reads and writes bodies (docs/reference/protocol.md#json-bodies). Writes standard JSON with sorted fields and without nulls, except that maps
+ * Reads and writes bodies (protocol/PROTOCOL.md#json-bodies). Writes standard JSON with sorted fields and without nulls, except that maps
  * keyed by a queue have bare objects as keys, because stock peers read nothing else. Reads what old and new stock peers
  * write: bare integer or object keys, single quotes, unknown and missing fields, nulls, text after the end.
  */

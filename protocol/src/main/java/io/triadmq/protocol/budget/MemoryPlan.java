@@ -5,6 +5,23 @@ package io.triadmq.protocol.budget;
  *
  * <p>Connections have a fixed part of the heap, because a tool must get one whatever else is full. The other budgets are in three
  * {@link MemoryPool}s: rows, requests, and direct buffers. Rows have their own, because a follower stores them without asking.
+ *
+ * <p>A broker reserves 22 MiB of the heap, plus twice {@code maxInFlightBytes} or at least 26 MiB, for itself, Raft and
+ * the store. A NameServer reserves 12 MiB. Both reserve a further quarter of the heap, at most half of what is left,
+ * for the collector, caches, copies of messages and tools. Of the rest, a broker gives 25 % to connections, 30 % to
+ * rows and 45 % to requests, and a NameServer 40 %, 30 % and 30 %. Half of the direct memory is the pool of buffers,
+ * and the other half is for Raft, the log and the allocator.
+ *
+ * <p>A budget's limit is half of the memory available to it, or seven eighths for long polls, and the remainder is for
+ * clients that use little. With a heap of 1 GiB, a broker stops reading from its largest senders when requests take 107
+ * MiB, answers them {@code SYSTEM_BUSY} from 1.5 times that, and serves small senders up to 214 MiB. At the limit of
+ * responses, pulls and pops of more than 64 KiB are refused before their messages are read. A client that has already
+ * read 16 MiB may exceed a response budget by 50 %, so clients that never read cannot block its large messages. A gRPC
+ * budget raises the same condition as its remoting counterpart.
+ *
+ * <p>The sizes of rows and requests are estimates. Caches and bookkeeping tables are in no pool: they live in the
+ * reserved quarter, and most are limited to 1/32 or 1/64 of the heap. Clients cannot add threads, because each pool has
+ * a fixed size and a bounded queue.
  */
 public final class MemoryPlan {
     /** The heap of an open gRPC call, without its request. */

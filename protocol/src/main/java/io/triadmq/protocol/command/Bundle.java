@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes and decodes a frame that carries several small commands (docs/reference/protocol.md#bundles). A part leaves out the header
+ * Encodes and decodes a frame that carries several small commands (protocol/PROTOCOL.md#bundles). A part leaves out the header
  * values that an earlier part has. The receiver gets ordinary commands, and handles each as if it had come alone.
  *
  * <p>Not for applications. An instance builds one frame, on one thread.

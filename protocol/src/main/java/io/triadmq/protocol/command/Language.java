@@ -2,7 +2,7 @@ package io.triadmq.protocol.command;
 
 import org.jspecify.annotations.Nullable;
 
-/** Languages of clients; the ordinal is the byte in the binary header (docs/reference/protocol.md#binary-header). */
+/** Languages of clients; the ordinal is the byte in the binary header (protocol/PROTOCOL.md#binary-header). */
 public enum Language {
     JAVA,
     CPP,

@@ -1,6 +1,6 @@
 package io.triadmq.protocol.command;
 
-/** Version numbers of the remoting protocol: ordinals in a fixed list of releases (docs/reference/protocol.md#version-numbers). */
+/** Version numbers of the remoting protocol: ordinals in a fixed list of releases (protocol/PROTOCOL.md#version-numbers). */
 public final class ProtocolVersion {
     /**
      * The version that TriadMQ reports: 5.5.0. Clients refuse SQL92 subscriptions below 232.

@@ -1,6 +1,6 @@
 package io.triadmq.protocol.command;
 
-/** Request codes of the remoting protocol, under the names that its users know. See docs/reference/protocol.md#requests. */
+/** Request codes of the remoting protocol, under the names that its users know. See protocol/PROTOCOL.md#requests. */
 public final class RequestCode {
     // Sending, pulling, offsets, coordination.
     public static final int SEND_MESSAGE = 10;

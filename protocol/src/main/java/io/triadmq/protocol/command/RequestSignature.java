@@ -11,7 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates clients (docs/reference/protocol.md#signatures): each request carries an access key, and a signature over
+ * Authenticates clients (protocol/PROTOCOL.md#signatures): each request carries an access key, and a signature over
  * all header fields and the body that only the owner of its secret can compute.
  */
 public final class RequestSignature {

@@ -1,6 +1,6 @@
 package io.triadmq.protocol.command;
 
-/** Response codes of the remoting protocol, under the names that its users know. See docs/reference/protocol.md#response-codes. */
+/** Response codes of the remoting protocol, under the names that its users know. See protocol/PROTOCOL.md#response-codes. */
 public final class ResponseCode {
     public static final int SUCCESS = 0;
     public static final int SYSTEM_ERROR = 1;

@@ -1,6 +1,6 @@
 package io.triadmq.protocol.command;
 
-/** How a frame's header is written; every frame carries its own type (docs/reference/protocol.md#frames). */
+/** How a frame's header is written; every frame carries its own type (protocol/PROTOCOL.md#frames). */
 public enum SerializeType {
     JSON(0),
     BINARY(1);

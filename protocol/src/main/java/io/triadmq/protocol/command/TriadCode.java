@@ -29,7 +29,7 @@ public final class TriadCode {
      * client should not ask it again.
      *
      * <p>With {@code listed=true}, the body lists the client's routes, and only a change of those ends the long poll. See
-     * docs/reference/protocol.md#route-watches.
+     * protocol/PROTOCOL.md#route-watches.
      */
     public static final int WATCH_ROUTES = 21003;
 

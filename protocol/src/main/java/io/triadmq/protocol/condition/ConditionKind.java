@@ -15,6 +15,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link NodeCondition} carries its code, severity and advice as text. So {@code triad status}, the console and the metrics also
  * show a condition of another release that this table lacks. Test for a kind with {@link #matches}.
+ *
+ * <p>To add a condition, declare a constant here; its owner decides the scope and the team. Make the condition with
+ * {@code of(subject, problem)}, and give it to the broker's {@code NodeConditions}. If requests show the cause, call
+ * {@code report(condition, lifetime)}, usually with 10 to 60 s. If the node's state shows it, let the wiring {@code
+ * watch} a method that lists the conditions. {@code of(subject, problem, advice)} replaces the declared remedy with a
+ * text that has real names. Then generate the reference pages, as {@code CONTRIBUTING.md} shows.
+ *
+ * <p>An operator may run a printed command late, or twice. So a command that skips, replays, resends or deletes must
+ * name its target by an offset, an id or a time, never by {@code now} or {@code --all}. Quote names with {@code
+ * ShellWords}. {@code CommandHintsTest} fails until a test in {@code AdviceIT} follows such advice.
  */
 public enum ConditionKind {
     UNREADABLE_QUEUES(
@@ -73,7 +83,7 @@ public enum ConditionKind {
             Owner.APPLICATION,
             "error; warning while the broker group holds 80 % of its leases",
             "new messages wait, because a POP or gRPC consumer group has [too many unacknowledged "
-                    + "messages](../design/consuming.md#the-limit-on-leases)",
+                    + "messages](../../broker/src/main/java/io/triadmq/broker/service/messaging/pop/package-info.java)",
             "repair the failing consumers, or lower the consumer group's retries"),
     LISTENER_STALLED(
             "listener-stalled",
@@ -83,7 +93,7 @@ public enum ConditionKind {
             "a consumer that keeps the order has hung or failed on one message for 15 s (TriadMQ's client: its "
                     + "`memberTimeout`). TriadMQ's client also reports a concurrent call of that length, a held message, and an "
                     + "orderly call that waits for the connection pool",
-            "repair the consumer, or [skip the message](../operate/bad-messages.md#skip-a-blocking-message) with the "
+            "repair the consumer, or [skip the message](../operate/consumer-states.md#skip-a-blocking-message) with the "
                     + "command that the condition prints"),
     CONSUMER_FAILING(
             "consumer-failing",
@@ -108,14 +118,14 @@ public enum ConditionKind {
             "warning; for push consumers, error after 5 minutes",
             "4 consumers in a row have pulled the same messages of a queue without saving any progress, the last one in the "
                     + "past 10 minutes",
-            "repair the consumer; [a message may end its process](../operate/bad-messages.md#a-message-that-ends-the-process)"),
+            "repair the consumer; [a message may end its process](../operate/consumer-states.md#a-message-that-ends-the-process)"),
     DEAD_LETTERS_OPEN(
             "dead-letters-open",
             Area.MESSAGING,
             Owner.CONSUMER_GROUP,
             Severity.WARNING,
             "a consumer group has dead letters that are neither resent nor discarded",
-            "[resend or discard them](../operate/bad-messages.md#work-through-dead-letters)"),
+            "[resend or discard them](../operate/consumer-states.md#work-through-dead-letters)"),
     DEAD_LETTERS_EXPIRING(
             "dead-letters-expiring",
             Area.MESSAGING,
@@ -123,7 +133,7 @@ public enum ConditionKind {
             Severity.WARNING,
             "`reserve.time` or `retention.protectUnread=false` lets dead letters expire, and an open one has used half of "
                     + "its time; this replaces `dead-letters-open`",
-            "[resend, discard or export it](../operate/bad-messages.md#work-through-dead-letters)"),
+            "[resend, discard or export it](../operate/consumer-states.md#work-through-dead-letters)"),
     BACKLOG_HOLDS_LOG(
             "backlog-holds-log",
             Area.MESSAGING,
@@ -269,7 +279,7 @@ public enum ConditionKind {
             Owner.CLUSTER,
             Severity.WARNING,
             "a node runs with an empty store, and is no member of its broker group; only the tools report it",
-            "[add it](../operate/membership.md) with `triad node add`, for a standby with `--learner`; or stop it"),
+            "[add it](../operate/nodes.md#add-replace-and-remove-nodes) with `triad node add`, for a standby with `--learner`; or stop it"),
     ZONE_AT_RISK(
             "zone-at-risk",
             Area.NODES,
@@ -339,56 +349,56 @@ public enum ConditionKind {
             Owner.CLUSTER,
             Severity.WARNING,
             "the brokers authenticate their clients, but a NameServer does not, or it still accepts a second node secret; only the tools report it",
-            "[secure the NameServer](../operate/access-control.md)"),
+            "[secure the NameServer](../operate/security.md#passwords)"),
     NAMESERVER_LOOPBACK_ONLY(
             "nameserver-loopback-only",
             Area.NODES,
             Owner.CLUSTER,
             Severity.ERROR,
             "a NameServer without security settings refuses the brokers and clients of other machines; only the tools report it",
-            "[secure the NameServer, or state that it is open](../operate/access-control.md#whom-a-server-serves)"),
+            "[secure the NameServer, or state that it is open](../operate/security.md#whom-a-server-serves)"),
     SECURITY_HALF_OPEN(
             "security-half-open",
             Area.NODES,
             Owner.CLUSTER,
             Severity.WARNING,
             "a setting or an unfinished upgrade leaves a protection of a broker or NameServer half open; the text names it",
-            "[finish securing the cluster](../operate/secure-running-cluster.md)"),
+            "[finish securing the cluster](../operate/security.md#secure-a-running-cluster)"),
     TOO_FEW_COPIES(
             "too-few-copies",
             Area.NODES,
             Owner.CLUSTER,
             Severity.ERROR,
             "sends are refused, because a majority of the voters is below `minInSyncReplicas` or `inSyncReplicas`",
-            "[add voters](../operate/membership.md), or lower the setting"),
+            "[add voters](../operate/nodes.md#add-replace-and-remove-nodes), or lower the setting"),
     CLOCK_OUTLIER(
             "clock-outlier",
             Area.NODES,
             Owner.CLUSTER,
             Severity.ERROR,
             "a node's clock differs from those of the other nodes",
-            "[correct or confirm the clock](../operate/clocks.md)"),
+            "[correct or confirm the clock](../operate/troubleshooting.md#a-clock-is-wrong)"),
     CLOCKS_DISAGREE(
             "clocks-disagree",
             Area.NODES,
             Owner.CLUSTER,
             Severity.ERROR,
             "no majority of the clocks agrees",
-            "[correct or confirm the clock](../operate/clocks.md)"),
+            "[correct or confirm the clock](../operate/troubleshooting.md#a-clock-is-wrong)"),
     CLOCK_JUMPED(
             "clock-jumped",
             Area.NODES,
             Owner.CLUSTER,
             "warning; error if an operator must confirm the time",
             "the clocks differ from the broker group's time",
-            "[correct or confirm the clock](../operate/clocks.md)"),
+            "[correct or confirm the clock](../operate/troubleshooting.md#a-clock-is-wrong)"),
     TIME_UNCONFIRMED(
             "time-unconfirmed",
             Area.NODES,
             Owner.CLUSTER,
             Severity.WARNING,
             "after a downtime or a jump, messages expire by an earlier time",
-            "[correct or confirm the clock](../operate/clocks.md)"),
+            "[correct or confirm the clock](../operate/troubleshooting.md#a-clock-is-wrong)"),
     RECEIVE_LIMIT(
             "receive-limit",
             Area.NODES,
@@ -403,14 +413,14 @@ public enum ConditionKind {
             Owner.CLUSTER,
             Severity.WARNING,
             "retention cannot delete the oldest segment; the text names the [live "
-                    + "records](../design/storage.md#live-records) in it",
+                    + "records](../../broker/src/main/java/io/triadmq/broker/service/upkeep/retention/package-info.java) in it",
             "consume, resolve or delete those messages, or enlarge the disk"),
     QUOTA_EXHAUSTED(
             "quota-exhausted",
             Area.NODES,
             Owner.APPLICATION,
             Severity.ERROR,
-            "a consume [quota](../operate/quotas.md) is so far below the message size that it "
+            "a consume [quota](../operate/users.md#quotas) is so far below the message size that it "
                     + "stops delivery for more than 30 s",
             "raise or delete the quota"),
     MIGRATION_UNREGISTERED(
@@ -418,7 +428,7 @@ public enum ConditionKind {
             Area.NODES,
             Owner.CLUSTER,
             Severity.WARNING,
-            "during a [migration](../start/migrating.md#registration), a NameServer of RocketMQ does not answer "
+            "during a [migration](../start/migrating.md#2-join-rocketmqs-nameservers), a NameServer of RocketMQ does not answer "
                     + "or refuses this node",
             "check the network; if no application uses that NameServer, run `triad migrate finish --detach`"),
     BROKER_NAME_TAKEN(
@@ -428,14 +438,14 @@ public enum ConditionKind {
             Severity.ERROR,
             "another broker group has this node's `brokerName`, or another node has its id; the node stays out of"
                     + " all routes",
-            "[correct its settings or stop the other](../operate/refused-store.md), then " + "restart it"),
+            "[correct its settings or stop the other](../operate/replace-disk.md#a-store-is-refused), then " + "restart it"),
     SETTINGS_DIFFER(
             "settings-differ",
             Area.NODES,
             Owner.CLUSTER,
             "warning; error for the archive's URL, the cluster's name, the node credentials, and access control "
                     + "that is turned off",
-            "the nodes of a broker group [differ in a setting](../operate/changing-settings.md); the subject is "
+            "the nodes of a broker group [differ in a setting](../operate/operations.md#change-a-setting); the subject is "
                     + "its key",
             "give all nodes the same value"),
     SUPERSEDED(
@@ -444,7 +454,7 @@ public enum ConditionKind {
             Owner.CLUSTER,
             Severity.ERROR,
             "the node's store is from before a recovery, restore or site takeover",
-            "after a takeover, run `triad site return`; otherwise stop the node and [export its messages](../operate/refused-store.md#exporting-the-messages-of-an-old-store); then empty its store to add it again"),
+            "after a takeover, run `triad site return`; otherwise stop the node and [export its messages](../operate/replace-disk.md#exporting-the-messages-of-an-old-store); then empty its store to add it again"),
     SEALED(
             "sealed",
             Area.NODES,
@@ -465,7 +475,7 @@ public enum ConditionKind {
             Owner.CLUSTER,
             Severity.ERROR,
             "the node has set aside a store with messages that its broker group lacks",
-            "[export them](../operate/refused-store.md#exporting-the-messages-of-an-old-store)"),
+            "[export them](../operate/replace-disk.md#exporting-the-messages-of-an-old-store)"),
     CONSUMER_MAY_SKIP(
             "consumer-may-skip",
             Area.MESSAGING,
@@ -479,48 +489,48 @@ public enum ConditionKind {
             Owner.CLUSTER,
             Severity.WARNING,
             "the first key in `clusterKeyFile` has not encrypted all passwords yet",
-            "see [encrypted passwords](../operate/cluster-key.md)"),
+            "see [encrypted passwords](../operate/rotation.md#the-cluster-key)"),
     CLUSTER_KEY_MISSING(
             "cluster-key-missing",
             Area.NODES,
             Owner.CLUSTER,
             Severity.ERROR,
             "the node lacks the key that encrypted the users",
-            "[restore the key file](../operate/cluster-key.md#a-missing-or-wrong-key)"),
+            "[restore the key file](../operate/rotation.md#a-missing-or-wrong-key)"),
     PREVIOUS_PASSWORD(
             "previous-password",
             Area.NODES,
             Owner.CLUSTER,
             Severity.WARNING,
             "a user's previous password is still valid",
-            "[drop it](../operate/rotating-secrets.md#a-users-password) when no application uses it"),
+            "[drop it](../operate/rotation.md#a-users-password) when no application uses it"),
     PREVIOUS_PASSWORD_IN_USE(
             "previous-password-in-use",
             Area.NODES,
             Owner.APPLICATION,
             Severity.WARNING,
             "the node has accepted a user's previous password within the last minute",
-            "give that application [the new password](../operate/rotating-secrets.md#a-users-password)"),
+            "give that application [the new password](../operate/rotation.md#a-users-password)"),
     SECOND_NODE_SECRET(
             "second-node-secret",
             Area.NODES,
             Owner.CLUSTER,
             Severity.WARNING,
             "the node credentials have a next or a previous secret; the text names the servers that lack it or still sign with it",
-            "[finish the rotation](../operate/rotating-secrets.md#the-node-credentials)"),
+            "[finish the rotation](../operate/rotation.md#the-node-credentials)"),
     NODE_SECRET_REFUSED(
             "node-secret-refused",
             Area.NODES,
             Owner.CLUSTER,
             Severity.ERROR,
             "during a rotation, a broker or NameServer refuses the node's `secretKey`",
-            "[repeat the round](../operate/rotating-secrets.md#mistakes) on the server that has missed it"),
+            "[repeat the round](../operate/rotation.md#the-node-credentials) on the server that has missed it"),
     CATALOG_OWNER(
             "catalog-owner",
             Area.NODES,
             Owner.CLUSTER,
             Severity.ERROR,
-            "the leader cannot reach the [catalog's owner](../operate/broker-groups.md#what-needs-the-owner), or "
+            "the leader cannot reach the [catalog's owner](../operate/broker-groups.md#the-catalog), or "
                     + "a claim of the catalog waits for a member",
             "start or forget that broker group"),
     CATALOG_FORK(
@@ -550,7 +560,7 @@ public enum ConditionKind {
             Area.NODES,
             Owner.CLUSTER,
             Severity.WARNING,
-            "an operator has [drained](../operate/drain.md) the broker group",
+            "an operator has [drained](../operate/broker-groups.md#drain-and-remove-a-broker-group) the broker group",
             "switch it off, or `triad broker drain GROUP --undo`"),
     GRPC_NAMESPACES_IGNORED(
             "grpc-namespaces-ignored",
@@ -580,7 +590,7 @@ public enum ConditionKind {
             Owner.CLUSTER,
             Severity.WARNING,
             "the broker group is a master and one slave",
-            "[start a third node](../operate/deploy-master-slave.md)"),
+            "[start a third node](../start/migrating.md#master-and-slave-files)"),
     SLAVE_NOT_JOINED(
             "slave-not-joined",
             Area.NODES,
@@ -593,7 +603,7 @@ public enum ConditionKind {
             Area.NODES,
             Owner.CLUSTER,
             Severity.ERROR,
-            "the leader's oldest entry has [waited for a majority](../design/replication.md#stalled-leaders) for "
+            "the leader's oldest entry has [waited for a majority](../../raft-log/src/main/java/io/triadmq/raftlog/jraft/leadership/package-info.java) for "
                     + "4.5 s or more",
             "check the network and the followers' disks; its metric is `triad_log_stalled_seconds`"),
     NODE_STALLED(
@@ -615,7 +625,7 @@ public enum ConditionKind {
             Area.NODES,
             Owner.CLUSTER,
             Severity.WARNING,
-            "a node declines leadership, because an operator has [prepared its stop](../operate/stopping-a-node.md)",
+            "a node declines leadership, because an operator has [prepared its stop](../operate/nodes.md#stop-or-restart-a-node)",
             "stop the node, or run `triad node prepare-stop --cancel`"),
     WAITING_TO_JOIN(
             NodeCondition.WAITING_TO_JOIN,
@@ -623,7 +633,7 @@ public enum ConditionKind {
             Owner.CLUSTER,
             Severity.ERROR,
             "a node waits for other nodes before it takes part",
-            "see [recovery](../operate/recovery.md); its metric is `triad_waiting_to_join`, not "
+            "see [recovery](../operate/troubleshooting.md#a-broker-group-has-no-leader); its metric is `triad_waiting_to_join`, not "
                     + "`triad_condition_active`"),
     REMOVED(
             "removed",
@@ -637,7 +647,7 @@ public enum ConditionKind {
             Area.NODES,
             Owner.CLUSTER,
             "warning; error once it has expired",
-            "a [certificate](../operate/tls.md) of the node expires soon",
+            "a [certificate](../operate/security.md#tls) of the node expires soon",
             "replace the file, for example with `triad cert renew`"),
     CERTIFICATE_NOT_RELOADED(
             "certificate-not-reloaded",
@@ -757,7 +767,7 @@ public enum ConditionKind {
             Area.ARCHIVE,
             Owner.CLUSTER,
             Severity.ERROR,
-            "a [restore of the newest entries](../operate/archive-health.md) would fail, or the leader cannot tell",
+            "a [restore of the newest entries](../operate/backup.md#is-the-archive-restorable) would fail, or the leader cannot tell",
             "the nodes upload again what they still have; if this stays, repair the storage or put the named files back"),
     ARCHIVE_FAILING(
             "archive-failing",

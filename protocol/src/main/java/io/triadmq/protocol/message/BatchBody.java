@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The body of SEND_BATCH_MESSAGE: inner records back to back (docs/reference/protocol.md#batches).
+ * The body of SEND_BATCH_MESSAGE: inner records back to back (protocol/PROTOCOL.md#batches).
  *
  * <pre>
  * offset size field

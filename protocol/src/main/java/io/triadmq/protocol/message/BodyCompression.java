@@ -14,7 +14,7 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways in which clients compress message bodies (docs/reference/protocol.md#compression), each in the frames that stock
+ * The ways in which clients compress message bodies (protocol/PROTOCOL.md#compression), each in the frames that stock
  * clients write. Only clients compress bodies; servers store the bytes unchanged.
  */
 public enum BodyCompression {

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The table of delay levels: level 1 is its first entry (docs/reference/protocol.md#delay-levels). Immutable.
+ * The table of delay levels: level 1 is its first entry (protocol/PROTOCOL.md#delay-levels). Immutable.
  *
  * @param delays delay of each level, all positive
  */

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text form of message properties: {@code name 0x01 value 0x02}, repeated (docs/reference/protocol.md#properties). As stock readers do, a
+ * The text form of message properties: {@code name 0x01 value 0x02}, repeated (protocol/PROTOCOL.md#properties). As stock readers do, a
  * missing or extra last separator is accepted, a pair without name or value is skipped, the first 0x01 of a pair
  * divides it, and of equal names the last counts.
  */

@@ -6,7 +6,7 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored message record (docs/reference/protocol.md#message-records), read and patched in place: every method takes the array and the position
+ * The stored message record (protocol/PROTOCOL.md#message-records), read and patched in place: every method takes the array and the position
  * at which the record begins, allocates nothing unless it says so, and trusts the record. Call {@link #check} once on
  * bytes that come from outside.
  *

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes message records (docs/reference/protocol.md#message-records), each straight into one exactly sized array. The array slices given to it are
+ * Writes message records (protocol/PROTOCOL.md#message-records), each straight into one exactly sized array. The array slices given to it are
  * read by {@link #build} and {@link #writeTo}, not copied before.
  *
  * <p>Reusable: what is not set again keeps its value from one record to the next. Not thread-safe.

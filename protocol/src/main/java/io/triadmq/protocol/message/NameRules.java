@@ -2,7 +2,7 @@ package io.triadmq.protocol.message;
 
 import org.jspecify.annotations.Nullable;
 
-/** Which names topics and groups may have (docs/reference/protocol.md#names-and-system-topics). */
+/** Which names topics and groups may have (protocol/PROTOCOL.md#names-and-system-topics). */
 public final class NameRules {
     public static final int MAX_TOPIC_LENGTH = 127;
     /** Retry and dead-letter topics carry a group's name, so they may be longer. */

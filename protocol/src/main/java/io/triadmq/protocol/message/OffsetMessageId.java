@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * The message id that a broker gives: where the record lies (docs/reference/protocol.md#message-ids). Its text is upper-case hex of address,
+ * The message id that a broker gives: where the record lies (protocol/PROTOCOL.md#message-ids). Its text is upper-case hex of address,
  * port (32 bits) and position (64 bits): 32 characters for IPv4, 56 for IPv6.
  *
  * @param host address for clients of the node that answered

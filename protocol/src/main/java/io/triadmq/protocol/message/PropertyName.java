@@ -3,7 +3,7 @@ package io.triadmq.protocol.message;
 import java.util.List;
 import java.util.Set;
 
-/** Reserved names of message properties (docs/reference/protocol.md#properties). */
+/** Reserved names of message properties (protocol/PROTOCOL.md#properties). */
 public final class PropertyName {
     /** Index keys, separated by one space. */
     public static final String KEYS = "KEYS";

@@ -5,7 +5,7 @@ import java.util.Base64;
 
 /**
  * The handle for recalling a delayed message: URL-safe Base64 of {@code v1 topic brokerName deliverMillis uniqKey}
- * (docs/reference/protocol.md#message-ids). TriadMQ's brokers add the position of the message; stock clients read the first
+ * (protocol/PROTOCOL.md#message-ids). TriadMQ's brokers add the position of the message; stock clients read the first
  * parts only and send the text back as it is.
  *
  * @param deliverMillis when it would be delivered, milliseconds since 1970

@@ -1,6 +1,6 @@
 package io.triadmq.protocol.message;
 
-/** Bits of a message's sysFlag (docs/reference/protocol.md#system-flags). */
+/** Bits of a message's sysFlag (protocol/PROTOCOL.md#system-flags). */
 public final class SysFlag {
     public static final int COMPRESSED = 0x1;
     public static final int MULTI_TAGS = 0x2;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Names of topics and groups that the system itself uses (docs/reference/protocol.md#names-and-system-topics). */
+/** Names of topics and groups that the system itself uses (protocol/PROTOCOL.md#names-and-system-topics). */
 public final class SystemTopic {
     /** Template topic for automatic creation. */
     public static final String TEMPLATE = "TBW102";

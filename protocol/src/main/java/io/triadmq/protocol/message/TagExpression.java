@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscription by tags, {@code TagA || TagB} (docs/reference/protocol.md#tags-and-filters). Immutable.
+ * A subscription by tags, {@code TagA || TagB} (protocol/PROTOCOL.md#tags-and-filters). Immutable.
  *
  * @param text as the application wrote it; {@code *} when it was empty
  * @param tags the tags in order; empty: all messages

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * Generates client message ids, the property {@code UNIQ_KEY} (docs/reference/protocol.md#message-ids): hex of address,
+ * Generates client message ids, the property {@code UNIQ_KEY} (protocol/PROTOCOL.md#message-ids): hex of address,
  * process id (16 bits), a number of this generator (32 bits), milliseconds since the month began (32 bits) and a counter
  * (16 bits). Admin tools read the time back out of it.
  *

@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  * A value of a settings file without what users carry over from shell scripts and YAML: a trailing comment, quotes around
  * it, and variables in it. The properties format has none of these, so a caller reports each change.
  *
+ * <p>{@code listenPort=10911 # comment} and {@code listenPort=10911 // comment} both mean 10911. In a path or in {@code
+ * zone}, {@code #} starts a comment only after a space. Quotes or a backslash keep a {@code #} in the value. A variable
+ * {@code ${NAME:-default}} is the system property of that name, else the environment variable, else the default. Only
+ * paths understand {@code ~/store} and {@code $HOME/store}; there, a variable without a value stops the start.
+ *
  * @param text the value that was meant
  * @param changes what was done to the written value, each a phrase such as "the quotes are dropped"
  * @param unresolved a variable that has no value and stays in {@code text}; null when there is none

@@ -17,6 +17,25 @@ import org.slf4j.LoggerFactory;
  * Makes the TLS engines of one side of a port: BoringSSL's where the platform and the keys allow it, and the JDK's otherwise.
  * Both apply the same checks. A peer's key type is unknown before the handshake, so the selector remembers the hosts for
  * which BoringSSL has failed. Thread-safe.
+ *
+ * <p>The remoting, gRPC and Raft ports, {@code triad} and TriadMQ's Java client encrypt with the bundled BoringSSL. A
+ * process unpacks it into {@code java.io.tmpdir}. The JDK verifies all certificates, and its defaults limit the ciphers
+ * of TLS 1.2. Unlike the JDK, BoringSSL accepts a peer that signs a TLS 1.2 handshake with SHA-1; {@code
+ * tls.protocols=TLSv1.3} excludes that.
+ *
+ * <p>The JDK replaces BoringSSL in the whole process if the platform is not Linux on x86-64 or AArch64, if the library
+ * cannot be loaded, or with {@code -Dio.netty.handler.ssl.noOpenSsl=true}, which an application writes as {@code
+ * -Dio.triadmq.shaded.io.netty.handler.ssl.noOpenSsl=true}. It replaces it for files whose chain or CA has an EdDSA,
+ * P-521 or RSA-PSS key, or an RSA key above 8,192 bits, and for a connection whose port asks for client certificates if
+ * the client's library supports such keys. These cases log {@code using the JDK's TLS}, and a broker then starts about
+ * 1 s later, because it has the JIT compile the cipher first.
+ *
+ * <p>The JDK also takes over if {@code tls.ciphers} or its own policy excludes a cipher of TLS 1.3, X25519, P-256,
+ * P-384, or a signature scheme of RSA or these curves with SHA-2. It serves later connections with a host whose key
+ * made a handshake fail, a host's next connection after it presented no required certificate, a permissive Raft port,
+ * and the console's HTTPS. If only the server has a key that BoringSSL lacks, TriadMQ's client reconnects without an
+ * error. A client with such a key connects at once, because the server chooses the JDK from the signature algorithms in
+ * the client's first message.
  */
 public final class EngineSelector {
     private static final Logger LOG = LoggerFactory.getLogger(EngineSelector.class);

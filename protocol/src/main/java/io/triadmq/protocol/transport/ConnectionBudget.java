@@ -26,6 +26,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Only a connection's first request takes the lock. Not for applications.
  *
+ * <p>A broker's remoting and gRPC ports together take 1 connection per 12 KiB of their part of the heap, and each keeps
+ * an eighth of them. A broker reserves 640 files for its store, Raft and the JVM, one for each segment of the log, and
+ * 1/32 of the limit, and never has room for fewer than 64 connections. A NameServer takes 1 connection per 2,300 bytes
+ * of its part, and reserves 300 files and 1/64 of the limit. The gRPC port does not tell other nodes from clients, so
+ * at its limit a follower competes like any other host.
+ *
+ * <p>The Raft port takes 64 connections that have sent no frame and 64 others, and closes the oldest silent one, or
+ * else the new one. The metrics port takes 64, with 4 unread responses, and closes an old one, so a health probe always
+ * gets through.
+ *
  * @param <C> a connection; identity is equality
  */
 public final class ConnectionBudget<C> {

@@ -16,7 +16,11 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.annotation.Isolation;
 
-/** The pools and proxies that applications put in front of a JDBC driver. Each caches, delays or swallows other calls. */
+/**
+ * The pools and proxies that applications put in front of a JDBC driver. Each caches, delays or swallows other calls.
+ *
+ * <p>MySQL's driver has the GPL, so only tests may depend on it.
+ */
 public enum ConnectionPool {
     HIKARI,
     DRUID,

@@ -40,7 +40,20 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The rules of the house that a compiler does not know: who may import whom, and what stays behind which door. */
+/**
+ * The rules of the house that a compiler does not know: who may import whom, and what stays behind which door.
+ *
+ * <p>Modules and layers import one way, and the broker's {@code config} and {@code store} do not import each other.
+ * There are no package cycles, no mutable statics, and no classes whose names end in Manager, Helper or Util. Every
+ * package is {@code @NullMarked}. A broker class takes the tables that it uses, not {@code ReplicaState}. Code that
+ * reads old data lives in {@code oldformat}, behind an interface that its caller declares. Types of packages named
+ * {@code internal} stay out of the public signatures of {@code client} and {@code protocol}. Netty, gRPC, SOFAJRaft,
+ * RocksDB and the other large libraries are each confined to the packages that their rule lists.
+ *
+ * <p>Two rules have no test. Split a class that has several jobs, and do not hide its arguments in a record. Do not
+ * connect two classes that need each other with a setter, because they hide a third class; a listener may subscribe to
+ * an event source.
+ */
 final class HouseRulesTest {
     private static JavaClasses production;
 
@@ -215,7 +228,7 @@ final class HouseRulesTest {
     }
 
     /**
-     * The test disk of docs/design/power-cuts.md sees only what goes through the file system of a {@code Path}. Allocation just
+     * The test disk of tests/README.md sees only what goes through the file system of a {@code Path}. Allocation just
      * extends a file, which that disk notices. A merged file is a cache with checksums.
      */
     @Test

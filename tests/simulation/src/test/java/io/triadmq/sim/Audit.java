@@ -16,6 +16,10 @@ import java.util.stream.Stream;
 /**
  * Ends a run after its faults: waits until sends succeed, has new consumer groups read everything, and lets the judges conclude. If
  * traffic stays stuck and {@code triad status} names a remedy, the audit carries it out and judges again.
+ *
+ * <p>Two new consumer groups read each topic from its first message. Sends must succeed again within 75 s, and consumer
+ * groups must then catch up without a pause of 75 s. In everyday life both limits are 40 s. If sends were stuck, a
+ * remedy also ends the remaining drains and write bans.
  */
 final class Audit {
     /** Starts the names of the auditing consumer groups. */

@@ -21,6 +21,10 @@ import java.util.function.Supplier;
 /**
  * Offers a step that judges traffic in the middle of everyday life, whatever fault is in force. Every broker group then has a majority,
  * so every running producer must succeed and every running consumer group must keep up.
+ *
+ * <p>While a node is down, frozen or isolated, every key can be sent within 20 s, and arrives within 35 s more. If a
+ * leader has started after the crash of an orderly member, that member's consumer group may first wait for its locks to
+ * expire. No other consumer group may.
  */
 final class AvailabilityJudge implements StepMenu.Source {
     /** An election, a send's timeout, and a round through all keys. */

@@ -15,6 +15,17 @@ import java.util.stream.Stream;
 /**
  * Counts the seeds of a batch that reached each guarantee and each kind of fault, and the seeds that needed each {@link Allowance}.
  * Fails a batch that has missed something or exceeds a cap. The JVMs of a batch add their counts up in files.
+ *
+ * <p>A guarantee counts only in the situation in which it could break. For example, {@code STORED_ONCE} counts when a
+ * producer has retried a send that was already stored.
+ *
+ * <p>A batch of 100 seeds or more fails if a guarantee or a kind of fault has a count of zero, or if more than 11 % of
+ * the explanations are unsure. These two limits do not apply with {@code sim.families}, {@code sim.only}, {@code
+ * sim.archiveDamage} or {@code sim.producer}. It also fails if more than 2 % of the seeds pass by an excuse, or if an
+ * allowance exceeds its cap; with selected seeds, those shares refer to the whole range.
+ *
+ * <p>Most unsure answers come from the support cases. Their share is 8.4 % in 1,861 of the seeds 1 to 2,000, but ranges
+ * from 6 to 11.4 % in batches of 120. Seeds 1 to 120 alone need 2 excuses. The release gate therefore runs 240 seeds.
  */
 public final class Coverage {
     /** A batch of so many seeds must reach everything, and must stay within the caps. A smaller batch varies too much. */

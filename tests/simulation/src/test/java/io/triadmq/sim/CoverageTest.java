@@ -134,6 +134,6 @@ final class CoverageTest {
     @EnumSource(Allowance.class)
     void designPage_listsTheAllowanceWithItsCap(Allowance allowance) throws IOException {
         String row = "| `" + allowance + "` | " + allowance.capPercent + " ";
-        assertTrue(Files.readString(Path.of("../../docs/design/simulation.md")).contains(row), row);
+        assertTrue(Files.readString(Path.of("../../tests/README.md")).contains(row), row);
     }
 }

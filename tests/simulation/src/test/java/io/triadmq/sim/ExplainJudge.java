@@ -25,6 +25,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks {@code explain} about random messages, at random moments and at the end of the run. An answer may be unsure, but never wrong.
  * {@link MessageTruth} and {@link GroupTruth} compare each answer with what the clients really did between the question and the answer.
+ *
+ * <p>The judge asks about every 6 s, and 5 times at the end: by id, and one time in 12 by key or name. It favors the
+ * messages that are new, undelivered, failed, given up or delivered to two members. The violation {@code FALSE_DONE} is
+ * an answer that says {@code DONE}, and no listener of the consumer group has finished the message. The violation
+ * {@code FALSE_LEFT_OUT} is an answer that says that a filter, a start, a reset or a rollout has left out a message
+ * that a listener got, without {@code mayBeProcessed}. The violation {@code FALSE_GIVEN_UP} is an answer that says that
+ * a message was given up that never was, or that a listener has handled since, without {@code mayBeProcessed}. The
+ * violation {@code UNSAFE_ADVICE} is an answer that advises a resend or a rewind of a handled message, without {@code
+ * mayRepeatEffects}. The violation {@code FALSE_STATE} is an answer that names a cause that does not exist, or a state
+ * of the message that its producer or a delivery contradicts. The violation {@code NOT_FOUND} is an answer that misses
+ * a stored message, and names no gap in the search. For {@code BLOCKED}, the consumer group must keep an order, and the
+ * blocker must come earlier in the same queue. With order per key, it must have the same key. A listener must be
+ * working on the blocker or its batch, or must have failed on it.
+ *
+ * <p>The judge does not check the numbers and times in an answer, or the states {@code WAITING}, {@code NO_MEMBER},
+ * {@code UNREADABLE}, {@code ROLLOUT}, {@code BARRIER} and {@code IN_PROGRESS}. {@code PASSED} and {@code UNKNOWN}
+ * claim nothing, and count as unsure. The judge takes a consumer group that is created after a deletion for a new one.
+ * An answer about a push or shared consumer counts as unsure if its state is unknown, or if it has {@code
+ * mayBeProcessed}.
  */
 final class ExplainJudge implements Judge {
     private static final String HOST = "127.1.6.3";

@@ -29,6 +29,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Draws two histories of one broker group, of which one survives. Consumers of every kind read at both, and must then get every
  * message of the survivor. {@code -Dforks.first} and {@code -Dforks.seeds} choose the seeds.
+ *
+ * <p>Each side is the original, a takeover with or without a proof, a recovery or a restore. It acknowledges messages,
+ * and may lose its tail or reset a consumer group. Consumers crash, and stop between a commit and their first pull. The
+ * system tier runs 10 seeds, one of each pair.
+ *
+ * <p>TriadMQ's consumers, the broker, its store, backups and restores are real. {@code WireReader} models the requests
+ * of RocketMQ's consumers, and the shared consumer stands for the gRPC SDKs. A takeover is a copy of the store with new
+ * terms, and the sides take turns at one address. The test leaves out the consumers that the broker cannot protect.
  */
 @Tag("system")
 final class ForkedHistoriesIT {

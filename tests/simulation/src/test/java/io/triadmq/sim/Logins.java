@@ -17,7 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Offers changes of a user, and keeps trying the revoked passwords at every node. */
+/**
+ * Offers changes of a user, and keeps trying the revoked passwords at every node.
+ *
+ * <p>A revoked password never works again once the command has succeeded. If the change was only stored, this holds for
+ * a broker group that starts later and can reach one that has it.
+ */
 final class Logins implements StepMenu.Source {
     /** @param holders the broker groups that had a leader at that time and have kept their store since */
     private record Revocation(long at, boolean confirmed, List<Group> holders) {}

@@ -25,6 +25,9 @@ import java.util.function.BooleanSupplier;
 /**
  * A saved offset never falls unless an operator moves it, and never passes a message that the consumer group has not finished. After
  * a reset to the beginning, all messages are unfinished again.
+ *
+ * <p>The judge reads some offsets every second. After a reset to the beginning, it repeats the last commits from before
+ * the reset, and they must change nothing.
  */
 final class OffsetJudge implements Judge {
     private static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -24,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Offers a step that judges what flows while a broker group is down or half messages are abandoned. A healthy broker group that has
  * stored a topic's messages since the operator's last change must go on serving that topic, to running clients and to new ones.
+ *
+ * <p>The step starts a new producer and two new consumer groups, and needs a whole network and one NameServer. Within
+ * 45 s, each healthy broker group must take plain sends, unless it is being drained or its writes are off. Its keys
+ * must be sendable, unless the topic's queues are changing, or the new producer cannot learn the layout because one
+ * broker group is down and another has lost its majority. Consumer groups must get these messages, but an orderly one
+ * may wait for a broker group that is down if keys may have moved.
  */
 final class Progress implements StepMenu.Source {
     /** Longer than a frozen consumer keeps its queues. */

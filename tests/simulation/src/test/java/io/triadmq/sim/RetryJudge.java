@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 /**
  * A failed message comes again after its delay, until it has had its retries. Then it becomes a dead letter, and no other message
  * does. It judges only everyday life.
+ *
+ * <p>Every attempt that a shared consumer's message has used needs a cause: 1 failed call, 1 lost response, 1 lease
+ * that a fault let expire, or 1 failover.
  */
 final class RetryJudge implements Judge {
     /** Brokers count whole milliseconds. */

@@ -26,6 +26,9 @@ import java.util.concurrent.CompletableFuture;
  * Checks that a sick member costs at most its own share, while it is there. Two consumer groups read the same messages, each with two
  * healthy members and one sick member. One sick member has the subscription of the healthy members, and the other adds a tag or a
  * topic. The producer sends only messages that the healthy members want.
+ *
+ * <p>The healthy members must handle their own share, and as much in one consumer group as in the other. Both bounds
+ * allow for 25 % of the messages.
  */
 final class SickMemberJudge implements StepMenu.Source {
     private static final String PURCHASES = "Purchases";

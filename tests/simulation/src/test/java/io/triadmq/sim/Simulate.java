@@ -14,8 +14,21 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * Runs seeds, and prints a shrunk history for each that fails. {@code .ci/sim} starts it; docs/design/simulation.md lists the system
+ * Runs seeds, and prints a shrunk history for each that fails. {@code .ci/sim} starts it; tests/README.md lists the system
  * properties.
+ *
+ * <p>These system properties control a run. {@code sim.families=A,B} selects the seeds that enable those families of
+ * steps, {@code sim.trace=true} prints steps, elections and warnings, and {@code sim.replay=FILE} replays a printed
+ * history.
+ *
+ * <p>{@code sim.shrink=N} replays a failure at most N times to shrink it. Default: 80. {@code sim.show=true} also
+ * prints the histories that pass only by an excuse. {@code sim.only=REGEX} runs only the seeds that match. {@code
+ * sim.producer=STYLE} gives each topic's first producer this style, such as {@code named}. A seed then has another
+ * history. {@code sim.archiveDamage=true} makes every seed a short history in which objects of an archive are damaged
+ * twice. The leader checks every 15 s instead of 40 s, and no seed has exact timers. A replay needs the property too.
+ * {@code sim.seconds=N} starts no seed after N seconds. {@code sim.failFast=true} stops a JVM after the step in which a
+ * seed first fails. {@code sim.progress=true} prints a line for each seed, with its allowances. {@code
+ * sim.verbose=true} adds every frame and the log at level INFO to the trace.
  */
 public final class Simulate {
     private Simulate() {}

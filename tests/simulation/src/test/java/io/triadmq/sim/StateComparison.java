@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  * Compares the whole replicated state at sampled entries of the log: every row in RocksDB, and the tables in memory. Each node that
  * applies such an entry must reach the state that the first one reached, also when it replays the entry after a crash. That state
  * must also equal the one that a restart would load from the rows.
+ *
+ * <p>It samples every 400th entry, and the end. Add a field that is no function of the log, such as a cache, to the
+ * list in {@code TablesInMemory}.
  */
 final class StateComparison implements SimLogs.Sampler {
     /** Each node's retention deletes these rows in its own time. */

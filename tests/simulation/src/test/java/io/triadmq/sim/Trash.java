@@ -17,6 +17,9 @@ import java.util.TreeSet;
 /**
  * Runs the commands that create, delete, undelete and purge a topic, and tells the {@link Oracle} which messages are owed after
  * them. A command that failed may still have taken effect.
+ *
+ * <p>After an undelete, the messages from before the deletion are owed again, also under another name. No new consumer
+ * group gets a message of a deleted topic.
  */
 final class Trash {
     private static final class Deletion {

@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The owner confirms a revocation only when every node has applied it. So only a node whose state may have gone back
  * needs the guard: after a restart, a restore, a recovery or a wipe. The guard also covers forgotten and drained broker
  * groups, for which no revocation waits. Thread-safe; never blocks.
+ *
+ * <p>A restarted node first updates its catalog from any member that it can reach. If the node reaches no member, it
+ * checks logins against its old copy, and refuses changes of users. With {@code loginsWaitForCatalog=true}, the node
+ * instead refuses all users until it has reached the owner. A drained broker group always waits for the owner, because
+ * it misses changes while it is switched off. A forgotten broker group refuses all users.
  */
 public final class LoginGuard {
 

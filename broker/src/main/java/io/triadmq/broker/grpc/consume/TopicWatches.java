@@ -35,6 +35,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <li>A topic at which another member waits is watched only after that wait, because that member takes the next message.
  *   <li>{@link PolledTopics} pauses the watches of a client whose early ends lead to no delivery.
  * </ul>
+ *
+ * <p>An idle topic's poll still lasts its whole time in these cases. After 16 early ends per subscribed topic without a
+ * message, the watches pause for 20 s. A topic that the application subscribed to after its start is unknown until the
+ * SDK polls or reports it, so name all topics when building the consumer. A message in a broker group that lacks the
+ * idle topic ends no poll, so create both topics in the same broker groups. Resent dead letters end none either, so
+ * each turn delivers one batch of them, and a shorter polling time helps. At most 32 other topics are watched, first
+ * those that delivered last, so a client with more than 33 should divide them among several consumers.
  */
 final class TopicWatches {
     /** Each watched topic costs a read for every empty receive. */

@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * <p>An SDK spreads its sends over the endpoints of a route, so a message normally stays in the broker group that received it. In a
  * topic with {@code dedup.uniqKey} the message id decides: an SDK retries at another broker group, and only the first one would
  * recognise the retry.
+ *
+ * <p>A message with a message group goes to the broker group and queue that remoting producers choose for the same
+ * sharding key. Its sends fail while that broker group is down, until it is back or forgotten. Other sends of a client
+ * behind a load balancer, or of the Python, C# or Rust SDK, go to any broker group. Write permissions, drains, quotas
+ * and {@code rejectTransactionMessage} apply as to remoting. Despite {@code dedup.uniqKey}, a retry can be stored twice
+ * if its broker group leaves the route, or has no leader for 10 s.
  */
 final class GroupChooser {
     /** An SDK's 3 attempts take 9 s at most. After that, no retry of a message that the last leader stored is in flight. */

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authenticates a gRPC call from its metadata, and builds the {@link Call} that handlers get. gRPC and the remoting
  * protocol share their users. A call comes directly from a client, or from another node that forwards it. Thread-safe.
+ *
+ * <p>A call's timestamp must have the form {@code yyyyMMddTHHmmssZ} or that of RFC 3339. A client that uses the node
+ * credentials is refused. One port serves TLS and plain connections, with the broker's TLS settings.
  */
 public final class CallAuthenticator {
     private static final int MAX_CLIENT_ID_CHARS = 255;

@@ -7,6 +7,12 @@ import java.util.concurrent.TimeUnit;
  * Makes a gRPC producer replace a broken Telemetry stream, without which it gets no transaction checks. Some SDKs open
  * a stream only to an endpoint that is new to them. So the broker puts an "alias" into the producer's routes: another
  * spelling of the same address. This class decides when the producer gets the next alias. Thread-safe.
+ *
+ * <p>After a node's restart, the Java and Node SDKs get checks again after about 1 s, those for Python and C# within
+ * about a minute, that for Go within 5 minutes, and that for Rust only when the application starts a new producer with
+ * the topic in its options. Until a producer of the topic has a stream, its open transactions wait and use up no
+ * checks, and a Rust producer's half messages get 42800. The SDK's log shows an alias as {@code %310.0.0.1:8081}, or
+ * with {@code stream-7.invalid}.
  */
 final class StreamRecovery {
     /**

@@ -19,6 +19,10 @@ import java.util.Set;
  * Keeps two consumers with the same client id from both holding a queue's lock. RocketMQ's older clients can get equal
  * ids in containers. {@link DuplicateClientIds} chooses one connection, and this guard answers the other's
  * LOCK_BATCH_MQ and UNLOCK_BATCH_MQ with "no queues".
+ *
+ * <p>The second consumer gets locks when the first one's connection closes or has been silent for 45 s. A consumer that
+ * reconnects while its old connection still looks open waits in the same way. Equal ids in different consumer groups do
+ * no harm. Behind RocketMQ's proxy, the broker cannot tell consumers with one id apart.
  */
 final class DuplicateClientGuard implements RequestHandler {
     private final DuplicateClientIds duplicates;

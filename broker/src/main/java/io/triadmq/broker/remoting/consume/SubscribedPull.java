@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
  * gets all messages, if its client is known to filter tags again ({@link PullSelections}). The broker asks for tags
  * only if the consumer had a tag filter before. That avoids sending a backlog that the client would drop, unseen by the
  * filter metrics.
+ *
+ * <p>The tag hashes of the C++ and Go clients differ from Java's, so the broker hashes the subscription's tags itself.
+ * The Go client does not filter again, so the broker compares its tags and not only their hashes. That client labels an
+ * SQL92 expression {@code TAG}, so the type comes from the heartbeat. It and Node's {@code ali-ons} can pull without an
+ * expression on a new connection, which gets {@code SUBSCRIPTION_NOT_EXIST} until the next heartbeat, at most 30 s
+ * later. A Go pull for 0 messages returns up to 32.
  */
 final class SubscribedPull implements RequestHandler {
     private final ClientRegistry clients;

@@ -28,6 +28,13 @@ import java.util.List;
  *
  * <p>Nearly every heartbeat repeats the previous one on its connection. The handler recognizes a repetition by its digest, and
  * registers it again without decoding it.
+ *
+ * <p>RocketMQ's first consumer of a consumer group looks up its retry topic before its heartbeat has created that
+ * topic, and looks again after 30 s. Messages that fail in its first minute may therefore be retried about 40 s late.
+ * With {@code enableMsgTrace}, consumers of client 5.5 write traces only if the brokers have {@code
+ * traceTopicEnable=true}. For {@code AllocateMessageQueueByMachineRoom}, the room is the part of {@code brokerName}
+ * before the at sign. {@code SelectMessageQueueByMachineRoom} selects no queue with any broker, and TriadMQ's client
+ * has {@code QueueSelector.byZone} instead.
  */
 final class HeartbeatHandler implements RequestHandler {
     private final ClientService clients;

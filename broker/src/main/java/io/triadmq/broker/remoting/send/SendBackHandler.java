@@ -13,7 +13,11 @@ import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 
-/** CONSUMER_SEND_MSG_BACK: schedules another delivery of a message that a consumer failed to process. */
+/**
+ * CONSUMER_SEND_MSG_BACK: schedules another delivery of a message that a consumer failed to process.
+ *
+ * <p>A failed message with a {@code maxReconsumeTimes} of -1 gets the consumer group's limit of retries.
+ */
 final class SendBackHandler implements RequestHandler {
     private final RetryService retries;
 

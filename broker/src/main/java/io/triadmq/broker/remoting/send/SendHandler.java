@@ -23,7 +23,18 @@ import io.triadmq.protocol.transport.RequestHandler;
 import io.triadmq.protocol.transport.Responder;
 import org.jspecify.annotations.Nullable;
 
-/** SEND_MESSAGE, SEND_MESSAGE_V2, SEND_BATCH_MESSAGE and the codes for half messages: stores a message or a batch. */
+/**
+ * SEND_MESSAGE, SEND_MESSAGE_V2, SEND_BATCH_MESSAGE and the codes for half messages: stores a message or a batch.
+ *
+ * <p>RocketMQ's clients get {@code SEND_OK} or an error. The other values of {@code SendStatus} mean "stored, but not
+ * everywhere", and this broker has no such result: the leader answers when a majority has the message, its own disk has
+ * it, and it is in its queue. After {@code syncFlushTimeout} the send fails, and the message may still be stored. The
+ * {@code offsetMsgId} names the node that led at that time, and clients and {@code mqadmin queryMsgById} ask that node,
+ * so while it is down a user must search by {@code msgId}.
+ *
+ * <p>The asynchronous retry of client 4.3.2 reuses the id of the next request, with any server. One of the two sends
+ * then never completes, and the other may get a {@code SEND_OK} that is not its own.
+ */
 final class SendHandler implements RequestHandler {
     private final ProduceService produce;
 

@@ -19,6 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates an ACL entry before it is stored. A mistyped entry would never match, and could silently replace one that
  * denies access.
+ *
+ * <p>The check refuses several names in one resource, a {@code *} that is not at the end, a character that no name can
+ * have, a retry topic in place of its consumer group, another cluster's name, a malformed source address, and a policy
+ * type other than {@code Custom} and {@code Default}. It also refuses a rule with only actions that no request needs:
+ * Pub on a consumer group, anything but Get and Update on the cluster, and List on anything but {@code Topic:*} and
+ * {@code Group:*}.
+ *
+ * <p>A rule of this kind that is already stored stays until an operator deletes it. {@code triad acl copy} and {@code
+ * triad migrate start} leave such a rule out, with a warning.
  */
 public final class RuleCheck {
     private static final List<String> ACTIONS = Stream.concat(

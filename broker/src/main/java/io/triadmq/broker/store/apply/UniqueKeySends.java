@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * because the object keeps its key.
  *
  * <p>Owned by the apply thread.
+ *
+ * <p>Beyond 1,000,000 keys in a broker group, the topic with the most keys loses its oldest, and {@code
+ * triad_unique_keys_forgotten_early_total} counts them. At 2,000 messages per second that is after about 8 minutes. The
+ * broker warns when it sees one message object sent twice, except in batches.
  */
 final class UniqueKeySends {
     private static final byte[] UNIQ_KEY = PropertyName.UNIQ_KEY.getBytes(StandardCharsets.US_ASCII);

@@ -57,6 +57,17 @@ import java.util.stream.Stream;
  * Declares each replicated command: its number in the log, the feature level (log format version) it needs, whether
  * later sends may overtake it ({@link GroupCommand#letsSendsPass}), and its codec. The number and the bytes of a
  * released command never change.
+ *
+ * <p>To add a command, add a record to the subject's subinterface of {@code GroupCommand}. Add a constant here, with an
+ * unused number and a feature level that is not released yet. The {@code row} codec uses the fields of {@code
+ * CommandRow}; add a field there if none fits. Add the constant's case to {@code CommandApplier.dispatch}, and pin its
+ * bytes in {@code GoldenBytesTest}. A constant without a case does not compile. A record without a constant fails
+ * {@code CommandDeclarationsTest}.
+ *
+ * <p>Apply runs on every replica and must give the same result there. It may read only the entry and RocksDB: no clock,
+ * random source, setting of the node, or network. Use the entry's log time. A service proposes the command through
+ * {@code CommandProposer}, and must handle the outcomes refused and unknown. {@code LevelGate} keeps the command out of
+ * the log until the broker group has reached its level.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The functions are stateless.
 public enum CommandType {

@@ -12,6 +12,11 @@ import java.util.zip.CRC32C;
  *
  * <p>On the wire, the checksum field holds the body's CRC32 with the top bit cleared. In the log, an <i>extended</i> field has the top
  * bit set, and holds that value xor the CRC32C of the record's other bytes. The same xor restores the wire's value.
+ *
+ * <p>A node verifies each message whole when it serves it. A record from below feature level 7 has a checksum only for
+ * its body, so the node checks its tag against the index. If a disk silently changes its header or other properties,
+ * the node can serve them until the next weekly scrub. Between an unclean start and the end of its scrub, the node
+ * verifies those parts too.
  */
 public final class RecordChecksum {
     private static final int FIELD_AT = 8;

@@ -104,7 +104,7 @@ public record SendRequest(
     }
 
     /**
-     * One record in the stock layout (docs/reference/protocol.md#message-records). Its queue offset, physical offset and store timestamp are
+     * One record in the stock layout (protocol/PROTOCOL.md#message-records). Its queue offset, physical offset and store timestamp are
      * zero and filled in later. The caller must not change any array that it has passed in.
      */
     public static final class Message {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the runs that lack its hash.
  *
  * <p>The top n + 5 bits of a hash select a bucket. An entry holds the other bits at its top, and the run's number at
- * its bottom. Buckets are unsorted, so a merge compares nothing. {@code docs/reference/commitlog-format.md} has the
+ * its bottom. Buckets are unsorted, so a merge compares nothing. {@code raft-log/FORMAT.md} has the
  * layout.
  */
 final class MergedFile {

@@ -10,7 +10,7 @@ package io.triadmq.broker.store.model;
  *
  * <p>A new entry kind, flag, field, row or behaviour of apply gets a constant here, at a level that is not
  * released yet, and its writer asks {@link FeatureLevel#allows} first. A command declares its level in {@code
- * CommandType}. {@code docs/reference/commitlog-format.md} has the table of levels.
+ * CommandType}. {@code raft-log/FORMAT.md} has the table of levels.
  *
  * @param level the first feature level that allows the feature
  */

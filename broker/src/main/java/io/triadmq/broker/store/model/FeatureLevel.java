@@ -3,6 +3,12 @@ package io.triadmq.broker.store.model;
 /**
  * The feature level of the broker group, as of the last applied entry. The level says which formats may be written into
  * the log, so that nodes of an older release can still apply it. It never falls. Thread-safe, never blocks.
+ *
+ * <p>Until a level is raised, snapshots work between the two releases in both directions, so a disk can be replaced
+ * during an upgrade. New brokers also work with the NameServers of the last release. An older release stops at its
+ * start, or when it reaches a higher level in the log, and leaves the store intact. A broker group that is created,
+ * restored or repaired by a release is at that release's level, so an operator who may want to go back restores with
+ * the old release.
  */
 @FunctionalInterface
 public interface FeatureLevel {

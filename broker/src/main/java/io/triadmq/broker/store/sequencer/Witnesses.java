@@ -9,6 +9,17 @@ import java.util.Optional;
  * <p>They confirm or contradict a jump of the nodes' own clocks, before the broker group's time ({@link GroupClock})
  * follows it.
  *
+ * <p>After a downtime, the broker group fires the timers that became due meanwhile. A clock that was set ahead must not
+ * count as downtime. So the uptime of a machine that has not rebooted measures it, which needs Linux; a pause that a
+ * virtual machine's uptime omits counts as a jump. If all machines have rebooted, or the store is restored, the nodes'
+ * clocks or the witnesses' clocks measure it, whichever show less. If no NameServer answers then, a rebooted broker
+ * group serves from the end of its log and adds the downtime later, while a restored one logs a warning and waits.
+ *
+ * <p>A broker group that first started with clocks that were behind keeps that time. If you correct the clocks and then
+ * reboot all machines or restore the store, the correction counts as downtime. Delays that began before it end early by
+ * that much. Otherwise timers fire early only if no uptime measures the downtime, the lone node's clock or the majority
+ * was set ahead during it, and there is no witness or at least half of the witnesses were set ahead too.
+ *
  * @param clocks the distance of each from the broker group's time in milliseconds, ascending
  * @param silent whether NameServers are configured, and none has answered lately
  * @param pending whether the first call to some NameServer has not ended

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public interface MessageReader {
     /**
      * Returns the records of a queue's {@code rows}, back to back in RocketMQ's layout
-     * (docs/reference/protocol.md#message-records). Fills in the queue offset, the physical offset, and the fields of a
+     * (protocol/PROTOCOL.md#message-records). Fills in the queue offset, the physical offset, and the fields of a
      * commit or retry. Omits records that retention has deleted.
      */
     byte[] read(QueueId queue, List<IndexRow> rows) throws IOException;

@@ -13,6 +13,15 @@ import java.util.function.Consumer;
  * under ASYNC_FLUSH. A run permits that with the operation {@link #ALLOWED}; without it no loss is allowed.
  *
  * <p>Not thread-safe.
+ *
+ * <p>The allowed window is {@code flushIntervalCommitLog} plus 1.5 s for the fsync: 2 s by default. A message from that
+ * window may be missing on all nodes, but not on only some. The report gives the number of lost messages and the age of
+ * the oldest. After such a cut, new messages can take offsets that consumers have already read. {@code
+ * acked-is-delivered} still demands every message that is stored. {@code polls-go-on} lets a consumer go back once per
+ * cut, and never skip.
+ *
+ * <p>Only the workloads {@code log} and {@code terms} can be judged after a loss. They are the default of {@code
+ * blackout}. A run with any other workload skips these cuts under ASYNC_FLUSH.
  */
 public final class LostTail implements Consumer<Operation> {
     /** Operation of the nemesis; its value is the length of the allowed time before a cut, in milliseconds. */

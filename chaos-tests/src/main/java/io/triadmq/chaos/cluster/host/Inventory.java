@@ -31,6 +31,9 @@ import java.util.UUID;
  * order, and {@link #cleanAbandoned} does so after a crash. A live run locks its file, so that a cleanup skips it.
  *
  * <p>Thread-safe.
+ *
+ * <p>Only the same user can clean, because an inventory decides what is killed and unmounted with the cleaning user's
+ * rights.
  */
 public final class Inventory implements AutoCloseable {
     static final String SUFFIX = ".things";

@@ -22,6 +22,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes the members of a broker group of five. The change runs in the background, so that a fault combined with it comes
  * in the middle. Healing completes the change, and adds every removed node again with an empty store.
+ *
+ * <p>The profile {@code membership} runs broker groups of five nodes. Each fault starts a change, and a kill, pause or
+ * partition follows within 0.4 s. The harness repeats a change that fails. It then wipes every removed node and adds it
+ * again. With {@code remove-leader}, {@code remove-follower}, {@code remove-dead}, five members become four; the
+ * removed node keeps running, except with {@code remove-dead}. With {@code remove-two}, {@code add-two}, five members
+ * become three, or three become five. With {@code replace-leader}, {@code replace-follower}, an empty node replaces one
+ * of four members.
  */
 public final class ChangeMembers extends RecordedNemesis {
     /** The change that is in progress when {@link #inflict} returns. */

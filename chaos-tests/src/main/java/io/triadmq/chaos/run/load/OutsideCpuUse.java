@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The run's own time is that of this process, of its living and dead descendants, and of the kernel's threads, which
  * do the run's disk I/O. So neither a broker that spins nor an injected fault counts as outside load. The other
  * processes' time is the rest of the used time, because a container does not see the host's processes.
+ *
+ * <p>Other processes count as far as their time exceeds the idle time or the unused CPU quota, and so does a virtual
+ * machine's steal time. A database on the same machine is another process. Disk and memory use are not measured.
+ * Without {@code /proc}, the report says "not measured", and every missed limit fails the run. A stored run without
+ * {@code outside-load.csv} is judged by the load that its history notes at each recovery.
  */
 public final class OutsideCpuUse implements LoadProbe {
     // The columns of a processor's line in /proc/stat. Interrupts count as idle time, because the run may cause them.

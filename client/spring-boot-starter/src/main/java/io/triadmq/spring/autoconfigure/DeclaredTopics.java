@@ -27,6 +27,10 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * existing topic: other queues would move its keys, and a restart would undo an operator's change.
  *
  * <p>No answer of the cluster fails the application's start. A background thread tries again until every topic exists.
+ *
+ * <p>The topics are created before the listeners start, in the application's namespace and in every running broker
+ * group. The starter warns if an existing topic differs from its bean. If the cluster is down or refuses a topic, the
+ * starter waits up to {@code triadmq.producer.send-timeout}, starts the application, logs the cause, and keeps trying.
  */
 final class DeclaredTopics implements SmartInitializingSingleton, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredTopics.class);

@@ -37,7 +37,20 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** The starter's beans. None of them needs the cluster to start. */
+/**
+ * The starter's beans. None of them needs the cluster to start.
+ *
+ * <p>The beans include {@code TriadTemplate}, {@code Admin}, and a {@code Producer} that never joins a transaction. The
+ * producer group is {@code spring.application.name}, or else {@code application}; it must be the same in all processes,
+ * and may change only while no transaction is unresolved. The start waits up to {@code triadmq.producer.send-timeout}
+ * for the databases, and creates the tables after Flyway and Liquibase have run. Declare the bean of {@code
+ * triadmq.transaction.check-data-source} with {@code defaultCandidate = false}, so that Spring Boot still creates the
+ * application's pool.
+ *
+ * <p>With a {@code MeterRegistry}, the starter records the client's meters. With Micrometer Tracing, it records the
+ * observations {@code triadmq.send} and {@code triadmq.process}, and a listener continues the sender's trace. It also
+ * uses every {@code Tracing} bean, such as a {@code TraceTopic}.
+ */
 @AutoConfiguration
 @ConditionalOnProperty(name = "triadmq.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(TriadProperties.class)

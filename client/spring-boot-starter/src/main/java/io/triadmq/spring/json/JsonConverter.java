@@ -53,7 +53,7 @@ public abstract class JsonConverter implements PayloadConverter {
         if (!unused.isEmpty()) {
             LOG.warn(
                     "TriadMQ converts payloads with {}, and not with the Jackson 2 mapper beans {}. To choose a mapper, declare a"
-                            + " PayloadConverter bean; see docs/reference/spring-boot.md#choosing-the-json-mapper",
+                            + " PayloadConverter bean; see docs/develop/spring.md#choosing-the-json-mapper",
                     used,
                     unused);
         }

@@ -17,6 +17,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether a producer may start on one database. On a replica, its relay would send the primary's rows a second time, and its
  * writes can stop the replication. One thread at a time calls {@link #allowsStart}; the other methods are thread-safe.
+ *
+ * <p>If the application has several databases, such as the targets of a read/write router, the starter leaves each
+ * replica alone. It writes nothing there, and runs no relay. A PostgreSQL database counts as a replica if it is a
+ * standby, or if a running subscription covers the starter's tables. A MySQL or MariaDB database counts as one if it
+ * has {@code read_only} on, or its replication runs. On MariaDB, a writable default target that has replicas itself
+ * counts as a primary, with a warning. On MySQL, the user needs {@code REPLICATION CLIENT}. Without that right, the
+ * starter recognizes only a replica with one source, whose binary log is named {@code binlog}, {@code mysql-bin}, or
+ * like the replica's.
+ *
+ * <p>The starter begins to use a replica when a transaction sends there or runs a {@code once} listener there. It also
+ * does so within about 20 s of a promotion: the replica is writable and no longer replicates, and its old primary is
+ * down, read-only or a replica. A writable replica whose replication is stopped at the application's start looks like a
+ * tenant that was made from a template. The starter warns, and uses it. The starter also keeps using a primary that
+ * becomes a writable replica later. To exclude a router's targets yourself, list only the primaries in a {@code
+ * TenantDataSources} bean.
  */
 final class ReplicaGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaGuard.class);

@@ -31,7 +31,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.transaction.annotation.Isolation;
 
-/** Random transactions leave the rows, marks and messages that a model predicts. {@code -Dprograms.seed} chooses other programs. */
+/**
+ * Random transactions leave the rows, marks and messages that a model predicts. {@code -Dprograms.seed} chooses other programs.
+ *
+ * <p>The programs have SQL, sends, marks, savepoints, rollbacks and exceptions, and use the library in 10 ways. The
+ * test runs 168 programs. The {@code long} case runs 2,016, through every pool at every isolation level on PostgreSQL
+ * and MariaDB.
+ */
 @Tag("system")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RandomProgramsIT {

@@ -22,7 +22,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code triad broker forget}, which removes a permanently lost broker group from the cluster. */
+/**
+ * Implements {@code triad broker forget}, which removes a permanently lost broker group from the cluster.
+ *
+ * <p>The other broker groups remember a lost one, also through a restart of all NameServers. This command, {@code triad
+ * status} and {@code triad doctor} ask every NameServer, and treat a broker group as gone only if none knows it. The
+ * command refuses a broker group whose refused nodes still run.
+ *
+ * <p>Afterwards, sharding keys move to the topic's other broker groups and keep their order, an ordered topic's fixed
+ * list of queues is rewritten, and TriadMQ's producers follow within seconds. The name of a topic that lived only there
+ * is free.
+ *
+ * <p>A forgotten broker group that starts again learns its state from the other broker groups. While it reaches none of
+ * them, it acknowledges the sends of producers that still know its address. Those messages then go to its trash, and
+ * {@code triad status} fails. It is then a guest. After {@code triad broker add}, an operator can undelete its topics.
+ */
 @Command(
         name = "forget",
         description = {

@@ -21,7 +21,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows the settings of all topics and consumer groups. */
+/**
+ * Shows the settings of all topics and consumer groups.
+ *
+ * <p>An export that fails leaves an existing file as it is.
+ */
 @Command(
         name = "export",
         description = {

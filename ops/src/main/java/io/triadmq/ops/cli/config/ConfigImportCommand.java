@@ -62,7 +62,19 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Implements {@code triad config import}, which creates or updates topics and consumer groups from a file. */
+/**
+ * Implements {@code triad config import}, which creates or updates topics and consumer groups from a file.
+ *
+ * <p>The command checks the whole file first, and lists up to ten errors. It exits with 2 for an unknown key, an
+ * invalid value, a conflicting duplicate, or more write queues than read queues unless the topic has those counts
+ * already. It exits with 1 if a topic would lose read queues. It skips, with a warning, system, retry, dead-letter and
+ * template topics, the consumer groups of tools, RocketMQ's {@code forbiddenTable}, and static topic mappings.
+ *
+ * <p>A file is UTF-8, and may have comments, trailing commas, quoted numbers or one object per line. An entry without a
+ * known broker group goes to every broker group that has no entry of its own. A new topic has 16 queues by default. If
+ * its entry names only {@code readQueueNums} below 16, or only {@code writeQueueNums} above 16, that number is used for
+ * both.
+ */
 @Command(
         name = "import",
         description = {

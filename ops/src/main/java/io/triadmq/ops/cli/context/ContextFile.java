@@ -34,6 +34,11 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <p>Only a missing file means "no contexts". An empty file or an unknown key is an error, because a command that
  * overlooked the current context would go to another cluster.
+ *
+ * <p>A context stores where its secret is, and each command reads the secret when it starts. The file has the fields
+ * {@code current} and {@code contexts}. A context's keys are the options of {@code triad context add}, and its paths
+ * are absolute. If the file is corrupt, a command that needs it exits with 2 and contacts no cluster. {@code -n} and
+ * {@code NAMESRV_ADDR} still work.
  */
 final class ContextFile {
     private static final String VARIABLE = "TRIAD_CONTEXT_FILE";

@@ -30,7 +30,27 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Writes the configuration files and systemd units of a production cluster. */
+/**
+ * Writes the configuration files and systemd units of a production cluster.
+ *
+ * <p>It assigns brokers to the hosts in turn, so no host has two nodes of one broker group, and it needs at least as
+ * many hosts as {@code --nodes}. It takes up to 26 broker groups of up to 9 nodes. A later run in the same directory
+ * keeps the cluster open or secure, and keeps the names of the broker groups even with {@code --force}, because a store
+ * cannot be renamed. Every broker gets metrics, and no automatic topics or consumer groups. The servers' paths must be
+ * absolute, and may contain letters, digits, spaces and the characters . _ - + and the at sign. To try the files on one
+ * Linux machine, use {@code --hosts 127.0.0.1,127.0.0.2,127.0.0.3}.
+ *
+ * <p>The directory {@code secrets} holds the two CAs with their keys, the cluster key, and the passwords of {@code
+ * admin} and of the nodes. Each host's directory holds its configuration, its certificates and the cluster key. The
+ * directory {@code client} holds the administrator's certificate, {@code client.env}, and {@code tls.properties} for
+ * RocketMQ's Java client; both files have absolute paths. If a service exits during its start, {@code install.sh} fails
+ * and prints the service's last lines.
+ *
+ * <p>Each of two sites gets two NameServers. With 2+2 voters sends survive one failed node, and with 3+3 two. A
+ * takeover's proof needs all voters of the surviving site in both layouts, so 3+3 helps only after a takeover. The
+ * leader sends 2 copies of a message out of its zone with three zones, 3 or 4 with 2+2+1, 2 or 3 with two sites, and
+ * one for each learner of a standby.
+ */
 @Command(
         name = "init",
         description = {
@@ -206,7 +226,7 @@ public final class InitCommand implements Callable<Integer> {
         if (secrets == null) {
             output.note("clients:  export NAMESRV_ADDR=\"" + topology.nameServerAddresses() + "\"");
             output.warn("security: the cluster is open to anybody who reaches it, unless --set has closed it;"
-                    + " see docs/operate/secure-running-cluster.md");
+                    + " see docs/operate/security.md#secure-a-running-cluster");
         } else {
             ClientAccess access = ClientAccess.of(secrets, directory);
             output.note("clients:  " + access.sourceCommand());

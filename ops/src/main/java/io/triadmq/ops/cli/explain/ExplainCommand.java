@@ -44,7 +44,7 @@ public final class ExplainCommand implements Callable<Integer> {
             "If you expected a message:",
             "  Give the whole key: 17 does not find order-17. Bodies are not searched.",
             "  Read the producer's log: a failed send or a rolled-back database transaction may leave no message.",
-            "  In outbox mode, look for waiting or held rows in the outbox table: docs/reference/outbox-table.md#held-rows",
+            "  In outbox mode, look for waiting or held rows in the outbox table: docs/develop/outbox.md#held-rows",
             "  Check that the producer sets a key: the argument of RocketMQ's queue selector is not stored.");
 
     @Mixin
@@ -135,7 +135,7 @@ public final class ExplainCommand implements Callable<Integer> {
         story.messages().forEach(message -> addLines(message, lines));
         for (String group : story.outboxProducerGroups()) {
             lines.add("Producer group " + group + " uses an outbox table, whose unsent rows are not visible here."
-                    + " If a message is missing, see docs/reference/outbox-table.md#held-rows");
+                    + " If a message is missing, see docs/develop/outbox.md#held-rows");
         }
         String again = "triad explain " + ShellWords.quote(key);
         if (!story.otherTopics().isEmpty()) {

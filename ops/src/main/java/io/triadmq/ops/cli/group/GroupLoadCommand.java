@@ -15,7 +15,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code triad group load}, which shows why the members of a consumer group are slow. */
+/**
+ * Implements {@code triad group load}, which shows why the members of a consumer group are slow.
+ *
+ * <p>TriadMQ's consumers and the Spring starter report every column, even while all their listener threads hang. The
+ * averages cover the calls that ended in the last minute. RocketMQ's push consumer reports its queues, rate, time per
+ * call and number of threads. Pull consumers report their queues, except for those of RocketMQ 4. gRPC consumers report
+ * nothing, because they share all queues of their topics.
+ */
 @Command(
         name = "load",
         description = {

@@ -31,6 +31,10 @@ import picocli.CommandLine.Option;
 /**
  * Implements {@code triad group prune}, which lists all backlogs and deletes the abandoned ones. A backlog is abandoned
  * only if every broker group that knows it has seen no subscriber for its whole retention time.
+ *
+ * <p>A consumer group that still reads other topics loses only its offsets in the abandoned ones. The brokers measure
+ * the time without a subscriber only once the upgrade is finalized. {@code triad status} warns of a backlog once it has
+ * expired messages, or the disk is 70 % full.
  */
 @Command(
         name = "prune",

@@ -25,6 +25,27 @@ import picocli.CommandLine.Parameters;
  *
  * <p>The catalog holds the cluster's members, topics, consumer groups and users. Every broker group has a copy, and one
  * broker group, the owner, decides all changes. In older releases, the broker groups merged their copies instead.
+ *
+ * <p>While the owner has no majority, a consumer can still create its consumer group with its retry and dead-letter
+ * topics, and other broker groups can restart. Creating a topic by a first send fails, and so does a drain. Keyed sends
+ * to a topic whose queues were changing at that moment wait for the owner. Every member broker group accepts changes
+ * and forwards them to the owner, so {@code mqadmin} can address any broker. As in RocketMQ, {@code mqadmin
+ * updateTopic} and {@code deleteTopic} affect only the addressed broker group.
+ *
+ * <p>A drained owner hands over to another member. After {@code triad broker forget}, a running member claims the
+ * catalog with the newest copy. A restored owner fetches the newest copy from the members, so the catalog does not
+ * revert to the backup. A claim raises the epoch, and waits until every other member has agreed or is forgotten. After
+ * a fork, or a claim whose broker group has stopped, {@code triad status} names the {@code triad catalog own GROUP
+ * --force} to run.
+ *
+ * <p>While another broker group is down, each command names it as one that lacks the change. It applies the change
+ * before it serves, if it can reach another member. {@code triad group show} and {@code triad config export} warn
+ * meanwhile, and an export to a file, JSON or YAML needs {@code --partial}. A new topic gets queues only in the running
+ * broker groups. A change of the missing broker group's write queues, keys or {@code reserve.time} is refused. A topic
+ * that lives only there stays listed, and nothing creates it elsewhere until that broker group is forgotten. A new
+ * consumer group that starts at the end of a topic later gets what the missing broker group has stored since then, and
+ * possibly some earlier messages. An orderly one waits for that broker group if the topic still has messages from
+ * before a change of its queues.
  */
 @Command(
         name = "catalog",

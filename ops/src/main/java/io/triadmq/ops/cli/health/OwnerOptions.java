@@ -73,7 +73,7 @@ final class OwnerOptions {
                 String visible = overview.visibility() == Visibility.WHOLE_CLUSTER ? "" : " that your user may see";
                 throw usage("no topic or consumer group" + visible + " has the team '" + wanted + "'; "
                         + (teams.names().isEmpty()
-                                ? "see docs/operate/teams.md"
+                                ? "see docs/operate/users.md#teams"
                                 : "the teams are " + String.join(", ", teams.names())));
             }
             return group -> teams.ofConsumerGroup(group).equals(wanted);

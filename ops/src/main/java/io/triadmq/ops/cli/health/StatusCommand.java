@@ -42,6 +42,15 @@ import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code triad status}: queries every node that the NameServers list, and fails if the cluster is unhealthy.
+ *
+ * <p>With {@code -o json}, the output is always the list of nodes, and the scope or team selects only the exit code and
+ * the problems on the standard error. The last lines of the text name the 3 consumer groups with the oldest backlog,
+ * and a running migration.
+ *
+ * <p>A user without rights on the cluster sees the problems of its own topics and consumer groups in full, and of all
+ * others only the kind and severity, so the exit code is the same for every user. With {@code --team}, and in the
+ * console, other applications' problems are left out. Lists show such a user only its own objects, and leave no refusal
+ * in the audit trail. {@code Get} on the cluster shows all problems, the users and the audit trail.
  */
 @Command(
         name = "status",

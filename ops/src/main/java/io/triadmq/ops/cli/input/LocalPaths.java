@@ -7,7 +7,13 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the path arguments of all commands. */
+/**
+ * Reads the path arguments of all commands.
+ *
+ * <p>Every path is local, except that {@code triad backup} takes S3 URLs. Any other command refuses a URL such as
+ * {@code s3://bucket/x}, a remote path such as {@code host:/backup}, and a {@code ~} that the shell has not expanded.
+ * Mount the storage, or copy the files afterwards. For a local file with such a name, start the path with {@code ./}.
+ */
 public final class LocalPaths {
     /** A URL, {@code host:/path}, {@code user@host:path}, a bucket, or a Windows share. Java takes each for a relative path. */
     private static final Pattern REMOTE =

@@ -37,7 +37,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Starts a cluster, or starts a stopped one again with its data. */
+/**
+ * Starts a cluster, or starts a stopped one again with its data.
+ *
+ * <p>The first NameServer listens on port 9876, and the first broker on 10911 and, for gRPC, on 8081. A node chooses
+ * another port if a program uses its port, or if a stopped cluster in another directory has reserved it. {@code --set
+ * grpcPort=0} turns gRPC off.
+ */
 @Command(
         name = "start",
         description = {

@@ -21,7 +21,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The programs behind {@code bin/tools.sh}. Their topic, groups and output are those of RocketMQ's quick start. */
+/**
+ * The programs behind {@code bin/tools.sh}. Their topic, groups and output are those of RocketMQ's quick start.
+ *
+ * <p>The two quick-start programs run on TriadMQ's client, with RocketMQ's class names, group names and topic {@code
+ * TopicTest}. Both take {@code --count N}.
+ */
 @Command(
         name = "quickstart",
         hidden = true,

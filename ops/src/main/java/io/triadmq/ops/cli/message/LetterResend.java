@@ -21,6 +21,10 @@ import picocli.CommandLine.Model.CommandSpec;
  * resend, so a message that fails again meanwhile stays open. Ctrl-C stops the work between two requests, so the count is exact.
  *
  * <p>Each selection returns why it has not resent all its dead letters, or null. Not thread-safe.
+ *
+ * <p>A long resend prints its progress to standard error. A resend is refused if the consumer group has running members
+ * and none of them reads its retry topic. If another consumer group reads the dead-letter topic, {@code triad status}
+ * and the resend name it, because it may have handled the messages already.
  */
 final class LetterResend {
     private static final String INTERRUPTED = "then: interrupted";

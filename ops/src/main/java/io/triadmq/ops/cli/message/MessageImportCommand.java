@@ -33,7 +33,32 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Sends the messages of a file, after a first pass has checked all of them. */
+/**
+ * Sends the messages of a file, after a first pass has checked all of them.
+ *
+ * <p>The file holds an array or one message per line. It may also be the JSON or YAML output of {@code message show}
+ * and {@code find}. An export of dead letters includes the resent and the discarded ones. Give either {@code body},
+ * which is sent as UTF-8, or {@code bodyBase64}. {@code flag} and {@code queue} are whole numbers, with or without
+ * quotes. All other values are strings. The command refuses what it cannot use, such as an unknown field, a {@code
+ * broker} without a {@code queue}, or the property {@code DELAY}. Do not add a numeric field named {@code sent} or
+ * {@code stored}: the command then takes the object for a line of {@code triad dlq export}, and reads its {@code body}
+ * as Base64.
+ *
+ * <p>A copy keeps the body, tag, keys, sharding key or selector's key, priority, name, flag and the application's
+ * properties. It gets a new id, and has no retries behind it. It has no delay, unless the field {@code deliverAt} gives
+ * a time such as {@code 2030-01-31T12:00:00Z}.
+ *
+ * <p>Messages that shared a queue, as the fields {@code broker} and {@code queue} say, keep the file's order. An entry
+ * with a name and {@code deliverAt}, or a listed message or dead letter with a sharding key, goes to the queue of that
+ * name or key. Any other entry with a {@code queue} keeps that queue. If the topic lacks it, all its messages go to one
+ * other queue, the last one if they have a priority, and queues that share a sharding key in the file become one. An
+ * entry without a {@code queue} goes to the queue of its key or priority, or else to any. A message with {@code
+ * deliverAt} has no fixed order among those without it. {@code triad message find} lists the newest message first.
+ *
+ * <p>After a failed send, the line also says which later messages may be stored. These are at most 256, and they can
+ * arrive twice. None of them has overtaken a refused message of its key or original queue. After {@code kill -9}, take
+ * N from the last progress line.
+ */
 @Command(
         name = "import",
         description = {

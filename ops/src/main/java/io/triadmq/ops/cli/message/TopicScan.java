@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a topic's messages from all reachable broker groups for a CLI listing. It records stale and unreadable queues,
  * so that the command can warn that the listing is incomplete.
+ *
+ * <p>{@code triad message list} and {@code triad dlq list}, {@code show} and {@code export} read all messages that they
+ * can reach. That includes queues that are no longer among the topic's read queues. If a broker group has lost its
+ * majority, the commands read from a node that still runs, and print a warning. {@code triad dlq export} then writes
+ * its file, but exits with 1. If a broker group does not answer at all, or the topic has no read permission there, the
+ * commands list the other messages. They then name the missing part, and fail.
  */
 final class TopicScan {
     private final Admin admin;

@@ -14,6 +14,15 @@ import picocli.CommandLine.Parameters;
 /**
  * Implements {@code triad node confirm-clock}, with which an operator declares that a jump of a broker group's clock is
  * real. Expiry then counts the skipped time, which may delete old messages at once.
+ *
+ * <p>The broker group adopts the majority's clock. Without a majority, it adopts the clock that is nearest to that of
+ * the command's machine. The command refuses a clock that differs from its own by more than 1 minute, unless it gets
+ * {@code --force}. A lone node needs the command after a pause of its virtual machine, or after a suspend of a system
+ * other than Linux. {@code triad dev} and {@code triad cluster} confirm a forward jump by themselves.
+ *
+ * <p>gRPC clients send every delay as a fixed time, which a confirmation does not move. If the time went back, some
+ * stored messages now have timestamps in the future. Consumers still see those timestamps. Offset resets, searches and
+ * expiry treat the messages as stored at the moment of the correction.
  */
 @Command(
         name = "confirm-clock",

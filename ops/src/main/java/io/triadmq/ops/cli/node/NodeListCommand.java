@@ -30,7 +30,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Lists the members of broker groups. */
+/**
+ * Lists the members of broker groups.
+ *
+ * <p>{@code PERCENT} is how much of the leader's log a node holds, and {@code BROKER ID} is its id in routes while it
+ * follows.
+ */
 @Command(
         name = "list",
         description = {

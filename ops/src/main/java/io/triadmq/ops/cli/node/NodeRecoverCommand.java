@@ -35,6 +35,20 @@ import picocli.CommandLine.Spec;
 /**
  * Implements {@code triad node recover}. After the permanent loss of a majority, it makes one surviving node the only
  * member of its broker group. Acknowledged messages may be lost.
+ *
+ * <p>Every entry in the survivor's log becomes committed, and the node begins a new generation. The command asks for
+ * the broker group's name, unless it gets {@code --yes}. It refuses if it cannot read the state of a node whose Raft
+ * port is open. During an upgrade, a recovery limits the rollback.
+ *
+ * <p>The command also repairs a store with missing files. It drops and counts the delayed messages, retries and open
+ * transactions whose messages were in lost segments, and moves a state that it cannot open to {@code state/unreadable}.
+ * The loss of the vote file or of other small files loses no message. A lost state beside a whole log needs no repair,
+ * because a start rebuilds it. If the state and a part of the log are lost, topics come back by the names in their
+ * messages, and the messages get new offsets.
+ *
+ * <p>With small disks, a repair keeps the archived segments only if the state is intact; otherwise the operator
+ * restores the archive instead. If the repair leaves a hole after the archived segments, only nodes with a local limit
+ * can restore that archive, and backups are refused until those segments expire.
  */
 @Command(
         name = "recover",

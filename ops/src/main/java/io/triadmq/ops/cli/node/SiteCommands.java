@@ -21,7 +21,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Commands that move a cluster between its zones. */
+/**
+ * Commands that move a cluster between its zones.
+ *
+ * <p>Until a standby's nodes are added, {@code triad status} warns with {@code node-not-added}. {@code triad site
+ * takeover ZONE --dry-run} confirms that every broker group has its standby. While the link is cut, the standby's
+ * NameServers know no leader. TriadMQ's client then asks the others at once. RocketMQ's clients pause until their first
+ * route poll after 5 s, which goes to the next NameServer. The Java clients 5.0.0 to 5.2.0 stay, because they reconnect
+ * every 3 s, and the Go client asks the NameServers in turn.
+ */
 @Command(
         name = "site",
         description = "Take over at one site, and bring the other back.",

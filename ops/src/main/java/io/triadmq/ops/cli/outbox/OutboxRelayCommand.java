@@ -31,7 +31,31 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Implements {@code triad outbox relay}: it runs a producer in outbox mode until a signal arrives, or until the table is drained. */
+/**
+ * Implements {@code triad outbox relay}: it runs a producer in outbox mode until a signal arrives, or until the table is drained.
+ *
+ * <p>The command runs the relay of the Java client, and takes turns with the Java producers of its producer group too.
+ * It opens up to 5 connections, and a program that only writes rows needs only INSERT on {@code triad_outbox}. Opening
+ * a socket times out after 10 s, and each read from it after 30 s. No commit wakes this relay, so it polls every 50 ms.
+ * Its heap is 256 MiB; {@code TRIAD_CLI_OPTS=-Xmx1g} changes that. The relay replaces each connection after 30 s. It
+ * therefore follows a switchover that leaves the former primary's connections open. It refuses to start if PostgreSQL's
+ * row-level security can hide rows from its user; the writers can keep their policies.
+ *
+ * <p>The password may change in the database and in the relay's settings in either order, and the rows wait in between.
+ * The relay reads {@code --password-file} for each new connection, which suits tokens that expire. With the password in
+ * {@code TRIAD_JDBC_PASSWORD} or the URL, it exits with 1 once the database has refused all its logins for 10 s, so
+ * that systemd or Kubernetes restarts it with the current settings.
+ *
+ * <p>The exit code 1 also means that the start has failed: the database refuses the login, a table or right is missing,
+ * or the metrics port is taken. With {@code --drain}, it means that work remains after {@code --wait}, or that the
+ * producer group is unknown while others have rows; stop the writers first. The code 2 means a wrong option. At SIGTERM
+ * or Ctrl-C, the relay sends the remaining rows for up to 10 s, and exits with 143 or 130.
+ *
+ * <p>The metrics port has no authentication. {@code /readyz} answers 503 with the cause if the relay has an error, has
+ * never reached a broker, cannot read the table, or sees a row older than 60 s. {@code /healthz} answers 200 while the
+ * process runs. {@code /healthz?started} answers 503 until the relay has reached its database and its cluster, and 200
+ * from then on, so it tells whether a new relay may replace an old one.
+ */
 @Command(
         name = "relay",
         description = {

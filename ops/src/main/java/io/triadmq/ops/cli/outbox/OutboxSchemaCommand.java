@@ -19,7 +19,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Implements {@code triad outbox schema}, which prints the scripts that a relay would run itself. */
+/**
+ * Implements {@code triad outbox schema}, which prints the scripts that a relay would run itself.
+ *
+ * <p>The script creates all four tables. The release archive has the same scripts in {@code sql/}, and the client jar
+ * has them as resources.
+ */
 @Command(
         name = "schema",
         description = {"Print the DDL of the tables that a relay needs.", "The script can run again on existing tables."

@@ -24,7 +24,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Implements {@code triad outbox status}, which reads only the database. */
+/**
+ * Implements {@code triad outbox status}, which reads only the database.
+ *
+ * <p>The command needs only SELECT, and no broker. It fails if row-level security can hide rows from its user. Counts
+ * stop at 10,000; the table then shows {@code 10000+}, and JSON has {@code "capped": true}. {@code --key} scans the
+ * producer group's rows for a sharding key. It changes neither the states nor the exit code.
+ */
 @Command(
         name = "status",
         description = {

@@ -48,7 +48,26 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Implements {@code triad backup}, which creates backups, and verifies and restores backups and archives. */
+/**
+ * Implements {@code triad backup}, which creates backups, and verifies and restores backups and archives.
+ *
+ * <p>A backup needs a leader, and runs on any machine that reaches the NameServers and the brokers' client port. It
+ * also covers a deleted topic that has left the trash. For a broker group of one node, a copy of the stopped node's
+ * store is a backup too. Only a backup's creator may read it, so give it to the broker's user with {@code chown} before
+ * a restore.
+ *
+ * <p>In the output of {@code verify}, {@code CREATED} is when the backup was made, and {@code UNTIL} is the time of its
+ * last log entry. In an archive the log continues after a restore point, so {@code UNTIL} can be later, and ends where
+ * the next restore point begins. A rehearsal opens no port and contacts no cluster.
+ *
+ * <p>A backup holds both passwords of a user. After a restore of the whole cluster, the passwords of that time are
+ * valid again, and {@code triad status} shows each previous one. A backup does not depend on the node credentials, so
+ * restored nodes take the current value.
+ *
+ * <p>Every subcommand takes an S3 URL in place of a directory, and uses the same credentials and TLS settings as other
+ * commands. Every run of {@code create} applies its own {@code --keep}. In {@code --rate}, {@code K}, {@code M} and
+ * {@code G} are powers of 1024. Progress and warnings go to standard error.
+ */
 @Command(
         name = "backup",
         description = "Back up and restore a broker group.",

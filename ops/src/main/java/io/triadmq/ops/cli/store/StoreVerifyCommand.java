@@ -25,7 +25,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Checks a store without starting its node. */
+/**
+ * Checks a store without starting its node.
+ *
+ * <p>The command checks every log entry, every index row, and that the two agree. It takes the node's configuration
+ * file or its {@code storePathRootDir}. With a topic and a queue, it prints that queue's index.
+ */
 @Command(
         name = "verify",
         description = {

@@ -39,7 +39,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Copies messages from one topic to another. */
+/**
+ * Copies messages from one topic to another.
+ *
+ * <p>The copy sends each body as it is stored, and copies nothing while a broker group of the source is down. If the
+ * target has the same numbers of queues, each message keeps its queue. Otherwise a message goes to the queue of its key
+ * or priority. A message with neither keeps its queue if the target has it, or else shares one queue with all messages
+ * of its original queue; {@code --unread-by} spreads such messages over all queues. If a key has changed its queue, as
+ * after {@code triad topic expand}, every key chooses its queue anew, and its messages follow their store times.
+ */
 @Command(
         name = "copy",
         description = {

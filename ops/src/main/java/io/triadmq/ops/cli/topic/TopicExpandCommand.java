@@ -38,7 +38,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Gives a topic more queues, or extends it to more broker groups. */
+/**
+ * Gives a topic more queues, or extends it to more broker groups.
+ *
+ * <p>During a change that keeps the order, the keyed sends of TriadMQ's and gRPC producers wait for a few log writes.
+ * Orderly, FIFO and pull consumers wait at the barrier, and a new consumer group pauses there for a few seconds until
+ * it has committed its offsets. Concurrent push consumers, unordered POP and broadcasting consumers do not wait, but
+ * concurrent push consumers need a leader to cross it. {@code triad topic expand} warns of each pull consumer group
+ * that has read the topic and has never committed its progress. Add {@code --dry-run} to see the warning before the
+ * change. {@code triad topic create}, {@code triad config import} and the console warn too, but {@code triad broker
+ * drain} does not.
+ */
 @Command(
         name = "expand",
         description = {

@@ -36,7 +36,12 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the list of consumer groups, and a detail page with one consumer group's settings, members and lag. */
+/**
+ * Shows the list of consumer groups, and a detail page with one consumer group's settings, members and lag.
+ *
+ * <p>A consumer group's page lists the 50 messages that have blocked longest. RocketMQ's clients report no busy threads
+ * and running calls, and gRPC clients no call figures at all. A frozen member delays the page by about 6 s.
+ */
 public final class GroupPages implements Page {
     /** The details of a blocking message take a request, so the page shows only those that have blocked longest. */
     private static final int MAX_BLOCKERS = 50;

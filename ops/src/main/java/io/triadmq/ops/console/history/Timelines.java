@@ -17,6 +17,14 @@ import java.util.stream.LongStream;
  *
  * <p>Terms decide where a step belongs, so clock skew cannot move it to another failover. Times only trim a failover: a
  * node that was cut off long before it, or that returned long after it, would stretch the timeline.
+ *
+ * <p>Each node records the steps of a leader change with its own clock: the detection, the election with its fsyncs,
+ * and the recovery up to the registration at each NameServer. The total runs from the first step until the new leader
+ * accepts writes. It does not include the time that clients need to find the new leader. In an idle broker group the
+ * first step is the last heartbeat, so it can be up to one heartbeat interval before the crash. Clock skew between
+ * nodes shifts their steps against each other. A node keeps its last 512 steps in memory and loses them at a restart. A
+ * running console keeps the steps that it has read, up to 2,000 for each broker group. Reading them needs Get on the
+ * cluster.
  */
 final class Timelines {
     /** A node that reacts within this time after the new leader serves still counts as part of the failover. */

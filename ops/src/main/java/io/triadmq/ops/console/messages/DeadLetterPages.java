@@ -36,7 +36,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the dead letters of consumer groups, and lets the user resend or discard them. */
+/**
+ * Lists the dead letters of consumer groups, and lets the user resend or discard them.
+ *
+ * <p>The page lists 100 dead letters of each broker group, and takes its "resent" marks from the consumer group's
+ * newest resends in the audit trail. If the console has no {@code TRIAD_ACCESS_KEY}, a script can resend without a
+ * session, wherever a visitor needs no sign-in: it posts {@code letter=broker-a:0:17} to {@code /dead-letters/billing},
+ * without the {@code Origin} header that browsers always send. Every other change needs a session.
+ */
 public final class DeadLetterPages implements Page {
     private static final int PER_PAGE = 100;
     private static final Pattern PLACE = Pattern.compile("(.+):(\\d{1,9}):(\\d{1,18})");

@@ -21,7 +21,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Answers "what happened to this key?": first the answer, then each message, then how far the search has looked. */
+/**
+ * Answers "what happened to this key?": first the answer, then each message, then how far the search has looked.
+ *
+ * <p>The address is {@code /explain?q=KEY}, with an optional {@code topic}. Before a message enters its queue, its
+ * state names the transaction or timer that holds it, or says that it was rolled back, replaced or cancelled. In its
+ * queue it has a state in each consumer group, with a button for the next step. The page offers to skip a failing
+ * message, resend a dead letter, resume a paused consumer group, or reset the offsets to a message that was purged or
+ * never delivered; such a reset moves no queue forward. "Committed, no failure" allows for earlier retries. For a pull
+ * consumer or RocketMQ's POP consumer, only the application knows the outcome, and for a broadcast the brokers do not
+ * know it either.
+ */
 public final class ExplainPage implements Page {
     /** Each preview of a body takes a request, so only the newest messages get one. */
     private static final int MAX_PREVIEWS = 20;

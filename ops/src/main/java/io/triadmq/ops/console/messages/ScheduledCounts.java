@@ -8,7 +8,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The numbers of scheduled messages in the topics that a user may read. A number says when it is only a lower bound. */
+/**
+ * The numbers of scheduled messages in the topics that a user may read. A number says when it is only a lower bound.
+ *
+ * <p>The counts cover each broker group's first 200,000 timers, or 2 million on the first page of Scheduled and before
+ * a deletion. Beyond that, or if a broker group cannot answer, a count is shown as a lower bound or as a question mark.
+ */
 public final class ScheduledCounts {
     /** The timers that a page examines if the count is only one of its figures. Brokers have no counter, and scan. */
     public static final long QUICK_SCAN = 200_000;

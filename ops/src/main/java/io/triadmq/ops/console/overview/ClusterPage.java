@@ -22,6 +22,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shows the console's home page. The verdicts, the nodes and the charts come first, and their height does not depend on the
  * number of problems. The problems and a diagram of each broker group follow.
+ *
+ * <p>The least healthy broker group comes first, and the list scrolls after 5 lines. Each node contributes 50 problems
+ * of each kind, and each further team's first one. The address selects problems with {@code scope=cluster}, {@code
+ * scope=application}, {@code team=NAME} or {@code team=(none)}, which narrows neither the cluster's verdict nor the
+ * nodes nor the charts. The page refreshes every 2 s, and opened lines stay open. Selected text holds its part of the
+ * page back for at most 6 s. If a refresh fails, or none has succeeded for 10 s, a banner says since when the page is
+ * out of date. An error page reloads by itself when the cluster answers again.
  */
 public final class ClusterPage implements Page {
     private static final List<String> WORST_HEALTH_FIRST = List.of("bad", "warn", "good");

@@ -11,7 +11,20 @@ import io.triadmq.ops.console.web.Session;
 import io.triadmq.protocol.audit.AuditRecord;
 import java.util.Objects;
 
-/** Checks a name and a password, and opens a session: for the console's own {@code admin}, or for a user of the brokers. Thread-safe. */
+/**
+ * Checks a name and a password, and opens a session: for the console's own {@code admin}, or for a user of the brokers. Thread-safe.
+ *
+ * <p>A visitor who has not signed in can use no form that changes the cluster, and sees neither the users nor the audit
+ * trail. On brokers with authentication, such a visitor sees what the console's own {@code TRIAD_ACCESS_KEY} may read.
+ * {@code TRIAD_CONSOLE_PASSWORD} is asked for with HTTP Basic and any user name. With neither that nor {@code
+ * TRIAD_CONSOLE_ADMIN_PASSWORD}, the console listens only on its own machine, and visitors must sign in if it has a
+ * {@code TRIAD_ACCESS_KEY}. The printed link is valid until the console stops.
+ *
+ * <p>Broker users can sign in only if every broker group has {@code authenticationEnabled}, because a broker without it
+ * accepts any password. A session ends at once when its user is disabled or deleted, or gets another password. There
+ * are at most 32 sessions with a password, each for 12 hours, and 10 failed sign-ins a minute from one address. Over
+ * HTTPS, the session cookie is {@code Secure}.
+ */
 public final class SignIn {
     static final String ADMIN = "admin";
 

@@ -35,7 +35,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the list of topics, and a detail page with one topic's settings, queues and consumer groups. */
+/**
+ * Shows the list of topics, and a detail page with one topic's settings, queues and consumer groups.
+ *
+ * <p>"Sent in the last 24 h" counts stored messages, so it survives restarts but leaves out what retention has deleted.
+ * A topic's size is one replica's records, estimated from about 256 messages in each broker group.
+ */
 public final class TopicPages implements Page {
 
     private final Templates templates;

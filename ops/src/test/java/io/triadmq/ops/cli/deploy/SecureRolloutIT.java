@@ -149,7 +149,7 @@ final class SecureRolloutIT {
     }
 
     private void round(int number) throws Exception {
-        String page = Files.readString(Path.of("..", "docs/operate/secure-running-cluster.md"));
+        String page = Files.readString(Path.of("..", "docs/operate/security.md"));
         String section = page.split("## Round " + number, -1)[1];
         List<String> lines = section.split("```(properties)?\n", -1)[1].lines().toList();
         for (int i = 0; i < NAME_SERVERS; i++) {

@@ -80,7 +80,7 @@ final class SsoFileTest {
 
     @Test
     void exampleOfTheManual_isValid() throws IOException {
-        String page = Files.readString(Path.of("../docs/operate/console-sso.md"));
+        String page = Files.readString(Path.of("../docs/operate/console.md"));
         for (String name : List.of("client.secret", "platform.password", "orders.password")) {
             Files.writeString(directory.resolve(name), "x");
         }

@@ -36,7 +36,7 @@ public final class StartRule {
 
     /** The two ways to serve other machines. */
     public static final String REMEDY = "secure the cluster (triad init writes the files; for a running cluster see"
-            + " docs/operate/secure-running-cluster.md), or let everybody who reaches this server read and change"
+            + " docs/operate/security.md#secure-a-running-cluster), or let everybody who reaches this server read and change"
             + " everything with the line " + STATEMENT;
 
     /** The line that a server prints when it serves only loopback. */

@@ -27,6 +27,13 @@ import org.slf4j.LoggerFactory;
  * of a newer generation, and notices when a peer has seen this store hold more.
  *
  * <p>Thread-safe. Only {@link #start}, {@link #renewStore} and {@link #save} block, and they write outside this object's monitor.
+ *
+ * <p>Some copies and rollbacks cannot be detected. A rollback of a lone broker, or of all members to one moment: no
+ * peer remembers the later state. A rollback while every peer that saw the later state is down or cut off: the node
+ * votes until such a peer answers. A rollback by less than about 2 s, or 12 s if the peers crashed too: peers exchange
+ * their positions every second, and store them every 10 s. A copy that starts under the same id while its original is
+ * down: it looks like a moved node. The original is then the one that is refused. An older generation that reaches no
+ * node and no NameServer that knows the newer one: it keeps serving clients until it learns of the newer generation.
  */
 public final class IdentityGuard {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityGuard.class);

@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets requests of any code fail at their receiver, which may be a server or a client. Each code has its own rate, so one kind of
  * request fails while the traffic around it goes on.
+ *
+ * <p>Seeds of every kind may let requests fail for 6 s, and seeds with bad links also during the following steps. The
+ * step draws a rate of 0, 20, 50 or 90 % for each request code, so a new code needs no change here. It affects clients,
+ * commands, brokers and NameServers alike. A failed request is answered with {@code SYSTEM_BUSY} or {@code
+ * SYSTEM_ERROR} and does not run, or it runs and its connection resets before the response. Such a step may repeat
+ * deliveries, but it excuses no loss and no reordering.
  */
 public final class RequestFailures {
     /** The real transport can do each of these to any request. */

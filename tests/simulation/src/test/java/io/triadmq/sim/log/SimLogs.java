@@ -33,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A file in a log's directory names its {@link LogDisk}. So deleting the directory wipes the log, moving it moves the log,
  * and a directory that the product's restore has written is loaded at the next start.
+ *
+ * <p>The log is Raft with fixed members, on the simulation's scheduler. Replication follows the network's partitions,
+ * and an election is one atomic step. Entries are durable at once, while a crash takes RocksDB back to its last flush.
+ * The log's bytes equal those of real segments, so the real {@code triad backup} commands work on it. {@code
+ * CommitLogContractTest} takes it and the real log through one script.
  */
 public final class SimLogs {
     private static final String DISK_FILE = "simulated-disk";

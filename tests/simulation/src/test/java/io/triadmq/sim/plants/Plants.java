@@ -12,7 +12,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Compiles each {@link PlantedBug}, and reports the judge that finds it. {@code .ci/plants} starts it in the repository's root. */
+/**
+ * Compiles each {@link PlantedBug}, and reports the judge that finds it. {@code .ci/plants} starts it in the repository's root.
+ *
+ * <p>The command prints each judge and its time, and fails if a bug is missed or does not compile. A bug's {@code seed}
+ * is tried first; if it passes, the search starts at seed 1, and the report asks for an update of that line. {@code
+ * -Dplants.first=N} and {@code -Dplants.seeds=N} choose other seeds than the first 200, and the {@code sim} properties
+ * apply too. {@code -Dplants.first} also ignores the {@code seed} lines. {@code -Dplants.judge=NAME,NAME} chooses the
+ * judges for all bugs, and {@code -Dplants.minutes=N} changes a judge's timeout of 30 minutes.
+ */
 public final class Plants {
     private final Path root;
     private final List<BugJudge> judges;

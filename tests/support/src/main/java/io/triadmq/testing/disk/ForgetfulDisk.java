@@ -23,6 +23,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Give the code under test a path below {@link #root}. After {@link #cutPower} or {@link #killProcess}, every write fails. Close the
  * code under test, call {@link #restart}, and start it on the new {@link #root}. The old paths stay dead, so a thread that has outlived
  * its process changes nothing.
+ *
+ * <p>The disk lies below all classes of the product, so it also shows a bug in a class that calls fsync. After a power
+ * cut, each sector of 512 bytes, and each length, is as it was at some moment since the last fsync. A rename is atomic,
+ * and the changes of one name keep their order. The machine gets a new boot id. After a mere kill, the next process
+ * sees the unsynced changes, and a later power cut can still take them. The failing operation may hang first, so that
+ * other threads can overtake it.
+ *
+ * <p>RocksDB's writes are durable at once, but it loses its memtables, because it runs without a write-ahead log. The
+ * disk tears no sector, and every fsync is honest. It does not see the content of the merged key files, which are a
+ * cache.
  */
 public final class ForgetfulDisk implements Closeable {
     private static final int TRACE_LINES = 40;

@@ -51,6 +51,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The console in Chromium, on a broker group of three processes. With {@code -Dconsole.screenshots=DIRECTORY} it saves every
  * page in both languages and at both widths.
+ *
+ * <p>The directory must exist. Its {@code en-1360-89.png} is the manual's {@code images/console.png}. {@code
+ * FirstScreenIT} has the same option.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("release")

@@ -43,7 +43,7 @@ final class ArchiveIT {
                 "CHANGELOG.md",
                 "SECURITY.md",
                 "conf/broker.conf",
-                "docs/operate/deploy.md",
+                "docs/operate/install.md",
                 "deploy/docker/Dockerfile.dockerignore",
                 "deploy/compose/compose.yaml",
                 "deploy/compose/compose.secure.yaml",

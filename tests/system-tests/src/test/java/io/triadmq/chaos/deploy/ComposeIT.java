@@ -18,7 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** The services that {@code docker compose config} renders form a monitored group. */
+/**
+ * The services that {@code docker compose config} renders form a monitored group.
+ *
+ * <p>It runs {@code docker compose config}; the rendered services with relayed ports, their health checks, the console
+ * and Debian's Prometheus; the manual's commands for TLS, and a client without credentials on each published port.
+ */
 @Tag("long")
 final class ComposeIT {
     private static final List<String> ON_THE_NETWORK = List.of("TRIAD_HOST=10.77.0.1", "TRIAD_BIND=0.0.0.0");
@@ -127,7 +132,7 @@ final class ComposeIT {
     void secureFile_servesOtherMachines_butOnlyWithCredentials(@TempDir Path machines) throws Exception {
         Program.assumeInstalled("socat");
         Path compose = release.resolve("deploy/compose");
-        String commands = Files.readString(release.resolve("docs/operate/deploy-docker.md"))
+        String commands = Files.readString(release.resolve("docs/operate/containers.md"))
                 .replaceFirst("(?s).*### TLS and passwords with Compose.*?```sh\n(.*?)docker compose.*", "$1")
                 .replace("sudo ", "")
                 .replace("10.0.0.5", "10.77.0.1");

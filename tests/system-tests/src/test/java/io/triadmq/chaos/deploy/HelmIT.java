@@ -25,7 +25,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** The chart renders, and its pods form a group. No Kubernetes runs, so the test starts and probes the pods itself. */
+/**
+ * The chart renders, and its pods form a group. No Kubernetes runs, so the test starts and probes the pods itself.
+ *
+ * <p>It runs {@code helm lint} and {@code helm template}; the rendered broker and NameServer pods, their HTTP probes, a
+ * pod that returns with a new address, and the restore's init container on a directory.
+ */
 @Tag("long")
 final class HelmIT {
     private static final String BROKER = "/spec/template/spec/containers/0";

@@ -41,7 +41,7 @@ final class HelmOptionsIT {
                 "--kube-version=1.35.0",
                 "--set=zones={east,west},broker.nodes=4,broker.groups=2,outboxRelays.shop.url=jdbc:h2:mem:"));
         Matcher block = Pattern.compile("(?s)```yaml\n(.*?)```")
-                .matcher(Files.readString(Path.of("../../docs/operate/helm-options.md")));
+                .matcher(Files.readString(Path.of("../../docs/operate/containers.md")));
         while (block.find()) {
             options.add("--values=" + Files.writeString(directory.resolve(block.start() + ".yaml"), block.group(1)));
         }

@@ -49,7 +49,7 @@ final class HelmRelayIT {
 
     @Test
     void manualsPod_hasItsAccountAndContainers() throws Exception {
-        String page = Files.readString(UnpackedRelease.CHECKOUT.resolve("docs/reference/outbox-relay.md"));
+        String page = Files.readString(UnpackedRelease.CHECKOUT.resolve("docs/develop/outbox-any-language.md"));
         String example = Pattern.compile("(?s)```yaml\n(.*?)```")
                 .matcher(page)
                 .results()

@@ -21,7 +21,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Upgrades releases with Helm, against Kubernetes' API server and controllers. Checks every stop of a server. */
+/**
+ * Upgrades releases with Helm, against Kubernetes' API server and controllers. Checks every stop of a server.
+ *
+ * <p>It runs Helm 4 with the API server and controllers of Kubernetes 1.34: a secure 0.8.0 is upgraded while a pod is
+ * down, rolled back and resized. With the scheduler too, a standby is added before its machines exist, and gets a bad
+ * image.
+ */
 @Tag("long")
 final class HelmRolloutIT {
     private static final String BROKERS = "mq-triadmq-broker-a";

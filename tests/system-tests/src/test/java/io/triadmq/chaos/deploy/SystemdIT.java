@@ -15,7 +15,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of {@code triad init} install and boot unchanged. No systemd runs, so the test starts the units itself. */
+/**
+ * The files of {@code triad init} install and boot unchanged. No systemd runs, so the test starts the units itself.
+ *
+ * <p>It runs {@code triad init}, {@code install.sh}, {@code systemd-analyze verify}, and the units' commands on three
+ * hosts; a first client of both kinds, and a client without credentials on each port; {@code /readyz} without a
+ * majority.
+ */
 @Tag("long")
 final class SystemdIT {
     private static final List<String> HOSTS = List.of("mq1", "mq2", "mq3");

@@ -51,6 +51,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Uses each feature with each SDK of a subclass, on broker groups of three nodes with access control. Every test has its own
  * topic and consumer group. The SDKs have their default settings, except for a longer request timeout.
+ *
+ * <p>Each SDK has a driver in {@code chaos-tests/clients}, and all drivers take the same commands. {@code .ci/sdks
+ * build} builds them. The Python SDK connects a UDP socket to a public address to learn its own. So the tests run it in
+ * a network namespace that reaches only their brokers, which needs root.
  */
 @Tag("interop")
 @Execution(ExecutionMode.CONCURRENT)

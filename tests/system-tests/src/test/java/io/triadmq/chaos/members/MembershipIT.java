@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Follows {@code docs/operate/membership.md} with real processes. */
+/** Follows {@code docs/operate/nodes.md} with real processes. */
 @Timeout(600)
 final class MembershipIT {
     private static final String GROUP = "broker-a";

@@ -209,7 +209,7 @@ final class RelayOperationIT {
             // The defaults of the driver's versions 4 and 3.
             for (String address : List.of(plain, plain + "&sslMode=disable")) {
                 try (RelayProcess refused = relay(address)) {
-                    refused.awaitOutput("docs/reference/outbox-relay.md#mysql");
+                    refused.awaitOutput("docs/develop/outbox-any-language.md#mysql");
                 }
             }
             assertDrains(

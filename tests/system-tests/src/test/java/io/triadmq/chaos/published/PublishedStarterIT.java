@@ -151,7 +151,7 @@ final class PublishedStarterIT {
     @Test
     void ownJackson2MapperBesideSpringBootsMapper_isNamedInAWarningUntilTheManualsBeanChoosesIt() throws Exception {
         String bean = MavenApplications.firstMatch(
-                CHECKOUT.resolve("docs/reference/spring-boot.md"), "```java\n(@Bean\nPayloadConverter [^`]*)```");
+                CHECKOUT.resolve("docs/develop/spring.md"), "```java\n(@Bean\nPayloadConverter [^`]*)```");
         write("src/test/java/shop/OwnMapperTest.java", resource("OwnMapperTest").replace("// BEAN", bean));
 
         test(MavenApplications.springBootVersion(), boot("starter-jackson"), "OwnMapperTest");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/operate/tls.md#the-raft-port} from a plain group to mutual TLS and a new CA, under load. */
+/** Follows {@code docs/operate/security.md#tls} from a plain group to mutual TLS and a new CA, under load. */
 @Tag("long")
 final class RaftTlsRolloutIT {
     private static final String PING = "01010000010000000001ffffffff0000000000000000";

@@ -34,7 +34,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A program of the manual of 0.8.0 runs unchanged on today's jars, whether it was compiled against 0.8.0 or anew. */
+/**
+ * A program of the manual of 0.8.0 runs unchanged on today's jars, whether it was compiled against 0.8.0 or anew.
+ *
+ * <p>The frozen copy has the example programs in {@code examples} and {@code starter-project}, and every Java block of
+ * the manual in {@code manual}, with one package for each page. {@code embedding} uses the classes that the manual
+ * names without a Java block, {@code named-in-prose.txt} lists the classes and members that its prose names, and each
+ * {@code .out} file has the lines that a program prints.
+ *
+ * <p>The system tier checks that the sources compile against today's jars, that the classes compiled against 0.8.0
+ * link, that the named members exist, and that the quick start runs. The release gate runs the other programs.
+ */
 @Timeout(1_800) // the first run builds the release
 final class ReleasedProgramsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

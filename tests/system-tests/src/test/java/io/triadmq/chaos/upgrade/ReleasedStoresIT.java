@@ -24,7 +24,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens the stores, backups, archives and JDBC tables that released versions wrote. They are in {@code src/test/samples}. */
+/**
+ * Opens the stores, backups, archives and JDBC tables that released versions wrote. They are in {@code src/test/samples}.
+ *
+ * <p>The test opens each store twice: as it is, and without its RocksDB state, which replays the log. It restores each
+ * backup and archive, and loads each dump into PostgreSQL and MariaDB. It compares all contents before and after {@code
+ * finalize}, and then uses them: it logs in, resolves the transactions, undeletes, and relays the outbox rows. {@code
+ * ImportedTopicIT} and {@code OldHistoryIT} use the samples too.
+ */
 @Timeout(300)
 final class ReleasedStoresIT {
     private static final Map<DatabaseServer.Kind, DatabaseServer> SERVERS = new ConcurrentHashMap<>();

@@ -45,6 +45,11 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>If the release knows a lower feature level, {@code finalize} must wait for every node, and ends the chance to roll
  * back. If both versions know the same level, {@code finalize} changes nothing, and the whole cluster can still roll back.
+ *
+ * <p>In the release gate, the test starts a secure cluster of two broker groups with an archive. It upgrades each node,
+ * rolls one back, installs a snapshot in each direction, and finalizes one broker group while the other runs the
+ * release. A {@code JdbcProducer} of each version uses the same PostgreSQL database meanwhile. The system tier upgrades
+ * one broker group, without TLS, snapshots, the archive and the database.
  */
 @Timeout(1_800) // the first run builds the release
 final class RollingUpgradeIT {

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Callers name the leader by its address for clients, which is the only one in the log. That address ({@code brokerIP1})
  * may be a published port or a load balancer, which other containers cannot reach. A call for any address but the current
  * leader's fails as not sent. Thread-safe; never blocks.
+ *
+ * <p>If the leader cannot be reached at its inner address, a follower logs a warning and tries {@code brokerIP1}. This
+ * keeps a broker group working whose replication network carries only Raft. If a firewall drops those connections
+ * silently, each follower waits 3 s the first time that a node leads.
  */
 public final class LeaderRpcClient implements RpcClient {
     private final LiveRoster roster;

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  * Finds the queues that this node divides among consumers that leave their rebalance to the brokers. Such a consumer
  * asks a random broker group of the route. During a migration, this node must therefore divide the same queues as
  * RocketMQ's brokers do: the readable ones of both clusters. Thread-safe.
+ *
+ * <p>The queues come from RocketMQ's NameServers. If all of those are stopped, the answer has only TriadMQ's queues.
  */
 public final class AssignmentRoutes {
     private final MigrationState migration;

@@ -12,6 +12,12 @@ import java.util.Map;
  *
  * <p>The steps go into the {@link ElectionJournal}, from which an operator can tell how long each part of a failover
  * took.
+ *
+ * <p>RocketMQ's clients find a new leader at their next route poll. With default polling, they wait about as long as
+ * the election behind a group address, and 3 to 4 s if the killed node restarts at once, because it then forwards their
+ * requests. A client that reaches only the followers of a live leader waits, because it starts at the leader's address.
+ * A consumer of version 4 does not notice that a pull's connection has closed, and waits about 30 s for the timeout.
+ * {@code FailoverTimesIT} measures these waits.
  */
 final class FailoverSteps {
     private final ElectionJournal journal;

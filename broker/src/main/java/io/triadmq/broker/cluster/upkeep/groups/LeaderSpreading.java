@@ -28,6 +28,13 @@ import org.slf4j.LoggerFactory;
  * the NameServers the machines of the followers that could take over. The NameServers see all broker groups, and may
  * advise one of those machines. The leader hands over when all NameServers keep giving the same advice. Owned by the
  * registration thread.
+ *
+ * <p>One broker group moves at a time, some seconds after the imbalance began. A leader stays if all nodes of its
+ * broker group are on one machine, for 1 hour after {@code triad broker lead} or {@code mqadmin electMaster}, for 3
+ * minutes after a transfer by {@code triad node prepare-stop}, and for 5 minutes after its last attempt. It hands over
+ * only to a follower that votes, has caught up, is not a {@code SLAVE}, and has enough disk space. A node with {@code
+ * spreadLeaders=false} neither gives nor takes leadership. A leader that stays still counts for its machine. The Helm
+ * chart sets {@code machineName} to the Kubernetes node.
  */
 public final class LeaderSpreading {
     /** How often to call {@link #check}. */

@@ -44,6 +44,16 @@ import org.slf4j.LoggerFactory;
  * <p>Each step follows from the current roster and is idempotent, so a restart of any node only repeats a step. A node
  * that was removed does not come back by itself. The steps block and run on one thread; the other methods are for any
  * thread.
+ *
+ * <p>While the master is down or refuses it, a new slave waits, prints the reason, and stays out of all routes. A slave
+ * with a store starts from it. With authentication, all nodes need the same {@code
+ * innerClientAuthenticationCredentials}. Of two slaves with one {@code brokerId}, the second waits until its id changes
+ * or the first is removed.
+ *
+ * <p>The slave of a {@code SYNC_MASTER} votes once it has caught up, and until then the master accepts writes alone and
+ * says that they are not replicated. The only slave of an {@code ASYNC_MASTER} stays a learner. With two slaves all
+ * three nodes vote, and a slave that took over hands leadership back later. A master with an empty store rejoins its
+ * slaves, so it should start while a NameServer and a slave run.
  */
 public final class SlaveJoiner {
     private static final Logger LOG = LoggerFactory.getLogger(SlaveJoiner.class);

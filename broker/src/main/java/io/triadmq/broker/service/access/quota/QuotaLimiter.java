@@ -21,6 +21,28 @@ import org.slf4j.LoggerFactory;
  * starts with full ones. Without quotas, {@link #allowance} reads two volatile fields and allocates nothing.
  *
  * <p>Thread-safe; never blocks.
+ *
+ * <p>A quota for one name overrides only those limits of the default that it sets. A request must pass the quotas of
+ * both its user and its topic, and a refused request counts against neither. User quotas need {@code
+ * authenticationEnabled}, and apply to super users too. A quota for a name that does not exist yet is stored with a
+ * warning, and a quota stays when its user or topic is deleted.
+ *
+ * <p>The send limits count each message of a batch, delayed messages and half messages, with their properties and their
+ * bodies after compression. The consume limits count the stored records that a pull, POP or peek returns, for all
+ * consumer groups together. A consumer group's retry and dead-letter topics count as separate topics. Browsing with
+ * {@code triad} or the console uses only the user's quota. Heartbeats, offsets, acknowledgements, messages sent back
+ * for a retry, transaction commits, replies, searches and admin requests are not limited.
+ *
+ * <p>Each limit is a token bucket that holds one second of its rate. A pull returns at most one second's allowance, but
+ * at least one message. The leader meters sends and POP, and each node meters the pulls that it serves. A new leader
+ * starts with full buckets.
+ *
+ * <p>The broker does not store a refused send, but the outcome is unknown if an earlier attempt may have been stored. A
+ * refused pull still saves the offset that it carries. TriadMQ's producer retries after 10 to 100 ms, and throws {@code
+ * SendRefusedException} at the send's timeout; with {@code withoutIdempotence()} it does not keep the order. TriadMQ's
+ * consumers poll again after 100 ms, and RocketMQ 5's after 20 ms. RocketMQ 4's wait 3 s, so they can stay well below
+ * their limit. {@code triad_quota_refusals_total} names no user, and the broker logs {@code event=over-quota} at most
+ * once in 10 s for each limit.
  */
 public final class QuotaLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(QuotaLimiter.class);

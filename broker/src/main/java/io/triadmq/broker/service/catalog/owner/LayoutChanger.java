@@ -52,6 +52,19 @@ import org.slf4j.LoggerFactory;
  *
  * <p>So no broker group accepts the new layout before all refuse the old layout. Only the owner ends a seal, so the
  * owner may safely abort after a timeout. Thread-safe; blocks.
+ *
+ * <p>A change of queues keeps each key's order if the topic has had orderly consumers or keyed sends from TriadMQ's
+ * client or a gRPC SDK, has {@code message.type=FIFO}, kept the order at an earlier change, or still has messages from
+ * before the catalog had an owner. {@code --no-keep-order}, {@code topic create --force} and {@code
+ * Admin.putTopicUnordered} waive it. The owner decides every move of keys in the same way, whether a command, the
+ * console, {@code Admin}, {@code mqadmin updateTopic}, a write ban, a topic's permission in one broker group, an edited
+ * order entry or {@code triad broker forget} caused it.
+ *
+ * <p>One command changes all the broker groups that it names, or none. If it is killed, the owner completes or aborts
+ * the change. The owner refuses a change that keeps order while any of the topic's broker groups is down. It still
+ * stores a write ban or a {@code forget}. The keys then stay in their queues until the missing broker group runs or is
+ * forgotten, and {@code triad status} shows {@code keys-not-moved}. It also refuses while more than 2,000 keys have
+ * open transactions in one broker group, or while messages still wait from the last change.
  */
 public final class LayoutChanger {
 

@@ -17,6 +17,16 @@ import org.jspecify.annotations.Nullable;
  * configuration file, but some settings, such as the retention time, must be equal on all nodes. The leader compares
  * the nodes and replicates the result, so a node that restarts with a wrong value in its file knows the right value
  * before it acts. Thread-safe; never blocks.
+ *
+ * <p>The nodes compare their settings every 2 seconds. While they differ, a leader with another archive URL, cluster
+ * name or switched-off access control hands leadership to a node that has the agreed value. Only a node with the agreed
+ * {@code archiveUrl} writes the archive. If no URL is agreed yet and the nodes name different ones, no node writes
+ * until all running nodes have a URL and a majority has the same. A node that has turned authentication or
+ * authorization off refuses all clients, with an error that they retry. The leader refuses what a node with other node
+ * credentials forwards; that node reports it, and keeps leadership if it has it.
+ *
+ * <p>While you turn the archive or access control on, {@code triad status} only warns. Before you turn access control
+ * on, give all nodes their {@code innerClientAuthenticationCredentials} in a separate rolling change.
  */
 public final class AgreedSettings {
     private static final String ROW = "agreed/settings";

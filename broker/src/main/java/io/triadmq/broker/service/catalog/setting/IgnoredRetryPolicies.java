@@ -11,7 +11,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Warns while a consumer group with a retry policy has remoting consumers that time their own retries. Thread-safe; never blocks. */
+/**
+ * Warns while a consumer group with a retry policy has remoting consumers that time their own retries. Thread-safe; never blocks.
+ *
+ * <p>Simple consumers, remoting POP consumers and orderly consumers use their own invisible or suspend time, so a
+ * policy raises the warning {@code setting-ignored} for them. For concurrent remoting consumers, RocketMQ's default
+ * list of pauses counts as no policy.
+ *
+ * <p>The push consumer of the Node SDK follows a policy only if its pauses grow by a constant factor. Otherwise the
+ * shortest pause doubles up to the longest, with a warning. That SDK also reads the seconds of a pause as milliseconds,
+ * which the broker compensates for in versions 1.0.0 to 1.0.8.
+ */
 public final class IgnoredRetryPolicies {
     /** Consumers renew their locks and long polls every 20 s. */
     private static final long LIFETIME_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -52,7 +52,7 @@ public final class IgnoredSettings {
         return ConditionKind.SETTING_IGNORED.of(
                 subject,
                 subject + ": " + String.join("; ", warnings),
-                "correct or remove the setting; see docs/reference/supported-settings.md");
+                "correct or remove the setting; see docs/reference/settings.md#topics-consumer-groups-and-sdks");
     }
 
     /** Logs one line, if there are warnings. Clients choose the text, so it is cut and loses its control characters. */

@@ -12,6 +12,16 @@ import java.util.stream.Stream;
  * Declares how the broker treats one field of RocketMQ's settings. {@link #ALL} has a row for every field and attribute of consumer
  * groups and topics, and for every field of the gRPC SDKs' Settings.
  *
+ * <p>Some fields of a consumer group need more than their row. {@code consumeMessageOrderly} orders gRPC and POP
+ * consumers, while a pull consumer chooses by its listener. {@code retryMaxTimes} applies unless a remoting consumer
+ * sets its own limit; a new negative number is refused, and only a stored one counts as 0. {@code retryQueueNums}
+ * applies when the retry topic is created; with 0, RocketMQ drops failed messages, and TriadMQ retries them.
+ *
+ * <p>Of the SDKs' settings, a {@code client_type} of a pull or lite consumer is refused. With {@code backoff_policy}, a
+ * producer keeps its own attempts and exponential pauses. The broker checks a message's type in place of the SDK. The
+ * SDK sends {@code request_timeout} as the deadline of each call, and tools show the language and the version of {@code
+ * user_agent}.
+ *
  * @param harmless a pattern of the values that ask for what the broker does anyway
  * @param instead what happens with any other value
  */

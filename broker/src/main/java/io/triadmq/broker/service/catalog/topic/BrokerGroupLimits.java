@@ -13,6 +13,11 @@ import java.util.function.Supplier;
 /**
  * Checks a topic's attributes against the settings of this broker group. Every method throws {@link
  * RefusedException} for a value that does not fit. Thread-safe.
+ *
+ * <p>When a broker group gets a topic, the names of the topic's consumer groups must also fit into one log segment
+ * ({@code mappedFileSizeCommitLog}). The smallest segment, 64 KiB, holds about 500 names of 120 characters, and one of
+ * 16 MiB over 100,000. Beyond that, the catalog's owner refuses to create the topic in its own broker group, while
+ * another broker group stops copying the catalog, and {@code triad status} fails.
  */
 public final class BrokerGroupLimits {
     private final Supplier<Duration> retention;

@@ -35,6 +35,24 @@ import org.jspecify.annotations.Nullable;
  * Lists and purges this broker group's trash, where deleted topics and consumer groups stay until retention has passed
  * them. Each broker group keeps its own "part" of a deletion. For an undelete, this class describes that part to the
  * broker group that coordinates it. Runs on the leader. Thread-safe.
+ *
+ * <p>If a running broker group is cut off while a consumer group is undeleted, the undelete names that broker group.
+ * Consumers that start before the cut ends get their backlog there after newer messages.
+ *
+ * <p>The brokers do not check pending transactions while their topic is in the trash. {@code triad topic delete}, also
+ * with {@code --dry-run}, and the console therefore warn of pending half messages, if you may list transactions. {@code
+ * Admin.deleteTopic} and {@code mqadmin} do not warn, so a program should call {@code
+ * Admin.transactions().anyPendingIn} first.
+ *
+ * <p>The trash reserves no disk space. Retention deletes a message in the trash as if it had been consumed, even if the
+ * message is unread, delayed or unresolved. The undelete then says how many such messages are gone. A deletion leaves
+ * the trash when it is older than {@code fileReservedTime}, and retention has deleted all messages from before it. A
+ * broker group keeps 10,000 deletions, and purges the oldest ones beyond that. A drained broker group takes its trash
+ * with it.
+ *
+ * <p>{@code triad topic purge} and {@code triad group purge} make all deletions of a name, or the one in {@code --id},
+ * unreadable now. This cannot be undone. If a broker group with a part is down, the command purges the other parts and
+ * exits with 1; repeat it later.
  */
 public final class TrashService {
     /**

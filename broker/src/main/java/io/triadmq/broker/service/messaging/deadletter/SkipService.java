@@ -21,6 +21,16 @@ import java.util.function.Consumer;
  * leader, either completes the skip or finds the message finished. It never skips the next message.
  *
  * <p>Call it on the leader after a Raft read. Reads from disk. Thread-safe.
+ *
+ * <p>A skip leaves an audit record. The console's page of a consumer group and {@code ConsumerGroups.skip} send the
+ * same request as {@code triad group skip}.
+ *
+ * <p>TriadMQ's consumer continues at once after a skip. If a batch fails, {@code triad status} names its first message,
+ * but an operator can skip any message of the batch. RocketMQ's orderly consumer drops its cache of the queue, and may
+ * pause all its pulls for 10 s. With gRPC FIFO and RocketMQ's ordered POP, the broker cannot see whether the listener
+ * is running, so it refuses a skip during the first 15 s of a message's first delivery. If the consumers are stopped,
+ * an operator can skip the message at the consumer group's offset, and any unfinished message that a consumer with
+ * {@code keysInParallel} has already read past.
  */
 public final class SkipService {
     private final TopicTable topics;

@@ -9,6 +9,15 @@ import java.util.OptionalLong;
  * leader must not release a lock that its holder may still trust. {@link LockReleaser} gathers the facts, and carries the decision out.
  *
  * <p>The functions are pure.
+ *
+ * <p>With TriadMQ's client, a running listener call keeps its queue, and a paused broker or an election moves nothing.
+ * If a member crashes just before a restarted node becomes the leader, that node has not seen it leave, so its queues
+ * wait up to 60 s until the locks expire.
+ *
+ * <p>RocketMQ's clients have no fencing token, and trust a lock for 30 s after its renewal, also without a connection.
+ * The leader cannot tell a crash from a broken connection, so it keeps their locks for 31 s after the last renewal
+ * unless they unlock. The other members of clients 4.9.8 and 5.5 then continue at once. Those of client 4.3.2 wait up
+ * to 23 s more with any server, because they notice the lock of a new queue only at their next renewal of all locks.
  */
 final class LockReleaseRule {
     /** Whether the client is in the consumer group's member list again. */

@@ -29,6 +29,11 @@ import org.slf4j.LoggerFactory;
  * every 30 s if it has members, and otherwise nothing.
  *
  * <p>Thread-safe. The looks run on a pool, one round at a time.
+ *
+ * <p>A new leader finds a failing consumer group again within about 30 s, and a stuck one after 5 to 6 minutes. The
+ * alerts keep firing meanwhile. For its first 15 s, the state of a consumer group with failed messages can be unknown,
+ * which the tools print as {@code -}. A node that leads for the first time since its start must count the waiting
+ * retries. Until it is done, a count says "at least".
  */
 public final class HealthMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);

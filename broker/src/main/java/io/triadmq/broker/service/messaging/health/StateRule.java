@@ -6,7 +6,31 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Decides why a consumer group waits in one topic of one broker group. The cause gives the state. No clock and no I/O. */
+/**
+ * Decides why a consumer group waits in one topic of one broker group. The cause gives the state. No clock and no I/O.
+ *
+ * <p>A consumer group is failing while at least 10 messages wait after 3 failures or are open dead letters from the
+ * last 10 minutes, and more of its recent messages have failed than succeeded. Recent messages are those of the last 90
+ * to 120 s, and older ones until 10 have failed or 10 have succeeded. Dead letters that a listener asks for count as
+ * failures. A busy consumer that fails only after a timeout, or that retries in order, falls behind instead. It is
+ * failing once its lag is 30 s, almost all its messages have been retried for 90 s, and 10 of them wait or are dead
+ * letters.
+ *
+ * <p>The rule adds up a consumer group's topics. A consumer group that fails on a small topic and succeeds on a larger
+ * one is ok, and only {@code triad_consumer_retries_waiting} and its dead letters show the failures.
+ *
+ * <p>A consumer group is behind if its oldest waiting message is at least 30 s old, and gets older. One hung member
+ * among working ones makes it behind, not stuck. A gRPC or POP message that waits for its retry counts as lag, so a few
+ * bad messages can keep their consumer group behind. The messages that a pull consumer's filter leaves out count in its
+ * backlog until its next commit, but do not age its lag. The brokers do not know a broadcasting consumer's progress, so
+ * its consumer group is ok.
+ *
+ * <p>A consumer that has lost its right on the topic drops out, so its consumer group is stopped. A consumer with
+ * assigned queues is no member, but counts as one for a minute after each delivery. A backlog in a topic that the
+ * application has given up keeps the consumer group stopped there. Only a remoting consumer's heartbeat shows the cause
+ * {@code denied}. A gRPC SDK without a right fails at its start instead. The leader knows only of the reads that it
+ * refuses itself, not of those that a follower refuses.
+ */
 final class StateRule {
     /** Fewer failed messages may just be bad ones. */
     static final int FAILING_MESSAGES = 10;

@@ -4,7 +4,21 @@ import io.triadmq.broker.service.messaging.deadletter.MemberCalls.Work;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Follows a consumer group's progress in one topic from look to look. No clock and no I/O. Not thread-safe. */
+/**
+ * Follows a consumer group's progress in one topic from look to look. No clock and no I/O. Not thread-safe.
+ *
+ * <p>Progress depends on the consumer. For push consumers, it is a commit, a retry, or a finished call. The leader asks
+ * the members, because one slow call holds back the committed offset. If a member does not tell, or still has a free
+ * thread, a delivery counts too. For POP, gRPC and shared consumers, it is an acknowledgement or a retry. For a {@code
+ * SharedConsumer} with a free thread, a delivery counts too. For pull consumers, it is a delivery or a commit. Only the
+ * messages that a pull consumer has not fetched count as waiting, so it need never commit.
+ *
+ * <p>One long call does not make a consumer group stuck while other calls go on, or no other message waits. Neither do
+ * several, while TriadMQ's consumer has a free thread. Other long calls do if no call ends and none begins for 5
+ * minutes, as with one thread and a backlog. So does a consumer that its application has paused, and a gRPC {@code
+ * SimpleConsumer} that receives less often than that. A wait for which the leader holds or refuses the consumer group's
+ * own reads has that cause instead, unless the members already hold messages that they do not finish.
+ */
 final class TopicWatch {
     /** Consumers commit every 5 s, and a long poll takes up to 20 s. A shorter lag means nothing. */
     private static final long NOTABLE_LAG_MILLIS = 30_000;

@@ -23,6 +23,17 @@ import org.jspecify.annotations.Nullable;
  * message whose latest attempt it does not know, so a failover never slows a healthy consumer down.
  *
  * <p>Thread-safe; never touches the disk. Times are log times.
+ *
+ * <p>{@code SharedConsumer} and the gRPC push consumers report every failure. Other consumers report one by setting an
+ * invisible time other than that of their receives. So a SimpleConsumer must extend a lease by the time of its
+ * receives; otherwise the broker takes the extension for a reported failure, and does not isolate the message after a
+ * crash.
+ *
+ * <p>With 1 retry, stopping a member that leaves leases open also isolates its messages. With no retry, nothing is
+ * isolated, and all messages that a crashed member held become dead letters. A bad message whose first crash comes just
+ * before its last attempt is not isolated either. If a crash has another cause, such as a second bad message or one
+ * from another broker group, the last attempts that the member holds end as dead letters. The same can happen if the
+ * leader changes between a message's last 2 deliveries.
  */
 public final class LastAttempts {
     /** An offer that the log has not applied in this time has failed. */

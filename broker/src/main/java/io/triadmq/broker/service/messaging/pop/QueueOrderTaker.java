@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses messages for a pop with order per queue. The queue has one batch in flight, so new messages follow only after
  * every earlier one is finished. Thread-safe; the caller holds the queue's lock.
+ *
+ * <p>If the consumer stops at a message that fails, that message and the rest of the batch come again, and only that
+ * one uses up an attempt. If it fails a message and acknowledges later ones of the same message group, they all come
+ * again in order. Acknowledged messages of another message group do not. The Go SDK's PushConsumer gets one message per
+ * response, because it would let the rest of a batch overtake a failed message.
  */
 final class QueueOrderTaker {
     private final SharedQueues shared;

@@ -24,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes delayed sends and computes their delivery time, from a delay level or one of the 3 timer properties. As in
  * RocketMQ, the level takes precedence. Thread-safe.
+ *
+ * <p>The longest delay is 366 days, whatever {@code fileReservedTime} says. If its topic is deleted, a delayed message
+ * is delivered only after an undelete, and never to a new topic of that name. A cancel or replacement inside a
+ * transaction stops a named message if its half message was stored before the due time and the transaction commits.
+ *
+ * <p>Alibaba Cloud's {@code setStartDeliverTime} sets {@code __STARTDELIVERTIME}, in milliseconds since 1970. The
+ * broker treats it as {@code TIMER_DELIVER_MS}, and consumers get both properties. A delay level or another timer
+ * property takes precedence, except for a {@code TIMER_DELIVER_MS} that has passed. For TriadMQ's client it is a user
+ * property without an effect, and the application calls {@code withDeliverAt} instead.
  */
 public final class DelayedSends {
     public static final long LONGEST_DAYS = 366;

@@ -8,6 +8,10 @@ import io.triadmq.broker.store.model.QueueId;
  * order passes it only after it has finished the messages before it in all queues.
  *
  * <p>Read the queue's end before asking: a barrier is known before any message beyond it. Thread-safe; never blocks.
+ *
+ * <p>Broadcasting consumers get each queue in order, but report no progress, so no barrier holds them. RocketMQ's
+ * remoting producers choose their own queues, so the brokers pause them for one route poll during a change. A message
+ * from before the change that keeps failing also holds back the messages sent after it.
  */
 public interface OrderBarriers {
     /** The limit of a read that no barrier stops. */

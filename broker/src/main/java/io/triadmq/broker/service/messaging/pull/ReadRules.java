@@ -18,6 +18,13 @@ import java.util.function.BooleanSupplier;
  * that result, and for an offset beyond the queue's end only after a Raft read.
  *
  * <p>Thread-safe; never blocks.
+ *
+ * <p>A pull beyond the end of a queue continues at its consumer group's offset, or else at the beginning, and not at
+ * the end as in RocketMQ. The consumer has read messages that no longer exist, so it may have missed those that do.
+ *
+ * <p>A {@code DefaultLitePullConsumer} with a filter commits the offset after the last message that {@code poll}
+ * returned. Filtered messages after that count as backlog, and are retained, until another message matches. Push
+ * consumers move past them after an empty long poll, about 20 s.
  */
 public final class ReadRules {
     /**

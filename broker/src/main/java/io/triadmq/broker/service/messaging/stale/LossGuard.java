@@ -41,6 +41,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a takeover without a proof, a client that has resumed can still read at the abandoned site, and come back. So the leader
  * then trusts a clustering push consumer only up to the offsets that the leader itself has served.
+ *
+ * <p>After a loss of a consumer group's offsets, its pending retries may be lost too. So its running push consumers go
+ * back to the oldest message, or to the point of the loss if they are set to start at the end. A consumer that comes
+ * from an abandoned site with a loss of its own returns to its consumer group's offset. A broadcasting consumer has
+ * none, so it reads the queue from its start. After both sites have taken over, every consumer group returns to one
+ * minute before the split.
+ *
+ * <p>A consumer group without offsets starts at the point of the loss, until retention has deleted the topic's first
+ * messages after the loss. A consumer group with other offsets starts a topic there until it has committed a message
+ * from after the loss.
+ *
+ * <p>While this guard applies, a RocketMQ consumer that opens a new connection may wait up to 30 s for its next
+ * heartbeat, and a pull consumer that starts at an offset of its own choice may be moved back. After a takeover without
+ * a proof, each change of the leader in the first 72 hours also returns RocketMQ's push consumers to their last commit,
+ * and no follower serves their backlog. A broadcasting or pull consumer from an abandoned site can still skip, if that
+ * site has lost messages too, or if the consumer had resumed at the surviving site before.
  */
 final class LossGuard {
     /** How far a push consumer pulls ahead of its listener: RocketMQ's default {@code consumeConcurrentlyMaxSpan}. */

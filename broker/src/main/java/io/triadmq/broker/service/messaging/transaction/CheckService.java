@@ -38,6 +38,11 @@ import org.slf4j.LoggerFactory;
  * <p>Runs on one scheduler thread, except for {@link #reopened}.
  *
  * <p>A parked message gets no more checks, and waits for an operator to resolve it.
+ *
+ * <p>The first 15 pauses between checks take 30 s each. After a late commit, a message stays readable for at least
+ * three quarters of {@code fileReservedTime}. A producer group may have a quarter of the {@code half-message} budget in
+ * half messages that are still open after 15 checks. Beyond that, the broker refuses only that producer group's
+ * transactions.
  */
 public final class CheckService {
     private static final Logger LOG = LoggerFactory.getLogger(CheckService.class);

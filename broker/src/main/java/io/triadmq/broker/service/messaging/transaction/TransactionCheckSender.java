@@ -34,6 +34,15 @@ import org.slf4j.LoggerFactory;
  * <p>A message's checks rotate over the producers, so a dead connection cannot use up all of them. Producers whose
  * heartbeat names the group are preferred, and among them those that have used transactions, because a group may have
  * non-transactional producers too. Thread-safe; reads from disk.
+ *
+ * <p>The heartbeat matters because RocketMQ's proxy drops checks on the connections that carry its sends. Every fourth
+ * check of a message goes to another producer, in case the preferred ones are dead. RocketMQ's plain producers do not
+ * say that they cannot answer checks, so they get checks in turn until a member has answered one or sent a half
+ * message, and occasionally after that.
+ *
+ * <p>A {@code TransactionMQProducer} of client 5.5 connects to no broker until it sends, unless its constructor names
+ * its topics. Older clients and TriadMQ's client do not need that. A producer that only waits for checks registers with
+ * a new leader at its next heartbeat, so it gets none for up to 30 s after a failover.
  */
 public final class TransactionCheckSender {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCheckSender.class);

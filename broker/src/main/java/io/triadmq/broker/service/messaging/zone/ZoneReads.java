@@ -21,6 +21,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the node for the next pull of a consumer that reads in its zone, and passes each of its reads on towards the leader's tables. The
  * package comment has the rules. Runs on every node. Thread-safe; never blocks.
+ *
+ * <p>A leader sends a consumer with a large backlog only to a follower in its own zone, unless the consumer group reads
+ * in its zones. RocketMQ's Java client names its zone from 5.0.0 on, also with the variable {@code ROCKETMQ_ZONE}. The
+ * leader serves a queue's first batch, and then sends the consumer to a follower in its zone. It does so again after
+ * each rebalance, seek or reset. A message arrives less than one round trip later than from the leader. {@code
+ * explain}, lags and the states of consumer groups see a follower's reads up to 250 ms late. {@code --no-read-in-zone}
+ * brings all consumers back to the leader.
+ *
+ * <p>A consumer stays with the leader if it names no zone, if no follower in its zone is up to date, or while its
+ * consumer group's subscriptions differ. {@code triad_zone_reads_ready} is 1 on a follower that can serve. Consumers
+ * return to the leader at once when a follower stops normally, and after about 2 s when it lags or is cut off from the
+ * leader. No broker can shorten the wait of RocketMQ's client for a killed, frozen or unreachable follower, because its
+ * pulls have a fixed timeout of 30 s. After a failed pull, TriadMQ's client reads that queue from the leader for 30 s.
+ *
+ * <p>RocketMQ's client commits nothing with a follower's pulls, only every 5 s. So its lag looks larger, and a crash
+ * repeats up to 5 s of messages. Each node counts its own reads against a quota. A consumer group in three zones can
+ * read up to three times its quota. The leader sends one small request per commit to each follower that has such
+ * consumers.
  */
 public final class ZoneReads implements ZoneRoute.Source {
     /** The longest wait at a follower that is not current. Without any wait, the consumers of a leaderless broker group would spin. */

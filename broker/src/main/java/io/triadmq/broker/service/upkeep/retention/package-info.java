@@ -128,6 +128,18 @@
  * <p>{@code LogDiskUse} counts a segment that will not fit on a small disk. A follower accepts only entries that it has
  * room for ({@code FollowerSpace}), and the leader refuses sends when no majority has room ({@code FollowerDisks}).
  * RocksDB's flush waits for room, because a failed flush ends the node.
+ *
+ * <p>These messages are unfinished, and neither age nor a full disk deletes them: those at or after a consumer group's
+ * offset or recorded start, waiting retries, open dead letters, messages that another version's filter skipped, pending
+ * delayed messages, and unresolved half messages. A queue holds nothing for tools, for broadcasting consumers, or for a
+ * consumer with assigned queues that has saved no offset. Deleted topics and consumer groups in the trash hold no
+ * space. A few unfinished messages in an expired segment are moved to the end of the log, while a large backlog keeps
+ * its segment and all later ones.
+ *
+ * <p>With default settings, the broker logs warnings from 70 % of the disk on, and {@code triad status} also names the
+ * backlogs in the older half of the log. From 75 % it deletes expired messages at any hour. From 85 % it deletes
+ * younger ones that every consumer group has read, except in the mode for small disks. From 90 % it refuses sends with
+ * code 14, "disk full". The fullest node refuses first, and transfers leadership.
  */
 @NullMarked
 package io.triadmq.broker.service.upkeep.retention;

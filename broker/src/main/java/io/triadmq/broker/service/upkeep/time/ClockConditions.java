@@ -13,6 +13,17 @@ import java.util.stream.Collectors;
  * Words the clock problems that {@link ClockService} finds as conditions, which the node shows in its status, log and
  * metrics. The broker group keeps its own time, which normally follows the majority of its nodes' clocks. Retention
  * pauses while that time is in doubt.
+ *
+ * <p>If no majority of the clocks agrees, the broker group's time advances at the monotonic clock's pace, and expiry
+ * stops ({@code clocks-disagree}). If the clocks of a majority or of a lone node jump, expiry stops too ({@code
+ * clock-jumped}). The time then follows the clocks after 1 minute if the witnesses agree. It keeps the monotonic pace,
+ * also after a restart, if they disagree or no NameServer answers. If no witness exists, it follows a majority after 1
+ * minute, while a lone node ignores a jump of more than 1 minute.
+ *
+ * <p>If a lone node starts after more than 1 hour, or a running majority has jumped that far ahead, the time follows
+ * the clock, but expiry does not count the gap until one retention time has passed ({@code time-unconfirmed}). Two
+ * broker groups that differ by more than 30 s each keep their own time, and {@code triad status} and {@code triad
+ * doctor} fail. In all these cases, a full disk still deletes messages that all consumer groups have read.
  */
 final class ClockConditions {
     private final String node;

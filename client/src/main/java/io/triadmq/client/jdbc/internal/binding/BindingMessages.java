@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param waitingRows gives the number of the producer group's rows in words, without a query
  */
 record BindingMessages(BindingRow row, List<String> nameServers, Supplier<String> waitingRows) {
-    private static final String PAGE = "See docs/reference/outbox-binding.md";
+    private static final String PAGE = "See docs/develop/outbox.md#the-outboxs-cluster";
 
     String refusal(Connection connection, BindingRules.Refusal refusal, Binding stored, ClusterView view)
             throws SQLException {

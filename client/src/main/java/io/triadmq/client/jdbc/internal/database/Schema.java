@@ -39,7 +39,7 @@ public record Schema(String prefix, SqlDialect dialect, long databaseId, boolean
     public static final String IF_NAME_IS_FREE = " ON CONFLICT (name) DO NOTHING";
 
     /** Ends a message about a restored or copied database. */
-    public static final String COPY_PAGE = "See docs/reference/outbox-binding.md#copying-a-database";
+    public static final String COPY_PAGE = "See docs/develop/outbox.md#copying-a-database";
 
     /**
      * How often a failed setup is retried. Processes that start together collide at most once for each table, and once

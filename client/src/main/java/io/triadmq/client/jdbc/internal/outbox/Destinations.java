@@ -142,7 +142,7 @@ final class Destinations {
             return route == null || route.writeQueues().isEmpty()
                     ? "no broker offers topic " + topic
                             + ", and sending may not create it; create it with: triad topic create " + topic
-                            + " (if the name is wrong, see docs/reference/outbox-table.md#correcting-a-topic-or-a-key)"
+                            + " (if the name is wrong, see docs/develop/outbox.md#correcting-a-topic-or-a-key)"
                     : null;
         } catch (RequestFailedException e) {
             String error = String.valueOf(e.getMessage());

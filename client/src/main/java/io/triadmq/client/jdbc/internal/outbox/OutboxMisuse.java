@@ -93,7 +93,7 @@ final class OutboxMisuse {
             return null;
         }
         String error = OutboxTable.storable("rows have the producer_group '" + group + "', but " + cause
-                + ". See docs/reference/outbox-table.md#rows-without-a-relay");
+                + ". See docs/develop/outbox.md#rows-without-a-relay");
         if (!hasEverRun && table.schema().hasOutbox()) {
             rows.showError(connection, error, MAX_MARKED_ROWS);
         }

@@ -21,6 +21,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The two kinds have separate turns and threads, so a retry that times out delays no ready row. That keeps each key's order: a
  * ready row is sent only if its key has no held row, and a held row disappears only after its half message is stored.
+ *
+ * <p>If the relaying instance crashes, another one goes on at once, and the keys of the interrupted round wait for a
+ * check. If it freezes or loses its network, the database ends its session after {@code sendTimeout} plus 5 s. If MySQL
+ * or MariaDB was writing a large result, its {@code net_write_timeout} applies. H2 has no such timeout. That timeout
+ * works behind PgBouncer, also in transaction mode. ProxySQL 2 ignores the relay's {@code SET SESSION wait_timeout}.
+ * RDS Proxy pins a session that changes a setting, as each round does, so allow one database connection for each pooled
+ * connection there. The status reports a lock that has kept the same row waiting for 15 s.
+ *
+ * <p>When one instance loses some brokers, its next round can delay all rows by one {@code sendTimeout}. It then lets
+ * the others send first, for 1 s. If the brokers are down when the producer closes, the rows wait for the next
+ * instance. A long transaction that keeps the database from removing deleted rows makes rounds and polls slower, and
+ * the relay then polls less often, down to every 5 s.
  */
 final class Relay {
     private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -33,7 +45,7 @@ final class Relay {
 
     private static final String TURN_TAKEN =
             "the relay's turn stays taken: another database session locks it, such as that of a frozen"
-                    + " instance. See docs/reference/outbox-table.md#a-turn-that-stays-taken";
+                    + " instance. See docs/develop/outbox.md#a-turn-that-stays-taken";
 
     private final OutboxTable table;
     private final RowFormat format;

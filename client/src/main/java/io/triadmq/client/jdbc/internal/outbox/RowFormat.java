@@ -31,7 +31,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between messages and rows. The format is a stable interface: see {@code docs/reference/outbox-table.md}. */
+/**
+ * Converts between messages and rows. The format is a stable interface: see {@code docs/develop/outbox-any-language.md#columns}.
+ *
+ * <p>The producer writes and reads texts as UTF-8, whatever its connection's character set is. It writes a tag or a key
+ * with U+0000, which PostgreSQL cannot store in a text, as the property {@code TAGS}, {@code KEYS} or {@code
+ * __SHARDINGKEY}. For an empty {@code message_id}, the relay derives a UUID from the row. A nonzero {@code held_key} is
+ * the 64-bit FNV-1a hash of a UTF-8 text, shifted right by 2 bits, plus 1. The text is the topic, a space, and the name
+ * or else the sharding key. For a row with neither, it is the decimal id.
+ */
 final class RowFormat {
     /** The columns that {@link #bind} sets, in its order. */
     static final List<String> WRITTEN_COLUMNS = List.of(

@@ -17,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Sends the replies of request-reply messaging (docs/reference/protocol.md#request-and-reply). A reply goes to the
+ * Sends the replies of request-reply messaging (protocol/PROTOCOL.md#request-and-reply). A reply goes to the
  * broker group that the request came from, because the requester is connected to that one. Thread-safe.
  */
 public final class Replies {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends request messages, and matches the replies to them. A request carries this client's id and a correlation id, and
- * a connected broker pushes the reply to this client (docs/reference/protocol.md#request-and-reply). Thread-safe.
+ * a connected broker pushes the reply to this client (protocol/PROTOCOL.md#request-and-reply). Thread-safe.
  */
 public final class Requests {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
