@@ -40,10 +40,11 @@ import picocli.CommandLine.Parameters;
 /**
  * {@code mqbroker}: runs a broker until the process is told to stop.
  *
- * <p>If neither {@code triad} nor {@code mqbroker} starts the broker, a flight recording needs {@code
- * _JAVA_SR_SIGNUM=30} in its environment, because JRaft takes over the signal that the JVM normally uses to sample
- * threads. After exit code 70, as with a full disk or while the node's own name does not resolve, a supervisor can keep
- * trying.
+ * <p>Exit code 70 has causes that can pass, such as a full disk or a node name that does not resolve yet, so a
+ * supervisor can keep trying.
+ *
+ * <p>JRaft takes over the signal with which the JVM normally samples threads. So a flight recording needs
+ * {@code _JAVA_SR_SIGNUM=30} in the environment, which {@code triad} and {@code mqbroker} set.
  */
 @Command(
         name = "mqbroker",

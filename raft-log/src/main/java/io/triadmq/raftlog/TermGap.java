@@ -1,13 +1,12 @@
 package io.triadmq.raftlog;
 
 /**
- * Marks a possible loss of committed entries by a gap in the Raft terms. Terms are always fsynced and spread with every vote, so
- * the next leader's first entry shows the gap, whichever node accepted the loss.
+ * Marks a possible loss of committed entries by a gap in the Raft terms. Terms are always fsynced and spread with every
+ * vote, so the next leader's first entry shows the gap, whichever node accepted the loss.
  *
- * <p>The width of the gap tells what may be lost. A narrow gap follows a power cut, which takes only entries that were not fsynced.
- * A wide gap follows any other loss. When both happen before the next leader, the wide gap remains.
- *
- * <p>The term jumps by about 1,000 after a power cut, and by 100,000 after a restore or a recovery.
+ * <p>The width of the gap tells what may be lost. A narrow gap, about 1,000 terms, follows a power cut, which takes
+ * only entries that were not fsynced. A wide gap, 100,000 terms, follows any other loss, as in a restore or a recovery.
+ * When both happen before the next leader, the wide gap remains.
  */
 public final class TermGap {
 

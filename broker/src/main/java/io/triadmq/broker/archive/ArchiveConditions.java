@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The archive is unrestorable until its first checkpoint, which uploads the whole store, and for some seconds after
  * a start. It is behind when the oldest entry that is not uploaded has waited for 12 intervals, counted at most from
- * the leader's election. It is unreadable for 15 s after a reader was refused. A node that finds the archive missing
- * writes nothing there and hands leadership over; if that archive is lost for good, the operator creates the empty
- * directory that the text names. The warning of a replaced file stays until the next regular checkpoint.
+ * the leader's election. It is unreadable for 15 s after a reader was refused.
+ *
+ * <p>A node that finds the archive missing writes nothing there and hands leadership over; if that archive is lost for
+ * good, the operator creates the empty directory that the text names. The warning of a replaced file stays until the
+ * next regular checkpoint.
  */
 final class ArchiveConditions {
     private final ArchiveConfig archive;

@@ -26,33 +26,33 @@ import java.util.function.Supplier;
  * {@link BlockCache}. Thread-safe.
  *
  * <p>The archive is a continuous backup in a bucket or a shared directory. It consists of periodic checkpoints (restore
- * points) and of tails, which are small files with the log entries since the last checkpoint.
+ * points) and of tails, which are small files with the log entries since the last checkpoint. It has no encryption of
+ * its own, and holds no configuration files, certificates or cluster key.
  *
- * <p>The costs follow from these rules. The leader checks the archive every 10 minutes and a follower every hour, with
- * 7 LIST, one more for each 1,000 objects, and 5 small GET; an object adds about 400 bytes to a listing. Each {@code
- * archiveInterval} with new entries, and each 64 MiB of log, costs one PUT and later one DELETE. With small disks, one
- * GET reads each log file back before any node deletes its segment. A checkpoint, every 4 hours with new entries, costs
- * one PUT for each changed state file and the manifest, and about 5 listings. Idle consumers cause no uploads. A longer
- * {@code archiveInterval} saves requests, but a lost site then loses more. {@code ArchiveHealthIT} counts the requests
- * of checks, tails and the read-back.
+ * <p>With small disks, {@code archiveLocalBytes} limits the local size instead of the time, or as well.
+ * {@code fileReservedTime} stays the retention time, so a topic's {@code reserve.time} may exceed the local limit. A
+ * new node fetches only the state and the local segments.
+ *
+ * <p>Without small disks, a node keeps expired segments until a checkpoint contains them. If the disk reaches
+ * {@code diskSpaceCleanForciblyRatio} first, the node deletes those segments so that sends continue. If their entries
+ * are not in the archive's tail files either, the archive has a gap, and continues with a new checkpoint. You cannot
+ * restore to a time in a gap.
+ *
+ * <h2>Costs</h2>
+ *
+ * <p>The archive costs the leader CPU time, and requests to the storage. The leader checks the archive every 10 minutes
+ * and a follower every hour, with 7 LIST, one more for each 1,000 objects, and 5 small GET; an object adds about 400
+ * bytes to a listing. Each {@code archiveInterval} with new entries, and each 64 MiB of log, costs one PUT and later
+ * one DELETE. With small disks, one GET reads each log file back before any node deletes its segment. A checkpoint,
+ * every 4 hours with new entries, costs one PUT for each changed state file and the manifest, and about 5 listings. A
+ * longer {@code archiveInterval} saves requests, but a lost site then loses more. {@code ArchiveHealthIT} counts the
+ * requests of checks, tails and the read-back.
  *
  * <p>In 30 days, three idle nodes make at most 4,300 PUT, 40,000 LIST and 30,000 GET. With 2,000 incompressible
  * messages of 1 KB per second, they upload 10.4 TB with 600,000 PUT. With 72 hours of retention they then store 1.8 TB,
  * make 220,000 LIST and download about 100 GB. With 30 days on small disks they store 6.4 TB, make 730,000 LIST and
  * 110,000 GET, and download 5.5 TB. At $5 per million PUT or LIST, $0.40 per million GET and $0.023 per GB stored, that
  * is $45 or $154 a month. Downloads to another site at $0.09 per GB add $9 or $490.
- *
- * <p>With small disks, {@code archiveLocalBytes} limits the local size instead of the time, or as well. {@code
- * fileReservedTime} stays the retention time, so a topic's {@code reserve.time} may exceed the local limit. A new node
- * fetches only the state and the local segments.
- *
- * <p>Without small disks, a node keeps expired segments until a checkpoint contains them. If the disk reaches {@code
- * diskSpaceCleanForciblyRatio} first, the node deletes those segments so that sends continue. If their entries are not
- * in the archive's tail files either, the archive has a gap, and continues with a new checkpoint. You cannot restore to
- * a time in a gap.
- *
- * <p>The archive costs the leader CPU time. It has no encryption of its own, and holds no configuration files,
- * certificates or cluster key.
  */
 public final class Archiver {
     private static final int CACHE_PART_OF_HEAP = 32;

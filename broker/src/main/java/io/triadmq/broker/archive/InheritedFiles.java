@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>A file's name holds its SHA-256. A file is copied only if the replicated state lists that name, or if this node's
  * log has that hash. So no entry of another site's history gets in. Not thread-safe.
  *
- * <p>A bucket copies with {@code CopyObject}, and a directory with hard links. If the storage cannot copy a file, the
- * leader uploads it.
+ * <p>A bucket copies with {@code CopyObject}, and a directory with hard links.
  */
 final class InheritedFiles {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);

@@ -26,8 +26,9 @@ import java.util.List;
  * the same URL.
  *
  * <p>A new timeline begins with a full checkpoint, and a restore to a time chooses the timeline of that moment. A
- * takeover starts one even if it loses nothing, so that two sites never write into one directory. The earlier timeline
- * ends with the old leader's last upload, and the entries after it can be restored only from the new checkpoint on.
+ * takeover starts a timeline even if it loses nothing, so that two sites never write into one directory. The earlier
+ * timeline ends with the old leader's last upload, and the entries after it can be restored only from the new
+ * checkpoint on.
  */
 final class OwnTimeline {
     private final ArchiveLocations locations;

@@ -28,8 +28,7 @@ import java.util.stream.Collectors;
  *
  * <p>The default budget is 0.4 % a day of the files that a restore needs, but at most 1 GiB, so no month exceeds a
  * quarter of the archive. A budget of 0 turns the scrub off, and 150 GB a day reads an archive of 1 TB once a week. The
- * budget and the position survive restarts and failovers. The scrub skips a file that is larger than the budget of 30
- * days.
+ * scrub skips a file that is larger than the budget of 30 days.
  */
 final class Scrubber {
     /** Per round. Only the first check of an archive that an older release has written needs more. */

@@ -16,7 +16,7 @@ import java.util.List;
  * <p>Requires that the newest restore point of the current timeline is usable. That restore point lists the whole
  * retained log, so no node needs an earlier timeline's file. For the checkpoint thread.
  *
- * <p>Until the ended timeline expires by {@code archiveReservedTime}, the bucket holds one more copy of the log.
+ * <p>Until an ended timeline expires by {@code archiveReservedTime}, the bucket holds one more copy of the log.
  * Timelines that had not expired at a {@code triad node recover} stay too. An operator deletes the directories of those
  * that stay. With small disks, that must wait until {@code triad backup verify} passes for the new timeline, whose
  * first checkpoint copies the older segments.

@@ -16,28 +16,30 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>With {@code authenticationEnabled} instead of {@code authorizationEnabled}, brokers check who sends a request, but
  * apply no rules. Only {@code triad upgrade finalize} still needs a right. If rules are stored, {@code triad status}
- * warns of {@code security-half-open}. The nodes also prove the node credentials on the Raft port, unless {@code
- * raftTlsMode=enforcing} protects it. If the cluster is running, first give every server the credentials with {@code
- * authenticationEnabled=false}, and turn the checks on in a second round of restarts. A broker refuses RocketMQ 4's
- * {@code aclEnable=true} unless you also set {@code authorizationEnabled} or {@code authenticationEnabled}.
+ * warns of {@code security-half-open}. The nodes also prove the node credentials on the Raft port, unless
+ * {@code raftTlsMode=enforcing} protects it. A broker refuses RocketMQ 4's {@code aclEnable=true} unless
+ * {@code authorizationEnabled} or {@code authenticationEnabled} is set too.
  *
- * <p>In a running cluster, first give every broker the same {@code innerClientAuthenticationCredentials}. A broker that
- * has them signs its registrations, even with {@code authenticationEnabled=false}. Then restart the NameServers one at
- * a time.
+ * <p>A running cluster is secured in two rounds of restarts. The first gives every server the same
+ * {@code innerClientAuthenticationCredentials} with {@code authenticationEnabled=false}, and the second turns the
+ * checks on. A broker that has the credentials signs its registrations even with the checks off, so the NameServers can
+ * then be restarted one at a time.
  *
- * <p>The configuration file holds {@code initAuthenticationUser} and the node credentials as you wrote them. Brokers
- * and NameServers never print or log these values. Remove {@code initAuthenticationUser} once the user exists.
+ * <p>The configuration file holds {@code initAuthenticationUser} and the node credentials as plain text. Brokers and
+ * NameServers never print or log these values. The operator should remove {@code initAuthenticationUser} once the user
+ * exists.
  *
  * @param authenticate whether each request must be signed by a user
  * @param authorize whether the user's rights are checked; implies {@code authenticate}
  * @param firstUser the super user that a new broker group creates; null for none
  * @param node the credentials with which the servers authenticate to each other; null for none
  * @param keyFile holds the cluster keys that encrypt stored passwords; null for none
- * @param loginsWaitForCatalog whether a node refuses logins after a start or an outage until it has reached the catalog's owner, the
- *     broker group that decides all changes of users
+ * @param loginsWaitForCatalog whether a node refuses logins after a start or an outage until it has reached the
+ *     catalog's owner, the broker group that decides all changes of users
  * @param secondNodeSecret the secret that is accepted too while the node credentials are rotated; otherwise null
  * @param statedOff whether the configuration has {@code authenticationEnabled=false}, written out
- * @param bindAddressUnset whether the broker listens on all addresses only by default, which does not ask for remote callers
+ * @param bindAddressUnset whether the broker listens on all addresses only by default, which does not ask for remote
+ *     callers
  */
 public record AccessConfig(
         boolean authenticate,

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe; used while starting only.
  *
- * <p>An empty value counts as not given, also as an argument or a {@code TRIAD_CONF_} variable, and the warning names
- * the value that is used. Of a key that is given twice, the last value counts. {@code initAuthenticationUser} and
+ * <p>An empty value counts as not given, also as an argument or a {@code TRIAD_CONF_} variable, and a warning names the
+ * value that is used. Of a key that is given twice, the last value counts. {@code initAuthenticationUser} and
  * {@code innerClientAuthenticationCredentials} are taken as written, and never printed.
  */
 final class ConfigValues {

@@ -6,8 +6,8 @@ import java.util.Map;
  * The settings that suit a broker on a developer's machine. The testkit, {@code triad dev}, {@code triad cluster} and
  * {@code triad demo} start from them.
  *
- * <p>Such a machine differs from a server: other files fill most of its disk, its clock jumps after a sleep, and it may run
- * Windows. {@code docs/reference/settings.md#development-mode} says what the broker does about each.
+ * <p>Such a machine differs from a server: other files fill most of its disk, its clock jumps after a sleep, and it may
+ * run Windows. {@code docs/reference/settings.md#development-mode} describes the mode for users.
  *
  * <p>In this mode, at most 9 GiB of the disk count as used, also in the log's percentages. So on a large disk, early
  * deletion starts at 1.6 GiB of free space, and sends are refused at 1 GiB. The leader confirms a clock that has jumped

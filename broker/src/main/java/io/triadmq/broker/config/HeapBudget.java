@@ -6,26 +6,29 @@ import io.triadmq.protocol.transport.NettyRpcServer;
 import java.util.function.Predicate;
 
 /**
- * Estimates the heap that a broker needs for its largest messages, refuses settings that do not fit, and plans the rest for the clients.
+ * Estimates the heap that a broker needs for its largest messages, refuses settings that do not fit, and plans the rest
+ * for the clients.
  *
  * <p>The estimate is the sum of three parts: 22 MiB for a broker at rest; the entries that are not applied yet; and the
  * copies of one message of {@code maxMessageSize} on its way through the broker and to each follower.
  *
- * <p>A broker runs in 512 MB with the default settings. The 26 MiB of the minimum heap do not apply to a broker without
- * followers. When {@code maxMessageSize} is not set and 4 MiB does not fit, the broker lowers the default instead, and
- * {@code mqbroker -p} prints the result. {@code MAX_POSSIBLE_HEAP=128m triad config check FILE} checks a file for
- * another machine's heap. Outside the heap, RocksDB's cache takes a sixteenth of the heap's size, between 32 MiB and 1
- * GiB, and its write buffers and the JVM take about 256 MiB.
+ * <p>A broker runs in 512 MB with the default settings. The entries count as twice {@code maxInFlightBytes}, and as at
+ * least 26 MiB unless the broker has no followers. When {@code maxMessageSize} is not set and 4 MiB does not fit, the
+ * broker lowers the default instead, and {@code mqbroker -p} prints the result. {@code MAX_POSSIBLE_HEAP=128m triad
+ * config check FILE} checks a file for another machine's heap. Outside the heap, RocksDB's cache takes a sixteenth of
+ * the heap's size, between 32 MiB and 1 GiB, and its write buffers and the JVM take about 256 MiB.
  *
  * <p>To size the heap for idle consumers, add up their long polls and rows. A concurrent, orderly or subscribing pull
  * consumer group has one long poll of 1,200 bytes per queue, and a broadcasting one per queue and member. A shared
  * consumer group has one of 800 bytes per topic and member, and one more per member. A gRPC push consumer has one of
  * 4,300 bytes per topic and member, or per queue and member with FIFO. A rolling deployment doubles the long polls that
- * count per member. The rows of one queue take 200 bytes for a concurrent consumer group, 600 for an orderly or pull
- * one, 1,300 for a shared or gRPC one, and nothing for a broadcasting one. Each unacknowledged message of a shared or
- * gRPC consumer takes about 200 bytes more. It counts against the budget {@code lease}, which shares its memory with
- * the rows. Topics, consumer groups and subscriptions have budgets too. A topic of 8 queues takes 2,100 bytes, a
- * consumer group 2,000 bytes, and a member with 4 subscriptions 1,800 bytes.
+ * count per member.
+ *
+ * <p>The rows of one queue take 200 bytes for a concurrent consumer group, 600 for an orderly or pull one, 1,300 for a
+ * shared or gRPC one, and nothing for a broadcasting one. Each unacknowledged message of a shared or gRPC consumer
+ * takes about 200 bytes more. It counts against the budget {@code lease}, which shares its memory with the rows.
+ * Topics, consumer groups and subscriptions have budgets too. A topic of 8 queues takes 2,100 bytes, a consumer group
+ * 2,000 bytes, and a member with 4 subscriptions 1,800 bytes.
  *
  * <p>A heap of 512 MiB gives 61 MiB to long polls and 35 MiB to rows, and 1 GiB gives 127 and 74 MiB. {@code .ci/long
  * LargeSiteIT -Dsite.measure=true} runs 500 consumer groups with 512 MiB, and prints the budgets after each kind of

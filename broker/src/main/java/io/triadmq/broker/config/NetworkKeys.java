@@ -9,10 +9,11 @@ import java.util.List;
  * <p>A group or external address is {@code HOST} or {@code HOST:PORT}, and its default port is {@code listenPort}. With
  * a group address, RocketMQ's clients and {@code mqadmin topicRoute} get that address as broker id 0 and all nodes
  * under the other ids, so most of their sends take one more hop. A message's born host is then the load balancer.
- * TriadMQ's client and tools, and {@code mqadmin clusterList}, get the leader as id 0. External clients get the load
- * balancer, the nodes or both, as far as the brokers set {@code externalGroupAddress} and {@code externalAddress}, and
- * the usual addresses if they set neither. With only the load balancer, a RocketMQ 4 consumer whose connection breaks
- * is missing from its consumer group until its next heartbeat.
+ * TriadMQ's client and tools, and {@code mqadmin clusterList}, get the leader as id 0.
+ *
+ * <p>External clients get the load balancer, the nodes or both, as far as the brokers set {@code externalGroupAddress}
+ * and {@code externalAddress}, and the usual addresses if they set neither. With only the load balancer, a RocketMQ 4
+ * consumer whose connection breaks is missing from its consumer group until its next heartbeat.
  */
 final class NetworkKeys {
     /** Below this, the VIP port ({@code listenPort - 2}) would be invalid. */

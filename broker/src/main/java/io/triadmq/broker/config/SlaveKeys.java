@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node is a slave if it has {@code brokerRole=SLAVE}, or a {@code brokerId} above 0 and no role. As in RocketMQ, a
  * master's role outweighs its {@code brokerId}. The master is {@code n0}, and the slave with {@code brokerId=2} is
- * {@code n2}. {@code enableControllerMode=true} with {@code brokerRole=SLAVE} exits with 2, because no controller would
- * appoint a master; such a node needs {@code dLegerPeers}.
+ * {@code n2}. A node with {@code enableControllerMode=true} and {@code brokerRole=SLAVE} exits with 2, because no
+ * controller would appoint a master; such a node needs {@code dLegerPeers}.
  */
 final class SlaveKeys {
     private final ConfigValues values;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * {@code storePathDLedgerCommitLog}. A store that exists at such a place stays in use, because a node that looked
  * elsewhere would start empty.
  *
- * <p>The broker warns about such a store. To leave it, stop the broker and move the directory to the path that was
- * meant.
+ * <p>The broker warns about such a store. An operator ends that by stopping the broker and moving the directory to the
+ * path that was meant.
  */
 record StorePaths(Path root, Path log, Path state) {
     private static final String ROOT = "storePathRootDir";

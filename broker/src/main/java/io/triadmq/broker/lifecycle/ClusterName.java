@@ -19,10 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The stored name is part of the catalog, the cluster-wide metadata, so a new node has none. Data that was restored
  * from a backup has none either until it has served, and so takes the configured name.
  *
- * <p>A store records its cluster's name. A node with another {@code brokerClusterName} does not start, and {@code triad
- * config check} reports that. A node with an empty store learns the name from its broker group, and then stops with
- * exit code 2. A restored store takes the name in its nodes' files. Broker groups that were renamed and get their old
- * name back rejoin the others with all their messages.
+ * <p>{@code triad config check} reports such a difference too. A node with an empty store learns the name from its
+ * broker group, and stops with exit code 2 if it differs. Broker groups that were renamed and get their old name back
+ * rejoin the others with all their messages.
  */
 public final class ClusterName {
     /** A running node replaces the files of its state, which can fail a read. */

@@ -17,17 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A request counts until its handler responds, wherever it waits meanwhile: on a pool, for a leader, or for the log.
  * The transport drops that response. Thread-safe.
  *
- * <p>Seata commits its half messages with such requests. After {@code triad node prepare-stop} it sends them to the
- * next leader, and at a plain SIGTERM the node stores or forwards those that it has received. For each kind of one-way
- * request, the broker queues at most 1 MiB of requests larger than 2 KiB, and drops the others.
- *
- * <p>RocketMQ's clients send transaction commits, rollbacks, some offset commits and {@code sendOneway} without waiting
- * for a response, so they never retry them. At SIGTERM, a node first stores each such request that it has received, or
- * passes it to the leader. It waits at most 5 s for a majority, and then logs {@code stopping with unconfirmed one-way
- * requests}. A client can still lose a request that it writes just as the node closes its connection. The node
- * therefore closes after 200 ms without a one-way request, and waits at most 1 s for that pause. {@code prepare-stop}
- * adds a safeguard: a leader's clients have moved to the next leader before the stop, so they write nothing to the
- * node.
+ * <p>RocketMQ's clients send transaction commits, rollbacks, some offset commits and {@code sendOneway} that way, and
+ * Seata commits its half messages so. For each kind of one-way request, the broker queues at most 1 MiB of requests
+ * larger than 2 KiB, and drops the others.
  */
 public final class OneWayRequests {
     private final LongSupplier nanoClock;

@@ -13,10 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the lag of consumer groups, in messages and in seconds, by topic and by queue. A scrape reads at most two
- * index rows for each queue that has a backlog. Thread-safe.
- *
- * <p>A scrape of the leader reads at most two index rows for each queue in which a consumer group has a backlog.
+ * Publishes the lag of consumer groups, in messages and in seconds, by topic and by queue. A scrape of the leader reads
+ * at most two index rows for each queue that has a backlog. Thread-safe.
  */
 final class LagReadings {
     private static final Logger LOG = LoggerFactory.getLogger(LagReadings.class);

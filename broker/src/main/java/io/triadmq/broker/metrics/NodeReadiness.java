@@ -22,12 +22,12 @@ import java.util.function.Supplier;
  * <p>A Raft read proves the last two. It completes only when a majority has confirmed the leader, and this node has
  * applied all that was committed before. It costs one round of heartbeats and writes nothing. Thread-safe.
  *
- * <p>{@code /healthz} answers 200 while the process is alive. A broker is not ready while it is stalled, and a
- * NameServer is ready once it serves routes, at most 3 s after its start. For each {@code /readyz} request, a broker
- * has the leader confirm that it still has a majority. This check, a Raft read, writes nothing and waits at most 900
- * ms. So a leader that has lost its majority fails the check at once, even before it steps down. During an election,
- * every node fails the check briefly. The nodes of a broker group become ready together. They must start in parallel
- * and find each other while they are not ready.
+ * <p>The read waits at most 900 ms. So a leader that has lost its majority fails the check at once, even before it
+ * steps down, and every node fails it briefly during an election. The nodes of a broker group become ready together, so
+ * they must start in parallel and find each other while they are not ready.
+ *
+ * <p>In contrast, {@code /healthz} answers 200 while the process is alive, and a NameServer is ready once it serves
+ * routes, at most 3 s after its start.
  */
 public final class NodeReadiness implements Supplier<Readiness> {
     /** Below the default timeout of a Kubernetes probe, 1 s. */

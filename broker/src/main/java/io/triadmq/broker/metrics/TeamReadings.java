@@ -13,12 +13,12 @@ import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.attribute.TopicAttributes;
 
 /**
- * Publishes the teams of topics and consumer groups, for joins with their other metrics. Only the leader reports them, as it does the
- * lag and the dead letters. The labels need no bound: only an administrator sets a team. Thread-safe.
+ * Publishes the teams of topics and consumer groups, for joins with their other metrics. Only the leader reports them,
+ * as it does the lag and the dead letters. The labels need no bound: only an administrator sets a team. Thread-safe.
  *
- * <p>For your own rules and panels, join a metric with {@code triad_consumer_group_team} or {@code triad_topic_team},
- * as the rule {@code TriadConsumerLag} does. {@code triad_condition_owner} has the scope and the team of each
- * condition. A change of team resolves the old team's alerts, which fire for the new team after their usual delay.
+ * <p>An alert rule or a panel joins a metric with {@code triad_consumer_group_team} or {@code triad_topic_team}, as the
+ * rule {@code TriadConsumerLag} does. {@code triad_condition_owner} has the scope and the team of each condition. A
+ * change of team resolves the old team's alerts, which fire for the new team after their usual delay.
  */
 public final class TeamReadings {
     private static final Metric TOPIC_TEAM = Metric.gauge(

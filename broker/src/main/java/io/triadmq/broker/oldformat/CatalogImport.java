@@ -58,8 +58,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A store below feature level 3 does not name the other broker groups, so those must start together. One that starts
  * after the import forms a cluster of its own and keeps its data, and {@code triad broker add} adds it. All broker
- * groups need the same node credentials. {@code triad catalog adopt} from a broker group that has no copy deletes the
- * entry. A new broker group creates no topic while another one has other node credentials, or has no catalog yet.
+ * groups need the same node credentials. If the copies of an entry differ, {@code triad catalog adopt} from a broker
+ * group that has no copy deletes that entry. A new broker group creates no topic while another one has other node
+ * credentials, or has no catalog yet.
  */
 public final class CatalogImport implements Importer {
 

@@ -9,18 +9,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when this node answers consumers from its own state, because its broker group has no leader.
  *
- * <p>The mode needs two facts, each for longer than an election takes: this node knows no leader, and the NameServers that it
- * reaches know none. A node that is only cut off from a working majority fails the second test, so it gives no stale answers
- * to consumers that could ask the leader. The mode ends as soon as either fact does.
+ * <p>The mode needs two facts, each for longer than an election takes: this node knows no leader, and the NameServers
+ * that it reaches know none. A node that is only cut off from a working majority fails the second test, so it gives no
+ * stale answers to consumers that could ask the leader. The mode ends as soon as either fact does.
  *
  * <p>{@link #isActive} is for any thread; {@link #check} belongs to the timer thread.
  *
- * <p>A survivor, which may also be a learner or a restarted node, serves the messages that it has applied, like a
- * RocketMQ slave. Consumers that already have queues keep pulling. Others get queues and offsets once the node has had
- * no leader for 4 election timeouts, and the NameServers none for 3 s. Pulls from a topic with an order barrier wait
- * until then too, and so does the first read of a consumer group without a saved offset. An orderly consumer, and a
- * subscribing {@code PullConsumer}, stop when their locks lapse and get no new queues. Each send and POP request is
- * refused after at most 0.5 s.
+ * <p>A node in this mode is a <i>survivor</i>, and may also be a learner or a restarted node. It serves the messages
+ * that it has applied, like a RocketMQ slave. Consumers that already have queues keep pulling. Others get queues and
+ * offsets once the node has had no leader for 4 election timeouts, and the NameServers none for 3 s. Pulls from a topic
+ * with an order barrier wait until then too, and so does the first read of a consumer group without a saved offset. An
+ * orderly consumer, and a subscribing {@code PullConsumer}, stop when their locks lapse and get no new queues. Each
+ * send and POP request is refused after at most 0.5 s.
  *
  * <p>A survivor that was killed before it noticed the outage serves the state of its last flush, which is up to 10 s
  * older. A consumer group that has not passed an order barrier stops there until a leader is back, even a concurrent

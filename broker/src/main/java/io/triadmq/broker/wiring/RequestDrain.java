@@ -14,6 +14,12 @@ import org.slf4j.LoggerFactory;
  * Finishes the requests that a stopping node has received. Each wait ends as soon as its work is done, and has a
  * timeout for a frozen peer, a missing majority, or a client that never stops sending. Runs on the thread that stops
  * the node, after the gate has closed.
+ *
+ * <p>No client retries a one-way request, so the node first stores each one that it has received, or passes it to the
+ * leader. It waits at most 5 s for a majority, and then logs {@code stopping with unconfirmed one-way requests}. A
+ * client can still lose a request that it writes just as the node closes its connection. The node therefore closes
+ * after 200 ms without a one-way request, and waits at most 1 s for that pause. {@code triad node prepare-stop} adds a
+ * safeguard: a leader's clients have moved to the next leader before the stop, so they write nothing to the node.
  */
 final class RequestDrain {
     private static final Logger LOG = LoggerFactory.getLogger(RequestDrain.class);

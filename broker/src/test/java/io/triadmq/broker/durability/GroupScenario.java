@@ -25,19 +25,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a broker group of one or three nodes. Each round cuts the power of one, two or all nodes, at a disk operation of one
- * activity. All nodes must then start without an operator, become full members, and hold what the client was told.
+ * Runs a broker group of one or three nodes. Each round cuts the power of one, two or all nodes, at a disk operation of
+ * one activity. All nodes must then start without an operator, become full members, and hold what the client was told.
  *
  * <p>The activities include the founding, sends, flushes, retention, checkpoints, elections, catching up, truncation,
  * snapshot installs, a replaced disk, a lost state, a repair and a new member. The scenario {@code majority} cuts the
  * power during sends that only two nodes hold, and kills the other of the two; the remaining nodes must serve those
  * messages, or report that they wait.
  *
- * <p>Every node serves each acknowledged or read message at its offset, in order, and serves no refused one. Under
- * {@code SYNC_FLUSH}, any two nodes do so without the third. Under {@code ASYNC_FLUSH}, only a majority may lose
- * messages, and only those that no status had shown as fsynced. A gap in the terms must record the loss. No node falls
- * behind the term or the durable index of its earlier status, and none finds its store corrupt. Without this check, the
- * other members would repair a faulty node unnoticed.
+ * <p>After each round, every node must serve each acknowledged or read message at its offset, in order, and no refused
+ * one. Under {@code SYNC_FLUSH}, any two nodes do so without the third. Under {@code ASYNC_FLUSH}, only a majority may
+ * lose messages, and only those that no status had shown as fsynced. A gap in the terms must record the loss. No node
+ * falls behind the term or the durable index of its earlier status, and none finds its store corrupt. Without this
+ * check, the other members would repair a faulty node unnoticed.
  */
 final class GroupScenario {
     private enum Activity {

@@ -22,8 +22,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 
 /**
- * Takes a broker group of four voters through a site takeover, and cuts a node's power during each step and during the restart that
- * follows it. A step that has returned must last, and an interrupted step can be repeated.
+ * Takes a broker group of four voters through a site takeover, and cuts a node's power during each step and during the
+ * restart that follows it. A step that has returned must last, and an interrupted step can be repeated.
  *
  * <p>A sealed node must keep its log. With a proof no message may be lost, and without one the old logs must be set
  * aside.

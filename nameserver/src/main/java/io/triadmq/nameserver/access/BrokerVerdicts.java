@@ -19,16 +19,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks registered brokers whether a user may make a change. Each broker group has its own users. A change that names a registered
- * broker group is judged by that group. Any other change needs the approval of one group. Within a group, the first node that
- * answers decides, and the leader is asked first. Nothing is cached, so a revoked right ends at once.
+ * Asks registered brokers whether a user may make a change. Each broker group has its own users. A change that names a
+ * registered broker group is judged by that group. Any other change needs the approval of one group. Within a group,
+ * the first node that answers decides, and the leader is asked first. Nothing is cached, so a revoked right ends at
+ * once.
  *
  * <p>Thread-safe; never blocks.
  *
- * <p>The broker verifies the signed request without executing it. A broker group's write permission, key-values and
- * settings need Update on the cluster. For one topic's write permission or order entry, Create on the topic is enough,
- * and Delete for a deletion. If the brokers have {@code authenticationEnabled} alone, every user may make changes. If
- * no broker answers, or the brokers have no authentication, the change is refused; the node credentials still work.
+ * <p>The broker verifies the signed request without executing it. Changes of a broker group's write permission,
+ * key-values and settings need Update on the cluster. For one topic's write permission or order entry, Create on the
+ * topic is enough, and Delete for a deletion. If the brokers have {@code authenticationEnabled} alone, every user may
+ * make changes. If no broker answers, or the brokers have no authentication, the change is refused; the node
+ * credentials still work.
  */
 public final class BrokerVerdicts implements AutoCloseable {
     /** Leaves time for a second node within the 5 s that mqadmin waits. */

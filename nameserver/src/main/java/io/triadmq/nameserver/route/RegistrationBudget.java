@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the heap of broker groups, their nodes and topics, and the clusters' rules. At the limit, a known broker group can still
- * reconnect its nodes and replace its topic table. Each method that admits something throws an {@link IllegalArgumentException} if
- * there is no room. Owned by {@link Registry}, under its lock.
+ * Bounds the heap of broker groups, their nodes and topics, and the clusters' rules. At the limit, a known broker group
+ * can still reconnect its nodes and replace its topic table. Each method that admits something throws an
+ * {@link IllegalArgumentException} if there is no room. Owned by {@link Registry}, under its lock.
  *
  * <p>A NameServer has metrics for its budgets, but no conditions. Apart from this budget, it uses up to a tenth of its
  * heap to index the routes that TriadMQ's clients watch, at 200 to 400 bytes per client and topic. A client that does

@@ -3,8 +3,9 @@ package io.triadmq.metrics;
 import java.util.List;
 
 /**
- * Declares one metric. Keep it in a {@code static final} field of the class that reads its value into {@link Readings}. The tables of
- * {@code docs/reference/metrics.md} are generated from all such fields. A released name, type or label never changes.
+ * Declares one metric. Keep it in a {@code static final} field of the class that reads its value into {@link Readings}.
+ * The tables of {@code docs/reference/metrics.md} are generated from all such fields. A released name, type or label
+ * never changes.
  *
  * <p>To add a metric, declare it, and set its value in a method {@code readMetrics(Readings)}, which the metrics port
  * calls on its own threads. With labels, call {@code readings.family(METRIC).add(value, labelValues)}, and pass names
@@ -12,8 +13,8 @@ import java.util.List;
  * classes in {@code broker.metrics} are registered already. Then generate the reference pages, as {@code
  * CONTRIBUTING.md} shows.
  *
- * @param name follows Prometheus: a counter ends in {@code _total}, and a metric with a unit ends in it ({@code _seconds},
- *     {@code _bytes}, {@code _ratio})
+ * @param name follows Prometheus: a counter ends in {@code _total}, and a metric with a unit ends in it ({@code
+ *     _seconds}, {@code _bytes}, {@code _ratio})
  * @param help a sentence for the {@code HELP} line and the manual
  */
 public record Metric(Area area, Type type, String name, String help, List<String> labels) {

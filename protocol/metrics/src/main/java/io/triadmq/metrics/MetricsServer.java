@@ -19,14 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /metrics}, {@code /healthz} and {@code /readyz} over HTTP, on threads of its own. Numbers are read when somebody asks for them, by one scrape at
- * a time, so that they cost nothing otherwise. Thread-safe.
- *
- * <p>An unknown path answers 404. A node that cannot open the port logs an error and runs without it.
+ * Serves {@code /metrics}, {@code /healthz} and {@code /readyz} over HTTP, on threads of its own. Numbers are read when
+ * somebody asks for them, by one scrape at a time, so that they cost nothing otherwise. Thread-safe.
  *
  * <p>The server answers in OpenMetrics text if the scraper accepts it, and otherwise in Prometheus's text format, never
- * in protobuf. Each metric has a {@code HELP} line. A node computes its metrics when it is scraped, on separate
- * threads.
+ * in protobuf. Each metric has a {@code HELP} line. An unknown path answers 404.
  */
 public final class MetricsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);

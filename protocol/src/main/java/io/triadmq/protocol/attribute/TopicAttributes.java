@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Declares the topic attributes that brokers obey. Validation, the flags of {@code triad topic create}, the console's forms and
- * {@code docs/reference/settings.md#topics-consumer-groups-and-sdks} derive from {@link #ALL}.
+ * Declares the topic attributes that brokers obey. Validation, the flags of {@code triad topic create}, the console's
+ * forms and {@code docs/reference/settings.md#topics-consumer-groups-and-sdks} derive from {@link #ALL}.
  *
  * <p>Two nodes validate a change before it is stored. Tools and followers only pass the text on.
  *

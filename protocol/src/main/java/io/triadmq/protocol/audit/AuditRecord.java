@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry of the audit trail. The constructor shortens all text and replaces control characters, so no input can break a line
- * or steer a terminal.
+ * One entry of the audit trail. The constructor shortens all text and replaces control characters, so no input can
+ * break a line or steer a terminal.
  *
  * <p>{@code time} is when the request arrived, by the receiving node's clock. {@code node} is that broker, or {@code
  * nameserver}, and {@code actor.connectedTo} is its address. {@code actor.authenticated} says whether the signature was
@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  * letters, skipped and delivered messages, and the console's {@code reported.*} sign-ins and sends. {@code nameserver}
  * covers write bans, key-value entries, routes, forgotten broker groups and settings. {@code refusal} has the action
  * {@code login} for a missing or wrong signature, and the change's own action or {@code access} for a missing right.
- * One {@code dead-letter.resend} record covers up to 500 dead letters. It names their queue and offsets ({@code 7x3} is
- * 7, 8 and 9), and their message ids if there are at most 50. Its detail says how many of the first ones were {@code
- * stored}.
+ *
+ * <p>One {@code dead-letter.resend} record covers up to 500 dead letters. It names their queue and offsets ({@code 7x3}
+ * is 7, 8 and 9), and their message ids if there are at most 50. Its detail says how many of the first ones were
+ * {@code stored}.
  *
  * <p>Passwords, secret keys and credentials appear as {@code (hidden)}. Signatures, message bodies and message
- * properties are left out. The node replaces control characters, and cuts a text at 500 characters and a set of values
- * at 16,000. A name cannot add a line or a field. With authentication on, only the node credentials can append a record
- * or bypass the trail. Without it, any client can do both.
+ * properties are left out. A text is cut at 500 characters, and a set of values at 16,000. With authentication on, only
+ * the node credentials can append a record or bypass the trail. Without it, any client can do both.
  *
  * @param id the same for the {@link #STARTED} record of a change and the record of its result
  * @param time when the request arrived, by the node's clock, in ISO 8601

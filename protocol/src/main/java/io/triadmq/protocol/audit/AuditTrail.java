@@ -27,27 +27,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes one node's audit records: logs each result as a JSON line, and delivers the records to a broker group's log. Records wait in
- * a bounded queue until they are stored; a search drops the duplicates of a retry. Thread-safe; never blocks.
+ * Takes one node's audit records: logs each result as a JSON line, and delivers the records to a broker group's log.
+ * Records wait in a bounded queue until they are stored; a search drops the duplicates of a retry. Thread-safe; never
+ * blocks.
  *
  * <p>The trail is always on. It leaves out application traffic even from {@code triad}: sends, the commits and seeks of
  * consumers, and automatic creation. It also misses commands that work directly on files, such as a restore. With
  * authorization on, a search needs {@code Get} on the cluster.
  *
  * <p>A broker group stores its records in its Raft log, so they survive the loss of a node and are part of a backup. It
- * keeps the newest 64 MiB of each kind, whatever the retention of messages. That is about 50,000 changes. The {@code
- * reported.*} records have 64 MiB of their own, so they push out nothing that a server has recorded. A NameServer hands
- * its records to a registered broker group. The node stores a {@code started} record before it executes a change, and
- * the result before it answers. If the node dies in between, the {@code started} record remains. An operator must be
- * able to repair a broker group that cannot store records. The node therefore waits at most 2 s for each record, and
- * then continues. It buffers up to 4 MiB of records in memory, and stores them when it can. When the buffer is full,
- * the node drops {@code reported.*} records first, then refusals.
+ * keeps the newest 64 MiB of each kind, whatever the retention of messages. That is about 50,000 changes. The
+ * {@code reported.*} records have 64 MiB of their own, so they push out nothing that a server has recorded. A
+ * NameServer hands its records to a registered broker group.
+ *
+ * <p>The node stores a {@code started} record before it executes a change, and the result before it answers. If the
+ * node dies in between, the {@code started} record remains. An operator must be able to repair a broker group that
+ * cannot store records. The node therefore waits at most 2 s for each record, and then continues. It buffers up to 4
+ * MiB of records in memory, and stores them when it can. When the buffer is full, the node drops {@code reported.*}
+ * records first, then refusals.
  *
  * <p>Each node writes its own results and refusals to {@code NAME-audit.jsonl} beside its log file, as one JSON object
  * per line. It keeps 11 files of 32 MB. In a container, the lines also go to standard output, behind the usual log
- * prefix. A custom Logback configuration gets them from the logger {@code triadmq.audit}. The files are private. Add a
- * shipper's account to the group of the log directory, and give that directory the mode 750 before the server starts.
- * The {@code install.sh} of {@code triad init} creates it so.
+ * prefix. A custom Logback configuration gets them from the logger {@code triadmq.audit}. The files are private. A log
+ * shipper can read them if its account is in the group of the log directory, and that directory has the mode 750 before
+ * the server starts. The {@code install.sh} of {@code triad init} creates it so.
  */
 public final class AuditTrail {
     /** Logging configurations send this logger to a file of its own. */

@@ -15,19 +15,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records refused logins, denied requests and failed changes. In one minute, a node records at most 5 for one address, user and action, 50 for one
- * address, and 200 in all. One more record then counts the rest. Another instance limits the events that clients report.
- * Thread-safe; never blocks.
+ * Records refused logins, denied requests and failed changes. In one minute, a node records at most 5 for one address,
+ * user and action, 50 for one address, and 200 in all. One more record then counts the rest. Another instance limits
+ * the events that clients report. Thread-safe; never blocks.
  *
- * <p>In one minute, a node records at most 5 refusals for one address, user and action, 50 for one address, and 200 in
- * all. A record with the action {@code refusals.omitted} then counts the others by address. The action {@code access}
- * has separate counters, so denied reads cannot hide a denied change. Failed changes, such as those that exceed a
- * budget, have the same limits with separate counters. After a client exceeds a limit, the node writes no {@code
- * started} records for that client for up to 2 minutes. The node then records the client's failures under the kind
- * {@code refusal}, so that they cannot evict records of changes. The node still records each {@code done} or {@code
- * unknown} change before it responds. Any user may report an event, as the console does. Such {@code reported.*}
- * records have limits of their own: in one minute 120 for one address, user and action, 200 for one address, and 400 in
- * all. A record with the action {@code reported.omitted} counts the others.
+ * <p>The record that counts the rest has the action {@code refusals.omitted}, and counts by address. Failed changes,
+ * such as those that exceed a budget, have the same limits with separate counters, and so has the action
+ * {@code access}.
+ *
+ * <p>After a client exceeds a limit, the node writes no {@code started} records for that client for up to 2 minutes. It
+ * then records the client's failures under the kind {@code refusal}, so that they cannot evict records of changes. It
+ * still records each {@code done} or {@code unknown} change before it responds.
+ *
+ * <p>Any user may report an event, as the console does. In one minute, the limits of such {@code reported.*} records
+ * are 120 for one address, user and action, 200 for one address, and 400 in all. A record with the action
+ * {@code reported.omitted} counts the others.
  */
 public final class RefusalAuditor {
     static final int PER_CAUSE = 5;

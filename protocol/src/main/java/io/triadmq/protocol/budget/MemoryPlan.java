@@ -1,16 +1,18 @@
 package io.triadmq.protocol.budget;
 
 /**
- * Divides the memory that a server leaves to its clients, so that all budgets fit at once. Thread-safe. Not for applications.
+ * Divides the memory that a server leaves to its clients, so that all budgets fit at once. Thread-safe. Not for
+ * applications.
  *
- * <p>Connections have a fixed part of the heap, because a tool must get one whatever else is full. The other budgets are in three
- * {@link MemoryPool}s: rows, requests, and direct buffers. Rows have their own, because a follower stores them without asking.
+ * <p>Connections have a fixed part of the heap, because a tool must get one whatever else is full. The other budgets
+ * are in three {@link MemoryPool}s: rows, requests, and direct buffers. Rows have their own, because a follower stores
+ * them without asking.
  *
- * <p>A broker reserves 22 MiB of the heap, plus twice {@code maxInFlightBytes} or at least 26 MiB, for itself, Raft and
- * the store. A NameServer reserves 12 MiB. Both reserve a further quarter of the heap, at most half of what is left,
- * for the collector, caches, copies of messages and tools. Of the rest, a broker gives 25 % to connections, 30 % to
- * rows and 45 % to requests, and a NameServer 40 %, 30 % and 30 %. Half of the direct memory is the pool of buffers,
- * and the other half is for Raft, the log and the allocator.
+ * <p>A broker reserves 22 MiB of the heap, plus twice {@code maxInFlightBytes} (at least 26 MiB if it has followers),
+ * for itself, Raft and the store. A NameServer reserves 12 MiB. Both reserve a further quarter of the heap, at most
+ * half of what is left, for the collector, caches, copies of messages and tools. Of the rest, a broker gives 25 % to
+ * connections, 30 % to rows and 45 % to requests, and a NameServer 40 %, 30 % and 30 %. Half of the direct memory is
+ * the pool of buffers, and the other half is for Raft, the log and the allocator.
  *
  * <p>A budget's limit is half of the memory available to it, or seven eighths for long polls, and the remainder is for
  * clients that use little. With a heap of 1 GiB, a broker stops reading from its largest senders when requests take 107

@@ -7,14 +7,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares each kind of condition: its code, its area, its owner, its severity, its meaning and its remedy. The texts are Markdown, and
- * {@code docs/reference/conditions.md} is generated from them. A released code never changes.
+ * Declares each kind of condition: its code, its area, its owner, its severity, its meaning and its remedy. The texts
+ * are Markdown, and {@code docs/reference/conditions.md} is generated from them. A released code never changes.
  *
- * <p>The severity is either a {@link Severity}, or a text that says when the condition is an error. In the second case, the code that
- * raises the condition passes the severity.
+ * <p>The severity is either a {@link Severity}, or a text that says when the condition is an error. In the second case,
+ * the code that raises the condition passes the severity.
  *
- * <p>A {@link NodeCondition} carries its code, severity and advice as text. So {@code triad status}, the console and the metrics also
- * show a condition of another release that this table lacks. Test for a kind with {@link #matches}.
+ * <p>A {@link NodeCondition} carries its code, severity and advice as text. So {@code triad status}, the console and
+ * the metrics also show a condition of another release that this table lacks. Test for a kind with {@link #matches}.
  *
  * <p>To add a condition, declare a constant here; its owner decides the scope and the team. Make the condition with
  * {@code of(subject, problem)}, and give it to the broker's {@code NodeConditions}. If requests show the cause, call
@@ -438,7 +438,8 @@ public enum ConditionKind {
             Severity.ERROR,
             "another broker group has this node's `brokerName`, or another node has its id; the node stays out of"
                     + " all routes",
-            "[correct its settings or stop the other](../operate/replace-disk.md#a-store-is-refused), then " + "restart it"),
+            "[correct its settings or stop the other](../operate/replace-disk.md#a-store-is-refused), then "
+                    + "restart it"),
     SETTINGS_DIFFER(
             "settings-differ",
             Area.NODES,

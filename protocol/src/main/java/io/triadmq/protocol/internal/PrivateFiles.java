@@ -9,17 +9,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps other local accounts from reading messages and secrets, whatever the umask. For a tree of files, the mode of its top
- * directory is enough.
+ * Keeps other local accounts from reading messages and secrets, whatever the umask. For a tree of files, the mode of
+ * its top directory is enough.
  *
- * <p>An operator admits a group in two ways: with a mode that is closed to others, such as 750, on an existing file or directory;
- * or with the setgid bit of a directory, which also covers what is created in it. On a file system without Unix modes, such as on
- * Windows, the methods change no mode.
+ * <p>An operator admits a group in two ways: with a mode that is closed to others, such as 750, on an existing file or
+ * directory; or with the setgid bit of a directory, which also covers what is created in it. On a file system without
+ * Unix modes, such as on Windows, the methods change no mode.
  *
- * <p>The directories of a store, a backup and an archive get the mode 700, and a broker closes an open store when it
- * starts. If the broker does not own an open directory, it cannot close it, and logs a warning. The output of {@code
- * --file} and of {@code triad dlq export}, the contexts and heap dumps get 600. Audit files get 600, or 640 if the log
- * directory is closed to others or has the setgid bit.
+ * <p>The directories of a store, a backup and an archive get the mode 700, and a starting broker restricts a store that
+ * is open to others. If the broker does not own such a directory, it cannot restrict it, and logs a warning. The output
+ * of {@code --file} and of {@code triad dlq export}, the contexts and heap dumps get 600. Audit files get 600, or 640
+ * if the log directory is closed to others or has the setgid bit.
  */
 public final class PrivateFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateFiles.class);

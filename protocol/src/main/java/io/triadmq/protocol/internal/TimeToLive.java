@@ -8,13 +8,14 @@ import java.util.regex.Pattern;
 /**
  * Reads and writes a time to live, such as {@code 30s}. A bare number is refused, because its unit would be a guess.
  *
- * <p>A time to live is from {@code 1ms} to {@code 365d}, and needs its unit: {@code ms}, {@code s}, {@code m}, {@code
- * h} or {@code d}. A send with any other value is refused. A broker of an older release ignores the property: TriadMQ's
- * producer finds that out and refuses the send, but RocketMQ's clients cannot. The time of an outbox row with a delay
- * counts from its due time, and a row that has waited too long is stored as expired. A retry keeps the deadline of the
- * first delivery. A dead letter never expires, and a resend starts the message's own time to live again. A copy by
- * {@code triad topic copy}, or an import of an export, gets the time that the original had left when it was read.
- * {@code triad topic create --ttl off} removes a topic's default.
+ * <p>A time to live is from {@code 1ms} to {@code 365d}, and needs its unit: {@code ms}, {@code s}, {@code m},
+ * {@code h} or {@code d}. A send with any other value is refused. A broker of an older release ignores the property:
+ * TriadMQ's producer finds that out and refuses the send, but RocketMQ's clients cannot.
+ *
+ * <p>The time of an outbox row with a delay counts from its due time, and a row that has waited too long is stored as
+ * expired. A retry keeps the deadline of the first delivery. A dead letter never expires, and a resend starts the
+ * message's own time to live again. A copy by {@code triad topic copy}, or an import of an export, gets the time that
+ * the original had left when it was read. {@code triad topic create --ttl off} removes a topic's default.
  *
  * <p>The broker group's clock decides, and a downtime counts. A node that does not know that time, as after a restart
  * without a majority, serves a queue only up to its first message with a time to live. Consumers wait there until the

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of a settings file without what users carry over from shell scripts and YAML: a trailing comment, quotes around
- * it, and variables in it. The properties format has none of these, so a caller reports each change.
+ * A value of a settings file without what users carry over from shell scripts and YAML: a trailing comment, quotes
+ * around it, and variables in it. The properties format has none of these, so a caller reports each change.
  *
  * <p>{@code listenPort=10911 # comment} and {@code listenPort=10911 // comment} both mean 10911. In a path or in {@code
  * zone}, {@code #} starts a comment only after a space. Quotes or a backslash keep a {@code #} in the value. A variable

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the TLS engines of one side of a port: BoringSSL's where the platform and the keys allow it, and the JDK's otherwise.
- * Both apply the same checks. A peer's key type is unknown before the handshake, so the selector remembers the hosts for
- * which BoringSSL has failed. Thread-safe.
+ * Makes the TLS engines of one side of a port: BoringSSL's where the platform and the keys allow it, and the JDK's
+ * otherwise. Both apply the same checks. A peer's key type is unknown before the handshake, so the selector remembers
+ * the hosts for which BoringSSL has failed. Thread-safe.
  *
  * <p>The remoting, gRPC and Raft ports, {@code triad} and TriadMQ's Java client encrypt with the bundled BoringSSL. A
  * process unpacks it into {@code java.io.tmpdir}. The JDK verifies all certificates, and its defaults limit the ciphers
@@ -31,11 +31,11 @@ import org.slf4j.LoggerFactory;
  * 1 s later, because it has the JIT compile the cipher first.
  *
  * <p>The JDK also takes over if {@code tls.ciphers} or its own policy excludes a cipher of TLS 1.3, X25519, P-256,
- * P-384, or a signature scheme of RSA or these curves with SHA-2. It serves later connections with a host whose key
- * made a handshake fail, a host's next connection after it presented no required certificate, a permissive Raft port,
- * and the console's HTTPS. If only the server has a key that BoringSSL lacks, TriadMQ's client reconnects without an
- * error. A client with such a key connects at once, because the server chooses the JDK from the signature algorithms in
- * the client's first message.
+ * P-384, or a signature scheme of RSA or these curves with SHA-2. The JDK serves later connections with a host whose
+ * key made a handshake fail, a host's next connection after it presented no required certificate, a permissive Raft
+ * port, and the console's HTTPS. If only the server has a key that BoringSSL lacks, TriadMQ's client reconnects without
+ * an error. A client with such a key connects at once, because the server chooses the JDK from the signature algorithms
+ * in the client's first message.
  */
 public final class EngineSelector {
     private static final Logger LOG = LoggerFactory.getLogger(EngineSelector.class);

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Reads certificates and private keys from PEM or DER files. A key may be PKCS#8, PKCS#1 (RSA) or SEC 1 (EC), plain or
  * encrypted. Each {@link IOException} names the file and the cause.
  *
- * <p>Certificates are PEM or DER, and a PEM file may hold the chain in any order, and the key too. Keys are RSA, EC on
- * P-256, P-384 or P-521, or EdDSA, as PKCS#8, PKCS#1 or SEC 1. Encrypted keys use PKCS#8 with PBKDF2 or an older PBE
- * scheme, or OpenSSL's traditional format, with AES-CBC or 3DES; scrypt is not accepted. A file has up to 1 MiB of
- * UTF-8 with any line ends, and may have a byte order mark, indentation, and text between the blocks.
+ * <p>A PEM file may hold the chain in any order, and the key too. Keys are RSA, EC on P-256, P-384 or P-521, or EdDSA.
+ * Encrypted keys use PKCS#8 with PBKDF2 or an older PBE scheme, or OpenSSL's traditional format, with AES-CBC or 3DES;
+ * scrypt is not accepted. A file has up to 1 MiB. A PEM file is UTF-8 with any line ends, and may have a byte order
+ * mark, indentation, and text between the blocks.
  */
 public final class PemFiles {
     /** Several times the bundle of all public CAs. */

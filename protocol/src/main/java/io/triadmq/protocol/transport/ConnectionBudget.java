@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Limits the connections of a port, and reserves a tenth of them for other nodes and for tools.
  *
- * <p>At the limit, a new connection replaces the oldest one that has sent nothing, or else the oldest tool. A client beyond the other
- * nine tenths is refused, unless another host has more connections than its own; that host then loses its newest.
+ * <p>At the limit, a new connection replaces the oldest one that has sent nothing, or else the oldest tool. A client
+ * beyond the other nine tenths is refused, unless another host has more connections than its own; that host then loses
+ * its newest.
  *
  * <p>Thread-safe. Only a connection's first request takes the lock. Not for applications.
  *

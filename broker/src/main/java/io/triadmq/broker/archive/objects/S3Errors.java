@@ -13,11 +13,10 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Turns a failure of the SDK into an error with the server's code and text, and the remedy. The error has no cause, because the cause's
- * text may hold a key.
+ * Turns a failure of the SDK into an error with the server's code and text, and the remedy. The error has no cause,
+ * because the cause's text may hold a key.
  *
- * <p>An error has the store's code and text, and the remedy. If a store refuses a large upload before it has the body,
- * only the status is known.
+ * <p>If a store refuses a large upload before it has the body, only the status is known.
  */
 final class S3Errors {
     private static final int MAX_TEXT_LENGTH = 500;

@@ -35,8 +35,9 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * conditions, which several compatible stores lack. The SDK retries a failed request 3 times.
  *
  * <p>{@code SeaweedArchiveIT} archives, loses and restores a cluster with SeaweedFS. MinIO's release 2025-01-20 has
- * answered each kind of request once, with the manual's policy, a private CA, versioning and a KMS key, and without a
- * broker. For other stores, tests check only the addresses of requests, and errors from a mock.
+ * answered each kind of request once, with a policy that grants the rights in {@link S3Errors}, a private CA,
+ * versioning and a KMS key, and without a broker. For other stores, tests check only the addresses of requests, and
+ * errors from a mock.
  */
 final class S3Store implements ObjectStore {
     /** An upload that is slower than this has hung. Sockets have no timeout for writes. */

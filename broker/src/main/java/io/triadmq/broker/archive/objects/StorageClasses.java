@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells what the name of a storage class says about reads. No name proves that GET fails: a GLACIER object may have a restored copy,
- * Aliyun OSS can serve its Archive class directly, and the administrators of MinIO and Ceph choose their own names.
+ * Tells what the name of a storage class says about reads. No name proves that GET fails: a GLACIER object may have a
+ * restored copy, Aliyun OSS can serve its Archive class directly, and the administrators of MinIO and Ceph choose their
+ * own names.
  *
  * <p>A lifecycle rule may move objects only to a class that GET can read. At Amazon those are {@code STANDARD_IA},
  * {@code ONEZONE_IA}, {@code GLACIER_IR}, and Intelligent-Tiering without its archive tiers. At Aliyun it is IA, at

@@ -13,27 +13,39 @@ import org.jspecify.annotations.Nullable;
 /**
  * Names an {@link ObjectStore}: a directory, or {@code s3://BUCKET/PREFIX?OPTION=VALUE&...}. It never holds a secret.
  *
- * <p>{@code region} defaults to {@code AWS_REGION}, and then to {@code us-east-1} with an endpoint, or to the AWS
- * profile's or the instance's region without one. {@code pathStyle} defaults to true with an endpoint, except for the
- * regional endpoints of Aliyun OSS and Tencent COS, which refuse path-style requests; any other host name of theirs
- * needs {@code pathStyle=false}. {@code sse} is {@code AES256} or {@code aws:kms}, and defaults to the bucket's
- * setting. {@code credentials} is the absolute path of an AWS credentials file in UTF-8, which a node reads again when
- * it changes. {@code profile} defaults to {@code AWS_PROFILE}, then {@code default}, then the file's only profile.
- * {@code ca} replaces the JVM's CAs, and a change of that file needs a restart. A directory for {@code archiveUrl}
- * needs an absolute path. A URL with a password is refused, so no setting holds a secret.
+ * <p>A directory for {@code archiveUrl} needs an absolute path. A URL with a password is refused. The options of a
+ * bucket are:
  *
- * <p>{@code verify} and {@code restore} need only {@code s3:ListBucket}, {@code s3:GetObject} and, with a KMS key,
+ * <ul>
+ *   <li>{@code region} defaults to {@code AWS_REGION}, and then to {@code us-east-1} with an endpoint, or to the AWS
+ *       profile's or the instance's region without one.
+ *   <li>{@code pathStyle} defaults to true with an endpoint, except for the regional endpoints of Aliyun OSS and
+ *       Tencent COS, which refuse path-style requests. Any other host name of theirs needs {@code pathStyle=false}.
+ *   <li>{@code sse} is {@code AES256} or {@code aws:kms}, and defaults to the bucket's setting.
+ *   <li>{@code credentials} is the absolute path of an AWS credentials file in UTF-8, which a node reads again when it
+ *       changes.
+ *   <li>{@code profile} defaults to {@code AWS_PROFILE}, then {@code default}, then the file's only profile.
+ *   <li>{@code ca} replaces the JVM's CAs. A change of that file needs a restart.
+ * </ul>
+ *
+ * <p>Verifying and restoring need only {@code s3:ListBucket}, {@code s3:GetObject} and, with a KMS key,
  * {@code kms:Decrypt}. A key of another account must allow that in its own policy too. A restored cluster writes to a
  * new prefix and may still read the old one, so its policy must allow both.
  *
- * <p>Aliyun OSS takes a RAM user's AccessKey pair, and an endpoint without the bucket's name. The internal endpoint
- * serves hosts in the bucket's region. OSS refuses the public one with {@code PublicEndpointForbidden} for accounts
- * that began to use it in March 2025 or later. A bucket of Tencent COS ends with the APPID, and takes the SecretId and
- * SecretKey. MinIO takes Amazon's policy through {@code mc admin policy create} and {@code attach}, and needs {@code
- * region} if the server has one other than {@code us-east-1}. In Ceph, the bucket's owner needs no policy; for another
- * user, Amazon's policy becomes the bucket's, with that user as the {@code Principal} of each statement. Its path style
- * needs neither {@code rgw_dns_name} nor a wildcard certificate. In SeaweedFS, the brokers' identity needs the actions
- * {@code Read}, {@code List} and {@code Write}.
+ * <p>Other stores than Amazon's differ in these points:
+ *
+ * <ul>
+ *   <li>Aliyun OSS takes a RAM user's AccessKey pair, and an endpoint without the bucket's name. The internal endpoint
+ *       serves hosts in the bucket's region. OSS refuses the public one with {@code PublicEndpointForbidden} for
+ *       accounts that began to use it in March 2025 or later.
+ *   <li>A bucket of Tencent COS ends with the APPID, and takes the SecretId and SecretKey.
+ *   <li>MinIO takes Amazon's policy through {@code mc admin policy create} and {@code attach}, and needs {@code region}
+ *       if the server has one other than {@code us-east-1}.
+ *   <li>In Ceph, the bucket's owner needs no policy; for another user, Amazon's policy becomes the bucket's, with that
+ *       user as the {@code Principal} of each statement. Its path style needs neither {@code rgw_dns_name} nor a
+ *       wildcard certificate.
+ *   <li>In SeaweedFS, the brokers' identity needs the actions {@code Read}, {@code List} and {@code Write}.
+ * </ul>
  *
  * @param directory null for a bucket
  * @param prefix empty, or ends with a slash

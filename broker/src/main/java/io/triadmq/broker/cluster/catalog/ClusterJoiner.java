@@ -54,21 +54,21 @@ import org.slf4j.LoggerFactory;
  *   <li>The broker group copies that change. Its store is now confirmed, and it accepts keyed sends.
  * </ol>
  *
- * <p>A broker group whose cluster is used never joins another cluster by itself. An operator adds such a guest with
- * {@code triad broker add} ({@link #answer}).
+ * <p>In a new cluster, the owner is thus the first running broker group by name.
+ *
+ * <p>A broker group whose cluster is used never joins another cluster by itself. So one that already has data, because
+ * it is a restored copy, comes from another cluster or was forgotten, is a <i>guest</i>: it changes nothing in the
+ * cluster, and no sharding key is assigned to it. A super user adds a guest with {@code triad broker add}
+ * ({@link #answer}). Each topic of the guest whose name is free becomes the cluster's, with its messages. A topic whose
+ * name the cluster uses or has deleted goes to the trash, from where {@code triad topic undelete --as} brings it back.
+ * The guest drops its users, rules and records of deletions. The command refuses while the guest's own cluster has
+ * other members.
  *
  * <p>A store that was renamed, or restored under other NameServers, becomes a separate cluster ({@link
  * #reconcileIdentity}). The leader founds, renames or moves a cluster only if the broker group's nodes agree on the
  * settings, so one node with a wrong file changes nothing.
  *
  * <p>Runs on the leader. The methods block unless they return a future.
- *
- * <p>In a new cluster, the catalog's owner is the first running broker group by name. A broker group that already has
- * data, because it is a restored copy, comes from another cluster or was forgotten, is a guest: it changes nothing in
- * the cluster, and no sharding key is assigned to it. {@code triad broker add} needs a super user. It makes each topic
- * of the guest whose name is free the cluster's, with its messages. A topic whose name the cluster uses or has deleted
- * goes to the trash, from where {@code triad topic undelete --as} brings it back. The guest drops its users, rules and
- * records of deletions. The command refuses while the guest's own cluster has other members.
  */
 public final class ClusterJoiner {
 

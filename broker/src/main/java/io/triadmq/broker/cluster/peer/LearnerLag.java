@@ -13,13 +13,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Measures and exports the lag of learners. The leader reports every learner, and each learner reports itself. So a Prometheus on
- * either side of a cut link sees the lag grow. A broker group without learners sends no request. Thread-safe; never blocks.
+ * Measures and exports the lag of learners. The leader reports every learner, and each learner reports itself. So a
+ * Prometheus on either side of a cut link sees the lag grow. A broker group without learners sends no request.
+ * Thread-safe; never blocks.
  *
- * <p>The leader and the learner both report the lag, so it grows on either side of a cut link. Until a learner has
- * answered a new leader, that leader counts from its own last measurement, or else from when its process first saw the
- * learner. The learner's own figure also survives a restart. A healthy learner shows about 1 s, which is the sampling
- * period.
+ * <p>Until a learner has answered a new leader, that leader counts from its own last measurement, or else from when its
+ * process first saw the learner. The learner's own figure also survives a restart. A healthy learner shows about 1 s,
+ * which is the sampling period.
  */
 public final class LearnerLag {
     private static final Metric LAG_SECONDS = Metric.gauge(

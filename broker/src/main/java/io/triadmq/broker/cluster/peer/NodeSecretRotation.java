@@ -34,14 +34,13 @@ import org.jspecify.annotations.Nullable;
  * all servers accept that one, the node signs with the second secret instead. So a skipped server fails {@code triad
  * status}, but keeps serving.
  *
- * <p>Thread-safe; never blocks.
+ * <p>The {@code accessKey} stays the same throughout a rotation, and a server does not start with both
+ * {@code nextSecretKey} and {@code previousSecretKey}. The probes run once a second, and {@code triad status} names
+ * each server that is behind. A server that misses the last round still accepts the old secret, which is only a
+ * warning. A drained broker group that is switched off is not asked, so it needs the final value before it starts
+ * again.
  *
- * <p>The {@code accessKey} stays the same throughout a rotation. A broker with two secrets asks every server about both
- * once a second. So {@code triad status} names each server that is behind. A drained broker group that is switched off
- * is not asked: give it the final value before it starts again. If a server misses round 1 or 2, the brokers sign
- * within about a second with the secret that all servers accept. If it misses round 3, it still accepts the old secret,
- * and {@code triad status} warns. A server does not start with both {@code nextSecretKey} and {@code
- * previousSecretKey}.
+ * <p>Thread-safe; never blocks.
  */
 public final class NodeSecretRotation {
     /** How often to call {@link #probe}. */

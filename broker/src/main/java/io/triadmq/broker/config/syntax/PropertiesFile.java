@@ -23,8 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Reads and edits a configuration file in properties format, without interpreting the values.
  *
- * <p>The file is UTF-8, but its comments may stay in GBK or Latin-1. A broker that changes a setting in its file keeps
- * their bytes.
+ * <p>The file is UTF-8, but its comments may stay in GBK or Latin-1, and an edit keeps their bytes.
  */
 public final class PropertiesFile {
     private static final String BYTE_ORDER_MARK = asBytes("\uFEFF");

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Computes and verifies the signatures in a call's metadata.
  *
  * <p>An SDK signs only a timestamp, so one recorded call gives all of its user's rights until the password changes, and
- * only {@code tls.server.mode=enforcing} protects against that. The gRPC port has the TLS mode, certificates and client
- * authentication of the client port. A node signs the calls that it forwards, with the client's address, and another
- * broker group refuses them if its node credentials differ.
+ * only {@code tls.server.mode=enforcing} protects against that.
+ *
+ * <p>A node signs the calls that it forwards, with the client's address, and another broker group refuses them if its
+ * node credentials differ.
  */
 public final class Signatures {
     private static final List<Metadata.Key<String>> SIGNED_BY_NODE =

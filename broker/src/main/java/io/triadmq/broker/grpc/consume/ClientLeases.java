@@ -27,12 +27,18 @@ import org.jspecify.annotations.Nullable;
  * <p>The client's node does this, and not the leader, because only it knows whether the client is alive. So a change of
  * leader does not interrupt the renewal. Thread-safe; never blocks.
  *
- * <p>A PushConsumer's messages are renewed for up to 3 hours. When it closes, they come again at once, and the attempt
- * does not count. For a FIFO consumer other than Java 5.2 or later, they come after 30 s, so that a running listener
- * can end first. If the connection breaks during a response, they come with the retry of the Java 5.2.2 or Python SDK
- * after 1 s, and otherwise after 30 s. If the leader dies during a response, they come after the election. They come
- * after at most 36 s if the consumer's process dies, and after at most 151 s if it hangs. If the connected node stops,
- * they come after 20 to 30 s, unless the consumer acknowledges them through another node.
+ * <p>A PushConsumer's leases are renewed for up to 3 hours. Its unacknowledged messages are delivered again at these
+ * times:
+ *
+ * <ul>
+ *   <li>When it closes: at once, and the attempt does not count. For a FIFO consumer other than Java 5.2 or later,
+ *       after 30 s, so that a running listener can end first.
+ *   <li>If the connection breaks during a response: after 1 s with the retry of the Java 5.2.2 or Python SDK, and
+ *       otherwise after 30 s.
+ *   <li>If the leader dies during a response: after the election.
+ *   <li>If the consumer's process dies: after at most 36 s. If it hangs: after at most 151 s.
+ *   <li>If the connected node stops: after 20 to 30 s, unless the consumer acknowledges them through another node.
+ * </ul>
  */
 final class ClientLeases {
     /** The SDKs' PushConsumers hold at most 4,096 messages by default. */

@@ -29,13 +29,20 @@ import org.jspecify.annotations.Nullable;
  * hold on one received message, which is invisible to other consumers meanwhile. A node that cannot pass messages on
  * releases their leases, so that they are delivered again at once.
  *
- * <p>The limits of a consumer's calls, with their status codes: a batch size is at least 1 (40000), and a response has
- * at most 32 messages. The polling time is at least 0 (40018), and the broker waits at most 20 s and answers before the
- * deadline. Old SDKs send none, and the broker then waits for the deadline minus the SDK's request timeout. The
- * invisible duration is 1 ms to 12 h, and a change may also be to 0 (40011). The filter is valid (40010), in a request
- * of at most 64 KiB (41300). A receipt handle is valid until another receive takes the message (40013), and a repeated
- * acknowledgement succeeds. An acknowledgement has 1 to 1,024 entries (40000). Once a node's unacknowledged messages
- * exceed 500,000, or 1 per 3,200 bytes of its heap, each client may hold only one batch (42900).
+ * <p>The limits of a consumer's calls, with their status codes:
+ *
+ * <ul>
+ *   <li>A batch size is at least 1 (40000), and a response has at most 32 messages.
+ *   <li>The polling time is at least 0 (40018), and the broker waits at most 20 s and answers before the deadline. Old
+ *       SDKs send none, and the broker then waits for the deadline minus the SDK's request timeout.
+ *   <li>The invisible duration is 1 ms to 12 h, and a change may also be to 0 (40011).
+ *   <li>The filter is valid (40010), in a request of at most 64 KiB (41300).
+ *   <li>A receipt handle is valid until another receive takes the message (40013), and a repeated acknowledgement
+ *       succeeds.
+ *   <li>An acknowledgement has 1 to 1,024 entries (40000).
+ *   <li>Once a node's unacknowledged messages exceed 500,000, or 1 per 3,200 bytes of its heap, each client may hold
+ *       only one batch (42900).
+ * </ul>
  *
  * <p>An empty response has the status 20000, or 40401 for C++. A SimpleConsumer gets messages from every broker group,
  * whichever one it has asked. Members of one consumer group may read different topics, but those of one topic should

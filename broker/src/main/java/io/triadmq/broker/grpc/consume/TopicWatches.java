@@ -25,23 +25,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Watches a SimpleConsumer's other topics while it waits at an idle one. An SDK polls its topics in turn, so one idle
- * topic would hold up all others for a whole long poll. A watch is a waiting peek with the client's filter, so it ignores
- * filtered and leased messages. Runs on the leader. Thread-safe; never blocks.
+ * topic would hold up all others for a whole long poll. A watch is a waiting peek with the client's filter, so it
+ * ignores filtered and leased messages. Runs on the leader. Thread-safe; never blocks.
  *
  * <p>Three rules keep needless receives low:
  *
  * <ul>
  *   <li>A topic that the client polls in parallel is not watched.
- *   <li>A topic at which another member waits is watched only after that wait, because that member takes the next message.
+ *   <li>A topic at which another member waits is watched only after that wait, because that member takes the next
+ *       message.
  *   <li>{@link PolledTopics} pauses the watches of a client whose early ends lead to no delivery.
  * </ul>
  *
- * <p>An idle topic's poll still lasts its whole time in these cases. After 16 early ends per subscribed topic without a
- * message, the watches pause for 20 s. A topic that the application subscribed to after its start is unknown until the
- * SDK polls or reports it, so name all topics when building the consumer. A message in a broker group that lacks the
- * idle topic ends no poll, so create both topics in the same broker groups. Resent dead letters end none either, so
- * each turn delivers one batch of them, and a shorter polling time helps. At most 32 other topics are watched, first
- * those that delivered last, so a client with more than 33 should divide them among several consumers.
+ * <p>An idle topic's poll still lasts its whole time in these cases:
+ *
+ * <ul>
+ *   <li>After 16 early ends per subscribed topic without a message, the watches pause for 20 s.
+ *   <li>A topic that the application subscribed to after its start is unknown until the SDK polls or reports it. Naming
+ *       all topics when building the consumer avoids that.
+ *   <li>A message in a broker group that lacks the idle topic ends no poll, so both topics should be in the same broker
+ *       groups.
+ *   <li>Resent dead letters end no poll either. Each turn delivers one batch of them, so a shorter polling time helps.
+ *   <li>At most 32 other topics are watched, first those that delivered last. An application with more than 33 should
+ *       divide them among several consumers.
+ * </ul>
  */
 final class TopicWatches {
     /** Each watched topic costs a read for every empty receive. */

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fits a message into the 4 MiB that some SDKs receive at most. A larger message would fail the whole call there.
  *
- * <p>The broker expands a body that a remoting producer has compressed. The Node, Go, C# and Rust SDKs have the limit,
- * and all but Rust get a larger body as gzip. Their half messages must be 3 KiB below it, so that a check fits (41301).
- * A message cannot be delivered if it stays too large (41301), or if its compressed body is corrupt or expands to more
- * than 16 MiB (40016). Each attempt then counts as a failure, so it becomes a dead letter.
+ * <p>The Node, Go, C# and Rust SDKs have the limit. The broker expands a body that a remoting producer has compressed,
+ * and gives a body that is too large to all of them but Rust as gzip. Their half messages must be 3 KiB below it, so
+ * that a check fits (41301). A message cannot be delivered if it stays too large (41301), or if its compressed body is
+ * corrupt or expands to more than 16 MiB (40016). Each attempt then counts as a failure, so it becomes a dead letter.
  */
 public final class ReceiveLimit {
     /** Leaves room for the response or command around the message. */

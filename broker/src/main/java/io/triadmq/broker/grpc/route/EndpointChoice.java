@@ -20,11 +20,12 @@ import java.util.stream.Stream;
  * its access point, the address that it was configured with. That shows which network the client is in: it is a node's
  * own address, a node's external address, or something in front of the nodes, such as a load balancer.
  *
- * <p>In the first two cases the route lists every node's address of that kind, and in the third it repeats the client's
- * endpoints. A route gives all members of a broker group as one endpoint, so it does not change with the leader. The
- * Python, C# and Rust SDKs reach all broker groups through the one that they are connected to. A list of endpoints
- * takes only IP addresses, because the protocol has no list of host names. The C++ SDK keeps one port for each host.
- * The Rust SDK, which separates its list with commas, and the Go SDK up to 5.1.2 also call the dead nodes of a list.
+ * <p>For a node's own or external address, the route lists every node's address of that kind. Otherwise it repeats the
+ * client's endpoints. A route gives all members of a broker group as one endpoint, so it does not change with the
+ * leader. The Python, C# and Rust SDKs reach all broker groups through the one that they are connected to. A list of
+ * endpoints takes only IP addresses, because the protocol has no list of host names. The C++ SDK keeps one port for
+ * each host. The Rust SDK, which separates its list with commas, and the Go SDK up to 5.1.2 also call the dead nodes of
+ * a list.
  *
  * <p>If the leader dies, a follower holds its clients' calls during the election. If the connected node dies, the Java
  * SDK connects to another member and retries. If that node hangs, calls fail until the SDK gives the connection up

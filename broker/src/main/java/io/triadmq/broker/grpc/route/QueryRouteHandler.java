@@ -25,12 +25,12 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * Answers QueryRoute on any node. An SDK sends nothing without a route, so this call creates a missing topic where a remoting
- * client's first send would. It does not create a deleted topic, because idle clients repeat the call.
+ * Answers QueryRoute on any node. An SDK sends nothing without a route, so this call creates a missing topic where a
+ * remoting client's first send would. It does not create a deleted topic, because idle clients repeat the call.
  *
- * <p>With {@code autoCreateTopicEnable}, the first gRPC producer or consumer creates a missing topic. A deleted topic
- * gets 40402 until {@code triad topic create} or a remoting producer's send creates it again, and running consumers
- * then start with its first message.
+ * <p>Creating a topic needs {@code autoCreateTopicEnable}, and works for producers and consumers alike. A deleted topic
+ * gets 40402 until {@code triad topic create} or a remoting producer's send creates it again. Running consumers then
+ * start with its first message.
  */
 public final class QueryRouteHandler implements CallHandler<QueryRouteRequest, QueryRouteResponse> {
     private static final Rpc<QueryRouteRequest, QueryRouteResponse> QUERY_ROUTE = Rpc.unary(

@@ -25,8 +25,9 @@ import io.triadmq.protocol.message.SysFlag;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * EndTransaction: commits or rolls back the half message that a {@link TransactionId} names. A repeated request succeeds. A request
- * that contradicts the first resolution fails, because the response has no field for that resolution.
+ * EndTransaction: commits or rolls back the half message that a {@link TransactionId} names. A repeated request
+ * succeeds. A request that contradicts the first resolution fails, because the response has no field for that
+ * resolution.
  *
  * <p>Any node accepts the call. A repetition succeeds for 15 minutes, and a contradiction gets 40008. A topic's name is
  * also the producer group of its gRPC producers, so a check goes to any producer that names the topic in its settings

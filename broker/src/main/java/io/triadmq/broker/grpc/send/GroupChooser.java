@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the broker group of a message that has no message group. Thread-safe; never blocks.
  *
- * <p>An SDK spreads its sends over the endpoints of a route, so a message normally stays in the broker group that received it. In a
- * topic with {@code dedup.uniqKey} the message id decides: an SDK retries at another broker group, and only the first one would
- * recognise the retry.
+ * <p>An SDK spreads its sends over the endpoints of a route, so a message normally stays in the broker group that
+ * received it. In a topic with {@code dedup.uniqKey} the message id decides: an SDK retries at another broker group,
+ * and only the first one would recognise the retry.
  *
  * <p>A message with a message group goes to the broker group and queue that remoting producers choose for the same
  * sharding key. Its sends fail while that broker group is down, until it is back or forgotten. Other sends of a client

@@ -16,24 +16,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Validates the messages of a SendMessage call against the limits of the gRPC protocol. A failed check throws a {@link CallRefusal}
- * with the code that RocketMQ's proxy uses. Thread-safe.
+ * Validates the messages of a SendMessage call against the limits of the gRPC protocol. A failed check throws a
+ * {@link CallRefusal} with the code that RocketMQ's proxy uses. Thread-safe.
  *
  * <p>No stored text may have a control character, because two of them separate the stored properties.
  *
- * <p>The limits of a send, with their status codes: the topic has a valid name, and is no system, retry or dead-letter
- * topic (40002). The body has 1 byte (41302, for Rust 40000) to {@code maxMessageSize} (41301). A body labelled GZIP is
- * gzip, zlib, LZ4 or zstd (40016), and gzip is stored expanded and measured so. The message id has 1 to 255 bytes and
- * no space (40009). The tag is not blank and has no vertical bar (40004). A key is not blank (40005), and one with a
- * space comes back as two keys. The message group is not blank and has at most 63 bytes (40006). A user property has no
- * reserved name (40007), and is not stored if it is empty. There are at most 128 of them, with 16 KiB together with the
- * tag and the keys (43101).
+ * <p>The limits of a send, with their status codes:
  *
- * <p>The delivery timestamp is at most 366 days ahead (40012), where RocketMQ's proxy allows 24 hours. The first
- * transaction check is at most 1 hour away (40000). A message has one type, which the topic takes (40014), and lite
- * topics are not supported. Several messages of one request are stored together or not at all. They share their topic,
- * type, message group and priority, fit into {@code maxMessageSize} together (41300), and are neither delayed nor
- * transactional.
+ * <ul>
+ *   <li>The topic has a valid name, and is no system, retry or dead-letter topic (40002).
+ *   <li>The body has 1 byte (41302, for Rust 40000) to {@code maxMessageSize} (41301). A body labelled GZIP is gzip,
+ *       zlib, LZ4 or zstd (40016), and gzip is stored expanded and measured so.
+ *   <li>The message id has 1 to 255 bytes and no space (40009).
+ *   <li>The tag is not blank and has no vertical bar (40004).
+ *   <li>A key is not blank (40005), and one with a space comes back as two keys.
+ *   <li>The message group is not blank and has at most 63 bytes (40006).
+ *   <li>A user property has no reserved name (40007), and is not stored if it is empty. There are at most 128 of them,
+ *       with 16 KiB together with the tag and the keys (43101).
+ *   <li>The delivery timestamp is at most 366 days ahead (40012), where RocketMQ's proxy allows 24 hours.
+ *   <li>The first transaction check is at most 1 hour away (40000).
+ *   <li>A message has one type, which the topic takes (40014). Lite topics are not supported.
+ * </ul>
+ *
+ * <p>Several messages of one request are stored together or not at all. They share their topic, type, message group and
+ * priority, fit into {@code maxMessageSize} together (41300), and are neither delayed nor transactional.
  */
 final class MessageLimits {
     private static final int MAX_USER_PROPERTIES = 128;

@@ -21,7 +21,8 @@ import io.triadmq.protocol.message.RecallHandle;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * RecallMessage: cancels the delivery of a delayed message. An SDK calls its access point, and the handle names the broker group.
+ * RecallMessage: cancels the delivery of a delayed message. An SDK calls its access point, and the handle names the
+ * broker group.
  *
  * <p>A recall succeeds only if the message will not be delivered, and fails with 40000 otherwise.
  */

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * protocol share their users. A call comes directly from a client, or from another node that forwards it. Thread-safe.
  *
  * <p>A call's timestamp must have the form {@code yyyyMMddTHHmmssZ} or that of RFC 3339. A client that uses the node
- * credentials is refused. One port serves TLS and plain connections, with the broker's TLS settings.
+ * credentials is refused. The gRPC port has the TLS mode, certificates and client authentication of the remoting port,
+ * so one port can serve TLS and plain connections.
  */
 public final class CallAuthenticator {
     private static final int MAX_CLIENT_ID_CHARS = 255;

@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 /**
  * Keeps normal users from managing super users and from seeing passwords.
  *
- * <p>The guard runs twice for a request. The receiving node runs it because the leader may be of an older version. The leader
- * runs it because a follower may not know yet that a user has become a super user. A forwarded request carries the node's
- * signature, so the receiving node {@link #mark marks} the requests of normal users. Thread-safe.
+ * <p>The guard runs twice for a request. The receiving node runs it because the leader may be of an older version. The
+ * leader runs it because a follower may not know yet that a user has become a super user. A forwarded request carries
+ * the node's signature, so the receiving node {@link #mark marks} the requests of normal users. Thread-safe.
  *
- * <p>Only a super user can manage super users and their rules, see passwords, and run {@code triad user copy} or {@code
- * triad acl import}. That holds also with {@code authenticationEnabled} alone.
+ * <p>The same holds for the rules of super users, and for {@code triad user copy} and {@code triad acl import}. The
+ * guard also applies with {@code authenticationEnabled} alone.
  */
 public final class SuperUserGuard implements RequestHandler {
     /** Header field. It only restricts a request, so a client gains nothing by setting it. */

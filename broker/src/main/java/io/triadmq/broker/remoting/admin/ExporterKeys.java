@@ -11,10 +11,8 @@ import java.util.StringJoiner;
  * The runtime keys about the store that rocketmq-exporter parses. It drops a broker whose answer lacks one of them.
  *
  * <p>The distribution and the percentiles of send times cover the last minute, and the percentiles are interpolated
- * from buckets. {@code putMessageEntireTimeMax} is the slowest send since the start, in ms. Of the other runtime keys,
- * {@code sendThreadPoolQueueSize} and {@code sendThreadPoolQueueCapacity} are the requests that wait for a leader, and
- * their limit. {@code getMissTps}, the keys that end in {@code HeadWaitTimeMills}, {@code pageCacheLockTimeMills} and
- * {@code dispatchBehindBytes} are always 0.
+ * from buckets. {@code putMessageEntireTimeMax} is the slowest send since the start, in ms. {@link RuntimeInfoHandler}
+ * adds the other keys.
  */
 final class ExporterKeys {
     private static final List<String> BUCKETS = List.of(

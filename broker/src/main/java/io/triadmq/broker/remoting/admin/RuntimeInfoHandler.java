@@ -37,6 +37,10 @@ import java.util.function.LongSupplier;
 /**
  * Handles GET_BROKER_RUNTIME_INFO: returns statistics under the keys that mqadmin and the dashboard read, plus
  * TriadMQ's own.
+ *
+ * <p>{@code sendThreadPoolQueueSize} and {@code sendThreadPoolQueueCapacity} are the requests that wait for a leader,
+ * and their limit. {@code getMissTps}, the keys that end in {@code HeadWaitTimeMills}, {@code pageCacheLockTimeMills}
+ * and {@code dispatchBehindBytes} are always 0.
  */
 public final class RuntimeInfoHandler implements ListHandler {
     private static final String VERSION = "V5_5_0";

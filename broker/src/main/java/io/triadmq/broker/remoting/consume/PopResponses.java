@@ -18,12 +18,14 @@ import java.util.stream.Collectors;
 /**
  * Encodes the results of POP_MESSAGE, PEEK_MESSAGE and NOTIFICATION.
  *
- * <p>RocketMQ's POP consumer drops a message that fails with a {@code reconsumeTimes} of 16, so that count stops at 15.
- * The broker cannot see a limit that is set in the client. A resent dead letter reaches such a consumer through the
- * retry topic, which it pulls, so its own {@code maxReconsumeTimes} applies to that message. The saved offset waits at
- * the first unacknowledged message. {@code triad}, the console and the metrics leave the acknowledged messages after it
- * out of the backlog, while RocketMQ's tools subtract offsets and count them. In a priority topic, a message whose
- * priority has no queue goes to the last queue, and priorities apply within each broker group.
+ * <p>RocketMQ's POP consumer drops a message that fails with a {@code reconsumeTimes} of 16, so the count that it sees
+ * stops at 15. The broker cannot see a limit that is set in the client. A resent dead letter reaches such a consumer
+ * through the retry topic, which it pulls, so its own {@code maxReconsumeTimes} applies to that message.
+ *
+ * <p>The saved offset waits at the first unacknowledged message. {@code triad}, the console and the metrics leave the
+ * acknowledged messages after it out of the backlog, while RocketMQ's tools subtract offsets and count them. In a
+ * priority topic, a message whose priority has no queue goes to the last queue, and priorities apply within each broker
+ * group.
  */
 final class PopResponses {
     /** Marks a message as not from a retry topic. Popped messages are redelivered in their original queue. */

@@ -23,18 +23,19 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * HEART_BEAT, on every node. The response always claims that the subscriptions have changed. RocketMQ 5 clients then send them in
- * full each time, so a restarted node knows them after one heartbeat.
+ * HEART_BEAT, on every node. The response always claims that the subscriptions have changed. RocketMQ 5 clients then
+ * send them in full each time, so a restarted node knows them after one heartbeat.
  *
- * <p>Nearly every heartbeat repeats the previous one on its connection. The handler recognizes a repetition by its digest, and
- * registers it again without decoding it.
+ * <p>Nearly every heartbeat repeats the previous one on its connection. The handler recognizes a repetition by its
+ * digest, and registers it again without decoding it.
  *
  * <p>RocketMQ's first consumer of a consumer group looks up its retry topic before its heartbeat has created that
  * topic, and looks again after 30 s. Messages that fail in its first minute may therefore be retried about 40 s late.
- * With {@code enableMsgTrace}, consumers of client 5.5 write traces only if the brokers have {@code
- * traceTopicEnable=true}. For {@code AllocateMessageQueueByMachineRoom}, the room is the part of {@code brokerName}
- * before the at sign. {@code SelectMessageQueueByMachineRoom} selects no queue with any broker, and TriadMQ's client
- * has {@code QueueSelector.byZone} instead.
+ *
+ * <p>With {@code enableMsgTrace}, consumers of client 5.5 write traces only if the brokers have
+ * {@code traceTopicEnable=true}. For {@code AllocateMessageQueueByMachineRoom}, the room is the part of
+ * {@code brokerName} before the at sign. {@code SelectMessageQueueByMachineRoom} selects no queue with any broker, and
+ * TriadMQ's client has {@code QueueSelector.byZone} instead.
  */
 final class HeartbeatHandler implements RequestHandler {
     private final ClientService clients;

@@ -16,7 +16,7 @@ import io.triadmq.protocol.transport.Responder;
 /**
  * CONSUMER_SEND_MSG_BACK: schedules another delivery of a message that a consumer failed to process.
  *
- * <p>A failed message with a {@code maxReconsumeTimes} of -1 gets the consumer group's limit of retries.
+ * <p>If the request's {@code maxReconsumeTimes} is -1 or missing, the consumer group's limit of retries applies.
  */
 final class SendBackHandler implements RequestHandler {
     private final RetryService retries;

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <p>TriadMQ's client adds a "stamp" (producer id, epoch and sequence number) for deduplication, and the "layout", the
  * list of queues over which it has hashed the sharding key.
  *
- * <p>The C++ client's field is {@code batch} or {@code m}, and both {@code true} and {@code 1} count. That client also
- * sends numbers without quotes and enums as numbers, which the broker accepts. Apache's Python and Node remoting
- * clients wrap it. A batch that is delayed, transactional or compressed as a whole is refused with {@code
- * MESSAGE_ILLEGAL}.
+ * <p>The C++ client's batch field is {@code batch} or {@code m}, and both {@code true} and {@code 1} count. That client
+ * also sends numbers without quotes and enums as numbers, which the broker accepts. Apache's Python and Node remoting
+ * clients wrap it. A batch that is delayed, transactional or compressed as a whole is refused with
+ * {@code MESSAGE_ILLEGAL}.
  */
 final class SendHeaders {
     private SendHeaders() {}

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * leader of the broker group that decides changes of users (the "owner" of the catalog, the cluster-wide metadata), and
  * never blocks. A change calls its callback exactly once. Thread-safe.
  *
- * <p>{@code --keep-previous} is refused until the previous password of an earlier rotation is dropped. The audit trail
- * has the address of an application that still uses a dropped password.
+ * <p>A third password is refused until the previous one is dropped, because applications may still use that. The audit
+ * trail has the address of an application that still uses a dropped password.
  */
 public final class PasswordRotation {
     private final UserService users;

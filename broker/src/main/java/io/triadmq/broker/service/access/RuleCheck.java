@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Pub on a consumer group, anything but Get and Update on the cluster, and List on anything but {@code Topic:*} and
  * {@code Group:*}.
  *
- * <p>A rule of this kind that is already stored stays until an operator deletes it. {@code triad acl copy} and {@code
- * triad migrate start} leave such a rule out, with a warning.
+ * <p>An invalid rule that is already stored stays until an operator deletes it. {@code triad acl copy} and {@code triad
+ * migrate start} leave such a rule out, with a warning.
  */
 public final class RuleCheck {
     private static final List<String> ACTIONS = Stream.concat(

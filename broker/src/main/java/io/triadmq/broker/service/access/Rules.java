@@ -9,11 +9,10 @@ import org.jspecify.annotations.Nullable;
  * specific resource pattern decides, and Deny wins a tie. Custom policies take precedence over default policies. A
  * request that no entry matches is denied. Immutable.
  *
- * <p>A rule's source addresses look like {@code 10.0.0.1}, {@code 10.0.0.*} or {@code 10.0.0.0/8}. Only rules that name
- * the action and match the client's address take part in a decision. As in RocketMQ 5, a user has two policies. {@code
- * triad acl create} writes {@code Custom}, and {@code Default}, which holds the defaults of imported accounts, counts
- * only if no rule of {@code Custom} matches. {@code Update} on the cluster lets a user write its own rules, and set the
- * password of any normal user.
+ * <p>A rule's source addresses look like {@code 10.0.0.1}, {@code 10.0.0.*} or {@code 10.0.0.0/8}. As in RocketMQ 5, a
+ * user has two policies. {@code triad acl create} writes {@code Custom}, and {@code Default} holds the defaults of
+ * imported accounts. {@code Update} on the cluster lets a user write its own rules, and set the password of any normal
+ * user.
  */
 public final class Rules {
     static final Rules NONE = new Rules(new AclInfo(null, List.of()));

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, changes, deletes and lists users. Runs on the leader and never blocks. A change calls its callback exactly once, either
- * directly or on an internal thread. Thread-safe.
+ * Creates, changes, deletes and lists users. Runs on the leader and never blocks. A change calls its callback exactly
+ * once, either directly or on an internal thread. Thread-safe.
  *
  * <p>With authentication on, the brokers refuse to disable, demote or delete the only enabled super user. A user can
  * have two valid passwords during a rotation. No request shows the previous one, and setting a password with the

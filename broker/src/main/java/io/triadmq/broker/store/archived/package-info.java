@@ -3,11 +3,13 @@
  *
  * <p>With a local limit ("small disks"), the older segments are only in the archive. If a read from the bucket fails or
  * hangs, or a block is corrupt, the request fails within 3 s, and the client retries it. No consumer skips a message.
- * Consumers of local messages go on. If the bucket is down, nodes delete no segment that the bucket lacks. From 90 %
- * disk use, they refuse sends. They drop no message early, read or unread. If the disk is 85 % full, the node also
- * deletes archived segments that are within the limit. For that reason the leader stores and reads back every full
- * segment, however high the limit is. If a consumer group has stopped, its messages stay in the archive beyond {@code
- * fileReservedTime}, until it reads them or you delete it.
+ * Consumers of local messages go on.
+ *
+ * <p>If the bucket is down, nodes delete no segment that the bucket lacks. From 90 % disk use, they refuse sends. They
+ * drop no message early, read or unread. If the disk is 85 % full, the node also deletes archived segments that are
+ * within the limit. For that reason the leader stores and reads back every full segment, however high the limit is. If
+ * a consumer group has stopped, its messages stay in the archive beyond {@code fileReservedTime}, until it reads them
+ * or is deleted.
  *
  * <p>The leader appends the delayed, half and leased messages of an old segment again. Until then the node keeps the
  * segment, up to twice the local limit, and beyond that reads those messages from the archive. If a file is lost for

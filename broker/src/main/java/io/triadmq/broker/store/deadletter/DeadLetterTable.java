@@ -20,16 +20,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stores which dead letters are resent or discarded. A queue has one row, which goes when its topic is destroyed. Any thread reads;
- * the apply thread changes.
+ * Stores which dead letters are resent or discarded. A queue has one row, which goes when its topic is destroyed. Any
+ * thread reads; the apply thread changes.
  *
  * <pre>
  * META  "LETTERS/", queue 8 -> for each run: first offset as a varint, state 1
  * </pre>
  *
- * <p>The states are replicated, and backups include them. Neighbouring dead letters with the same state form one run,
- * and each consumer group has at most 4,096 runs. The broker stores a resent message and closes its dead letter in one
- * step.
+ * <p>The states are replicated, and backups include them. Neighbouring dead letters with the same state form one run.
+ * The broker stores a resent message and closes its dead letter in one step.
  */
 public final class DeadLetterTable implements DeadLetterRows {
     /** Per queue. Neighbours with one state share a run, so only scattered changes reach this limit. Part of the format. */

@@ -7,11 +7,12 @@ import io.triadmq.protocol.message.MessageRecord;
 import java.util.zip.CRC32C;
 
 /**
- * Makes the checksum of a stored record cover its header, topic and properties too. A read takes single records out of a log entry,
- * so it cannot use the entry's checksum.
+ * Makes the checksum of a stored record cover its header, topic and properties too. A read takes single records out of
+ * a log entry, so it cannot use the entry's checksum.
  *
- * <p>On the wire, the checksum field holds the body's CRC32 with the top bit cleared. In the log, an <i>extended</i> field has the top
- * bit set, and holds that value xor the CRC32C of the record's other bytes. The same xor restores the wire's value.
+ * <p>On the wire, the checksum field holds the body's CRC32 with the top bit cleared. In the log, an <i>extended</i>
+ * field has the top bit set, and holds that value xor the CRC32C of the record's other bytes. The same xor restores the
+ * wire's value.
  *
  * <p>A node verifies each message whole when it serves it. A record from below feature level 7 has a checksum only for
  * its body, so the node checks its tag against the index. If a disk silently changes its header or other properties,

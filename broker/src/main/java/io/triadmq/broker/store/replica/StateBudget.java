@@ -33,16 +33,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses the commands that would add rows to the heap of every replica beyond a budget: topics, consumer groups, their offsets,
- * subscriptions, locks and POP queues, and users, ACLs and quotas. Existing rows can always change. The leader decides, because apply must not depend on a node's heap.
+ * Refuses the commands that would add rows to the heap of every replica beyond a budget: topics, consumer groups, their
+ * offsets, subscriptions, locks and POP queues, and users, ACLs and quotas. Existing rows can always change. The leader
+ * decides, because apply must not depend on a node's heap.
  *
- * <p>An admitted command counts at once, and {@link #measure} replaces these guesses by the applied state. Thread-safe; never blocks.
+ * <p>An admitted command counts at once, and {@link #measure} replaces these guesses by the applied state. Thread-safe;
+ * never blocks.
  *
  * <p>At the limit, existing consumer groups still get their retry and dead-letter topics, only those with few rows get
  * more offsets, and heartbeats with many new topics are refused. Existing users and rules can still grow a little, so
- * an operator can disable a user. Two related budgets are enforced elsewhere. At the limit of leases, only redeliveries
- * and queues with few leases go on. Of the half messages, one key gets a quarter of the limit, and the last quarter is
- * kept for producer groups that hold less than a quarter.
+ * an operator can disable a user.
+ *
+ * <p>Two related budgets are enforced elsewhere. At the limit of leases, only redeliveries and queues with few leases
+ * go on. Of the half messages, one key gets a quarter of the limit, and the last quarter is kept for producer groups
+ * that hold less than a quarter.
  */
 public final class StateBudget implements Proposals {
     // Estimates of the heap that a row takes, with its entry in the catalog, the cluster's shared metadata.

@@ -15,10 +15,11 @@ import java.util.Optional;
  * clocks or the witnesses' clocks measure it, whichever show less. If no NameServer answers then, a rebooted broker
  * group serves from the end of its log and adds the downtime later, while a restored one logs a warning and waits.
  *
- * <p>A broker group that first started with clocks that were behind keeps that time. If you correct the clocks and then
- * reboot all machines or restore the store, the correction counts as downtime. Delays that began before it end early by
- * that much. Otherwise timers fire early only if no uptime measures the downtime, the lone node's clock or the majority
- * was set ahead during it, and there is no witness or at least half of the witnesses were set ahead too.
+ * <p>Timers can still fire early. A broker group that first started with clocks that were behind keeps that time. If an
+ * operator corrects the clocks and then reboots all machines or restores the store, the correction counts as downtime.
+ * Delays that began before it end early by that much. Otherwise timers fire early only if no uptime measures the
+ * downtime, the lone node's clock or the majority was set ahead during it, and there is no witness or at least half of
+ * the witnesses were set ahead too.
  *
  * @param clocks the distance of each from the broker group's time in milliseconds, ascending
  * @param silent whether NameServers are configured, and none has answered lately

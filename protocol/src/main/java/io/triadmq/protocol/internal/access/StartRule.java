@@ -27,8 +27,34 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>any other</td><td>serves only loopback</td></tr>
  * </table>
  *
+ * <p>The addresses that count are {@code bindAddress}, {@code brokerIP1}, {@code brokerIP2}, {@code dLegerPeers},
+ * {@code namesrvAddr}, and the group and external addresses. The only host name that counts as loopback is
+ * {@code localhost}. A server that serves only its own machine advertises {@code 127.0.0.1}, and gives other machines
+ * an error with the remedy. TLS without client certificates or passwords keeps nobody out, so it does not count as
+ * security.
+ *
+ * <p>{@code triad config check FILE} prints whom a broker would serve, and {@code mqnamesrv -p -c FILE} checks a
+ * NameServer's file. Both exit with 2 if the server would not start. Embedded servers follow the same rule;
+ * {@code NameServerConfig.withoutAuthentication()} stands for {@value #STATEMENT}.
+ *
  * <p>An explicit value may leave a protection half open, because a running cluster is secured in steps. The verdict
- * lists each such gap.
+ * lists each such gap, and {@code triad status} warns of {@code security-half-open}. These are the protections:
+ *
+ * <ul>
+ *   <li>{@code tls.server.certPath} or a request for client certificates needs {@code tls.server.mode=enforcing}, or an
+ *       explicit {@code tls.server.mode=permissive}.
+ *   <li>{@code tls.server.need.client.auth=require} or {@code optional} needs {@code tls.server.trustCertPath}, or an
+ *       explicit {@code tls.server.authClient=false}.
+ *   <li>{@code tls.server.trustCertPath} or {@code tls.server.authClient=true} needs
+ *       {@code tls.server.need.client.auth}. An explicit {@code optional} without passwords leaves a gap.
+ *   <li>{@code tls.enable=true} needs {@code tls.client.trustCertPath}, or {@code tls.client.authServer=true} for the
+ *       JDK's trust store, or an explicit {@code tls.client.authServer=false} or test mode.
+ *   <li>{@code raftTlsCertPath} needs {@code raftTlsMode=enforcing}, or an explicit {@code raftTlsMode=permissive}.
+ *   <li>Required client certificates in a broker group of several nodes need {@code raftTlsMode=enforcing} or
+ *       passwords, or an explicit {@value #STATEMENT}.
+ *   <li>{@code initAuthenticationUser} or {@code innerClientAuthenticationCredentials} needs
+ *       {@code authenticationEnabled=true}, or an explicit {@value #STATEMENT}.
+ * </ul>
  */
 public final class StartRule {
     /** The line with which a configuration says that its server is open. */

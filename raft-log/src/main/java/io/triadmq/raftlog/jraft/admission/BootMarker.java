@@ -9,14 +9,14 @@ import java.nio.file.Path;
 
 /**
  * Tells a power cut from a killed process. The file {@code unsynced} exists while the log may have acknowledged entries
- * that are not fsynced, and holds the kernel's boot id. A killed process leaves such entries in the page cache, so they are
- * lost only if the file is still there and the boot id has changed. An unknown boot id counts as changed.
+ * that are not fsynced, and holds the kernel's boot id. A killed process leaves such entries in the page cache, so they
+ * are lost only if the file is still there and the boot id has changed. An unknown boot id counts as changed.
  *
  * <p>Used by the thread that starts or stops the replica.
  *
  * <p>The boot id comes from {@code /proc/sys/kernel/random/boot_id}, and a clean stop fsyncs the log and deletes the
- * file. A system without a boot id, such as macOS, treats every unclean stop as a power cut. So does a node after a
- * failed fsync, and a container that was killed and starts on another machine.
+ * file. A system without a boot id, such as macOS, thus treats every unclean stop as a power cut. So does a node after
+ * a failed fsync, and a container that was killed and starts on another machine.
  */
 public final class BootMarker {
     public static final String FILE = "unsynced";

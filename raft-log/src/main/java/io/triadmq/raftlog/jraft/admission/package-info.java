@@ -25,6 +25,24 @@
  * <p>As a second line of defence, a node stops and keeps its store if a leader has another entry where the node has
  * applied one ({@code CommittedHistory}).
  *
+ * <h2>When a node votes again</h2>
+ *
+ * <p>In a broker group of three, a node votes at once after a crash, a clean stop, or a power cut under
+ * {@code SYNC_FLUSH}. After its own power cut under {@code ASYNC_FLUSH}, it accepts entries at once, and votes when the
+ * last leader or both other nodes have answered. After a power cut of two or three nodes, each waits until all nodes
+ * answer, or a leader that stayed up does.
+ *
+ * <p>A node with an empty store, a lost vote file or a rolled-back store waits for all other voters. A node whose state
+ * is corrupt, and whose log has lost its start to retention, moves the log to {@code log-discarded}, and votes by the
+ * term and index of its last entry while it catches up. A node whose log has a corrupt end waits up to a minute for all
+ * other voters, truncates the log and fetches the rest; without their answers it exits and changes nothing. To let a
+ * node catch up, the leader sends its log, or a snapshot if retention has deleted the log's start.
+ *
+ * <p>After two lost stores, the nodes wait for an operator's file {@code join-without-majority}, and log a warning
+ * every 10 s. Even with the file, a node with an empty store never runs for election until a leader has sent it the
+ * log. Two nodes with corrupt logs do not answer each other while they wait. Those nodes need the file too, unless a
+ * majority of the members runs with complete logs.
+ *
  * <h2>Forgotten votes</h2>
  *
  * <p>A voter that may have forgotten a vote takes no entries and gives no vote until <b>every other voter</b> has
@@ -101,22 +119,6 @@
  * holds, unless an operator accepted its loss. A group whose nodes all run must elect a leader, unless a majority of
  * the stores is lost. {@code ChangingGroupSimTest} adds changes of the voters. An election is one step in both. The
  * Spin model delivers votes singly, and searches small broker groups exhaustively.
- *
- * <p>In a broker group of three, a node votes at once after a crash, a clean stop, or a power cut under {@code
- * SYNC_FLUSH}. After its own power cut under {@code ASYNC_FLUSH}, it accepts entries at once, and votes when the last
- * leader or both other nodes have answered. After a power cut of two or three nodes, each waits until all nodes answer,
- * or a leader that stayed up does.
- *
- * <p>A node with an empty store, a lost vote file or a rolled-back store waits for all other voters. A node whose state
- * is corrupt, and whose log has lost its start to retention, moves the log to {@code log-discarded}, and votes by the
- * term and index of its last entry while it catches up. A node whose log has a corrupt end waits up to a minute for all
- * other voters, truncates the log and fetches the rest; without their answers it exits and changes nothing. To let a
- * node catch up, the leader sends its log, or a snapshot if retention has deleted the log's start.
- *
- * <p>After two lost stores, the nodes wait for an operator's file {@code join-without-majority}, and log a warning
- * every 10 s. Even with the file, a node with an empty store never runs for election until a leader has sent it the
- * log. Two nodes with corrupt logs do not answer each other while they wait. Create the file on those nodes too, unless
- * a majority of the members runs with complete logs.
  */
 @NullMarked
 package io.triadmq.raftlog.jraft.admission;

@@ -23,17 +23,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the identity in every probe with this node's. It shuts out nodes of another lineage, fences this node when it hears
- * of a newer generation, and notices when a peer has seen this store hold more.
+ * Compares the identity in every probe with this node's. It shuts out nodes of another lineage, fences this node when
+ * it hears of a newer generation, and notices when a peer has seen this store hold more.
  *
- * <p>Thread-safe. Only {@link #start}, {@link #renewStore} and {@link #save} block, and they write outside this object's monitor.
+ * <p>Thread-safe. Only {@link #start}, {@link #renewStore} and {@link #save} block, and they write outside this
+ * object's monitor.
  *
- * <p>Some copies and rollbacks cannot be detected. A rollback of a lone broker, or of all members to one moment: no
- * peer remembers the later state. A rollback while every peer that saw the later state is down or cut off: the node
- * votes until such a peer answers. A rollback by less than about 2 s, or 12 s if the peers crashed too: peers exchange
- * their positions every second, and store them every 10 s. A copy that starts under the same id while its original is
- * down: it looks like a moved node. The original is then the one that is refused. An older generation that reaches no
- * node and no NameServer that knows the newer one: it keeps serving clients until it learns of the newer generation.
+ * <p>Some copies and rollbacks cannot be detected:
+ *
+ * <ul>
+ *   <li>A rollback of a lone broker, or of all members to one moment. No peer remembers the later state.
+ *   <li>A rollback while every peer that saw the later state is down or cut off. The node votes until such a peer
+ *       answers.
+ *   <li>A rollback by less than about 2 s, or 12 s if the peers crashed too. Peers exchange their positions every
+ *       second, and store them every 10 s.
+ *   <li>A copy that starts under the same id while its original is down. It looks like a moved node, and the original
+ *       is then the one that is refused.
+ *   <li>An older generation that reaches no node and no NameServer that knows the newer one. It keeps serving clients
+ *       until it learns of the newer generation.
+ * </ul>
  */
 public final class IdentityGuard {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityGuard.class);

@@ -15,9 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs on a node that should lead only when no preferred node can ({@link CommitLogConfig#mayLead} is false). Such a node
- * cannot simply never stand: when it has the newest log, nobody else can win an election. So it stands one election timeout
- * after the preferred nodes would, and hands leadership to the first of them that has caught up.
+ * Runs on a node that should lead only when no preferred node can ({@link CommitLogConfig#mayLead} is false). Such a
+ * node cannot simply never stand: when it has the newest log, nobody else can win an election. So it stands one
+ * election timeout after the preferred nodes would, and hands leadership to the first of them that has caught up.
+ *
+ * <p>A broker with {@code brokerRole=SLAVE} is such a node. If the leader's process has died, it waits only 0.5 to 0.75
+ * s. While it leads, it checks every second for a preferred node that has caught up. A node that gave up leadership
+ * itself, because of a full disk, a stop or an operator's command, does not ask for it back for 1 minute.
  *
  * <p>Owned by the timer thread.
  */

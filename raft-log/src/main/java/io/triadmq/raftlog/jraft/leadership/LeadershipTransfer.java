@@ -30,8 +30,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Hands leadership over and watches until it is gone. JRaft gives a target one election timeout to catch up and then
- * leads on in the same term. The group takes no entries meanwhile, so the leader first asks which nodes can lead. A named
- * node is told to lead once only; otherwise each node that can lead has its turn until the caller's time is over.
+ * leads on in the same term. The group takes no entries meanwhile, so the leader first asks which nodes can lead. A
+ * named node is told to lead once only; otherwise each node that can lead has its turn until the caller's time is over.
+ *
+ * <p>Preferred nodes have their turn first. Learners and nodes without disk space have none.
  */
 public final class LeadershipTransfer {
     /** A follower under load is a few entries behind at any moment, and fetches them within milliseconds. */

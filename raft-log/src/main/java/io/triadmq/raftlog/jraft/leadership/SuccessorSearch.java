@@ -18,16 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Finds a follower that would do better than a stalled leader. Takes none of JRaft's locks, and never blocks.
- *
- * <p>A node with {@code brokerRole=SLAVE} lets the preferred nodes run for election first. It waits 0.5 to 0.75 s if
- * the leader's process has died, and one more election timeout if the leader has only stopped answering. While it
- * leads, it checks every second for a preferred node that has caught up. A node that gave up leadership itself, because
- * of a full disk, a stop or your command, does not ask for it back for 1 minute. When a leader has to step down, it
- * first asks the other nodes for their state. It offers leadership to one node after the other, preferred nodes first,
- * and leaves out learners and nodes without disk space.
- */
+/** Finds a follower that would do better than a stalled leader. Takes none of JRaft's locks, and never blocks. */
 final class SuccessorSearch {
     /** How long a silent node delays the search once another one has answered. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(200);

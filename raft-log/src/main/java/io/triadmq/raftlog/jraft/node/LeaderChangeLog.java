@@ -5,14 +5,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one log line per change of leader: the new leader, the cause, and how long this node had no leader. The line has only what
- * this node has observed. A follower that merely voted does not know the cause, and says so. Thread-safe.
+ * Writes one log line per change of leader: the new leader, the cause, and how long this node had no leader. The line
+ * has only what this node has observed. A follower that merely voted does not know the cause, and says so. Thread-safe.
  *
  * <p>The cause "could not reach a majority" comes from the old leader when it finds a leader again. "Another node
  * called an election" means that this node noticed no fault itself, and "this node started" that this is the first
- * leader it has seen. {@code durationMs} is the time for which this node had no leader. After a crash or silence, it
- * counts from the old leader's last request. A node that finds the same leader again, in the same term, logs {@code
- * event=leader-resumed}.
+ * leader it has seen. After a crash or silence, {@code durationMs} counts from the old leader's last request. A node
+ * that finds the same leader again, in the same term, logs {@code event=leader-resumed}.
  */
 final class LeaderChangeLog {
     private static final String UNOBSERVED = "another node called an election; see the leader's log";

@@ -10,18 +10,18 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the TLS handlers of the Raft port: TLS 1.3, with a certificate at both ends. An engine gets no host name, because
- * members move. So it checks no name and resumes no session.
+ * Makes the TLS handlers of the Raft port: TLS 1.3, with a certificate at both ends. An engine gets no host name,
+ * because members move. So it checks no name and resumes no session.
  *
  * <p>With passwords and no TLS, both ends of a Raft connection prove the node credentials, but the log travels
- * unencrypted. With neither, anybody who reaches the port can read and write the log. Mutual TLS uses TLS 1.3. Each end
- * checks the other's chain but no host name, so a node keeps its certificate when it moves. A broker refuses to start
- * if the Raft CA is also in the trust file for clients. A node does not check open connections again.
+ * unencrypted. With neither, anybody who reaches the port can read and write the log. With TLS, each end checks the
+ * other's chain. A broker refuses to start if the Raft CA is also in the trust file for clients. A node does not check
+ * open connections again.
  *
  * <p>A {@code disabled} node and an {@code enforcing} node cannot talk to each other. To turn TLS on or off in a
- * running broker group, first restart the nodes one by one with {@code permissive}. That mode accepts both kinds of
- * connection and falls back to plain ones, so TLS protects nothing yet. Go on to {@code enforcing} when no node logs
- * {@code the TLS handshake with the Raft port … failed} any more.
+ * running broker group, an operator first restarts the nodes one by one with {@code permissive}. That mode accepts both
+ * kinds of connection and falls back to plain ones, so TLS protects nothing yet. {@code enforcing} can follow when no
+ * node logs {@code the TLS handshake with the Raft port … failed} any more.
  */
 final class PeerTls {
     /** The first byte of a TLS connection. That of a plain one is {@link Frame#PROTOCOL}. */

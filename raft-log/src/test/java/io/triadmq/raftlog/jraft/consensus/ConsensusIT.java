@@ -17,22 +17,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A seed chooses the group, the order of the episodes and their details. Threads and sockets are real, so a seed repeats its kinds of
- * faults but not their exact timing.
+ * Tests Raft's guarantees on 3 or 5 real nodes under faults. Needs Linux. A relay before each Raft port holds or delays
+ * frames by sender, receiver and lane. One thread appends and reads on all nodes, and the judge uses only what callers
+ * and state machines are told:
  *
- * <p>The test runs 3 or 5 nodes, and needs Linux. A relay before each Raft port holds or delays frames by sender,
- * receiver and lane. One thread appends and reads on all nodes, and the judge uses only what callers and state machines
- * are told. Appends: each has exactly one outcome. An acknowledged entry stays, and a refused one never appears.
- * Entries keep their order and their term. Reads: after a Raft read, a node shows every entry that any node had applied
- * before the call. Quorums: a node that reaches no majority confirms no append, read or change of the members. Leaders:
- * a term has one leader, which starts with all entries of earlier terms. Replicas: all apply the same entries at the
- * same positions, and read the same bytes there. Recovery: no node breaks or refuses to start. Each wait for a leader
- * or a catch-up ends within 60 s.
+ * <ul>
+ *   <li>Appends: each has exactly one outcome. An acknowledged entry stays, and a refused one never appears. Entries
+ *       keep their order and their term.
+ *   <li>Reads: after a Raft read, a node shows every entry that any node had applied before the call.
+ *   <li>Quorums: a node that reaches no majority confirms no append, read or change of the members.
+ *   <li>Leaders: a term has one leader, which starts with all entries of earlier terms.
+ *   <li>Replicas: all apply the same entries at the same positions, and read the same bytes there.
+ *   <li>Recovery: no node breaks or refuses to start. Each wait for a leader or a catch-up ends within 60 s.
+ * </ul>
  *
  * <p>A seed runs every {@code Episode} once: partitions in one or both directions, crashes, slow disks, transfers,
- * wiped nodes, snapshots, interrupted changes of members, and a storm of random faults. The seed chooses their order
- * and details, but threads keep a run from repeating exactly. Even seeds fsync every entry, and every third seed has 5
- * nodes. A failure prints the steps before it.
+ * wiped nodes, snapshots, interrupted changes of members, and a storm of random faults. The seed chooses the group, and
+ * the episodes' order and details. Threads and sockets are real, so a seed repeats its kinds of faults but not their
+ * exact timing. Even seeds fsync every entry, and every third seed has 5 nodes. A failure prints the steps before it.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the proxies need a second loopback address")
 final class ConsensusIT {

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls the group's leader at its inner address: the host of its Raft port, with its client port.
  *
- * <p>Callers name the leader by its address for clients, which is the only one in the log. That address ({@code brokerIP1})
- * may be a published port or a load balancer, which other containers cannot reach. A call for any address but the current
- * leader's fails as not sent. Thread-safe; never blocks.
+ * <p>Callers name the leader by its address for clients, which is the only one in the log. That address
+ * ({@code brokerIP1}) may be a published port or a load balancer, which other containers cannot reach. A call for any
+ * address but the current leader's fails as not sent. Thread-safe; never blocks.
  *
  * <p>If the leader cannot be reached at its inner address, a follower logs a warning and tries {@code brokerIP1}. This
  * keeps a broker group working whose replication network carries only Raft. If a firewall drops those connections

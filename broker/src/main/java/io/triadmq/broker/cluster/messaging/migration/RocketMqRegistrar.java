@@ -28,15 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node registered at the NameServers of the RocketMQ cluster that is being migrated. Without a migration it has no
- * thread and no connection, and looks up one setting each second. All work runs on the registration thread.
+ * Keeps this node registered at the NameServers of the RocketMQ cluster that is being migrated. Without a migration it
+ * has no thread and no connection, and looks up one setting each second. All work runs on the registration thread.
  *
  * <p>Every voter sends RocketMQ's {@code REGISTER_BROKER} to each NameServer within 1 s of a change, and every 10 s.
  * The leader has broker id 0, and its term is the {@code stateVersion}, so a NameServer of version 5 ignores a deposed
- * leader. A broker group that was restored from a backup does not register. RocketMQ's NameServers get only a node's
- * {@code brokerIP1}. They apply {@code brokerPermission} and a drain, but not {@code triad topic writes} and {@code
- * triad broker writes}. They keep the route of a topic that is deleted in TriadMQ, until {@code mqadmin deleteTopic}
- * removes it there.
+ * leader. A broker group that was restored from a backup does not register.
+ *
+ * <p>RocketMQ's NameServers get only a node's {@code brokerIP1}. They apply {@code brokerPermission} and a drain, but
+ * not {@code triad topic writes} and {@code triad broker writes}. They keep the route of a topic that is deleted in
+ * TriadMQ, until {@code mqadmin deleteTopic} removes it there.
  */
 public final class RocketMqRegistrar {
     private static final Logger LOG = LoggerFactory.getLogger(RocketMqRegistrar.class);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The setting decides whether a gRPC client's namespace becomes a prefix of its topic names, or is ignored. A change
  * points those clients at other topics, so it is refused while it could strand unconsumed messages.
  *
- * <p>All broker groups follow a change within seconds, and the value false switches back.
+ * <p>All broker groups follow a change within seconds, in either direction.
  */
 public final class NamespaceSwitch {
 

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * NameServers know that the broker group exists, so the node asks them at its start. If they answer too late, the node
  * has already founded or joined a second broker group; it then sets that store aside and restarts.
  *
- * <p>When the first slave registers, the NameServers give the name back to the original broker group. A second broker
- * group that has run for more than a day keeps the name, and the NameServers refuse the slaves.
+ * <p>When the original broker group's first slave registers, the NameServers give the name back to that broker group. A
+ * second broker group that has run for more than a day keeps the name, and the NameServers refuse the slaves.
  */
 public final class Rejoin {
     private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Meters the sends and reads that this node executes against the replicated quotas. The buckets are in memory, so a new leader
- * starts with full ones. Without quotas, {@link #allowance} reads two volatile fields and allocates nothing.
+ * Meters the sends and reads that this node executes against the replicated quotas. The buckets are in memory, so a new
+ * leader starts with full ones. Without quotas, {@link #allowance} reads two volatile fields and allocates nothing.
  *
  * <p>Thread-safe; never blocks.
  *
@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
  * for a retry, transaction commits, replies, searches and admin requests are not limited.
  *
  * <p>Each limit is a token bucket that holds one second of its rate. A pull returns at most one second's allowance, but
- * at least one message. The leader meters sends and POP, and each node meters the pulls that it serves. A new leader
- * starts with full buckets.
+ * at least one message. The leader meters sends and POP, and each node meters the pulls that it serves.
  *
  * <p>The broker does not store a refused send, but the outcome is unknown if an earlier attempt may have been stored. A
  * refused pull still saves the offset that it carries. TriadMQ's producer retries after 10 to 100 ms, and throws {@code

@@ -21,10 +21,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The broker encrypts every user record with AES-256-GCM before it enters the log. User names, rules and messages
  * are not encrypted. The key file has one key on each line, in Base64 or hex, and may have comments that start with
- * {@code #}. A node does not start if the file is absent, unreadable or malformed. The leader starts to use a key when
- * it is the first line on every member. While {@code cluster-key-pending} lasts, a broker group that has no users yet
- * creates none, so a new cluster never writes a readable password. A broker group that already has users goes on
- * storing them unencrypted, and encrypts them all once the key is in use.
+ * {@code #}. A node does not start if the file is absent, unreadable or malformed. While {@code cluster-key-pending}
+ * lasts, a broker group that has no users yet creates none, so a new cluster never writes a readable password. A broker
+ * group that already has users goes on storing them unencrypted, and encrypts them all once the key is in use.
  *
  * <p>Passwords from before the key stay readable in each node's RocksDB state until it logs {@code
  * event=passwords-sealed}, seconds later. They stay in log segments until retention deletes them, which never deletes

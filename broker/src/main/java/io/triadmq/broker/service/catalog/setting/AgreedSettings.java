@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * authorization off refuses all clients, with an error that they retry. The leader refuses what a node with other node
  * credentials forwards; that node reports it, and keeps leadership if it has it.
  *
- * <p>While you turn the archive or access control on, {@code triad status} only warns. Before you turn access control
- * on, give all nodes their {@code innerClientAuthenticationCredentials} in a separate rolling change.
+ * <p>While an operator turns the archive or access control on, {@code triad status} only warns. Access control needs an
+ * earlier rolling change that gives all nodes their {@code innerClientAuthenticationCredentials}.
  */
 public final class AgreedSettings {
     private static final String ROW = "agreed/settings";

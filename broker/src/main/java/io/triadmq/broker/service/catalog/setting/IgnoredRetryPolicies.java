@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns while a consumer group with a retry policy has remoting consumers that time their own retries. Thread-safe; never blocks.
+ * Warns while a consumer group with a retry policy has remoting consumers that time their own retries. Thread-safe;
+ * never blocks.
  *
  * <p>Simple consumers, remoting POP consumers and orderly consumers use their own invisible or suspend time, so a
  * policy raises the warning {@code setting-ignored} for them. For concurrent remoting consumers, RocketMQ's default

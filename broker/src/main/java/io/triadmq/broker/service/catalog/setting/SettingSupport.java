@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Declares how the broker treats one field of RocketMQ's settings. {@link #ALL} has a row for every field and attribute of consumer
- * groups and topics, and for every field of the gRPC SDKs' Settings.
+ * Declares how the broker treats one field of RocketMQ's settings. {@link #ALL} has a row for every field and attribute
+ * of consumer groups and topics, and for every field of the gRPC SDKs' Settings.
  *
  * <p>Some fields of a consumer group need more than their row. {@code consumeMessageOrderly} orders gRPC and POP
  * consumers, while a pull consumer chooses by its listener. {@code retryMaxTimes} applies unless a remoting consumer
@@ -18,9 +18,9 @@ import java.util.stream.Stream;
  * applies when the retry topic is created; with 0, RocketMQ drops failed messages, and TriadMQ retries them.
  *
  * <p>Of the SDKs' settings, a {@code client_type} of a pull or lite consumer is refused. With {@code backoff_policy}, a
- * producer keeps its own attempts and exponential pauses. The broker checks a message's type in place of the SDK. The
- * SDK sends {@code request_timeout} as the deadline of each call, and tools show the language and the version of {@code
- * user_agent}.
+ * producer keeps its own attempts and exponential pauses. The broker, not the SDK, checks a message's type. The SDK
+ * sends {@code request_timeout} as the deadline of each call, and tools show the language and the version of
+ * {@code user_agent}.
  *
  * @param harmless a pattern of the values that ask for what the broker does anyway
  * @param instead what happens with any other value

@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * Consumers that start before the cut ends get their backlog there after newer messages.
  *
  * <p>The brokers do not check pending transactions while their topic is in the trash. {@code triad topic delete}, also
- * with {@code --dry-run}, and the console therefore warn of pending half messages, if you may list transactions. {@code
- * Admin.deleteTopic} and {@code mqadmin} do not warn, so a program should call {@code
- * Admin.transactions().anyPendingIn} first.
+ * with {@code --dry-run}, and the console therefore warn of pending half messages, if the user may list transactions.
+ * {@code Admin.deleteTopic} and {@code mqadmin} do not warn, so a program should call
+ * {@code Admin.transactions().anyPendingIn} first.
  *
  * <p>The trash reserves no disk space. Retention deletes a message in the trash as if it had been consumed, even if the
  * message is unread, delayed or unresolved. The undelete then says how many such messages are gone. A deletion leaves
@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code triad topic purge} and {@code triad group purge} make all deletions of a name, or the one in {@code --id},
  * unreadable now. This cannot be undone. If a broker group with a part is down, the command purges the other parts and
- * exits with 1; repeat it later.
+ * exits with 1, and the operator repeats it later.
  */
 public final class TrashService {
     /**

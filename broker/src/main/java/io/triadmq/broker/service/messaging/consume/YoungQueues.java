@@ -11,9 +11,9 @@ import java.util.function.LongSupplier;
  * RocketMQ's broker, a consumer group without an offset starts at 0 in a young queue, whatever its start setting is.
  * Otherwise the default setting would skip the messages that were sent before the first consumer started. Thread-safe.
  *
- * <p>A queue is young until the log has grown by 40 % of the machine's memory since its first message ({@code
- * accessMessageInMemoryMaxRatio}). The rule is for the default start, so {@code CONSUME_FROM_TIMESTAMP} is taken as it
- * is. RocketMQ's POP consumer does not send its time, so it starts as by default.
+ * <p>By default, a queue is young until the log has grown by 40 % of the machine's memory since its first message
+ * ({@code accessMessageInMemoryMaxRatio}). The rule is for the default start, so {@code CONSUME_FROM_TIMESTAMP} is
+ * taken as it is. RocketMQ's POP consumer does not send its time, so it starts as by default.
  */
 public final class YoungQueues {
     private final ConsumeQueueIndex index;

@@ -13,11 +13,12 @@ import io.triadmq.protocol.explain.GroupState;
 import io.triadmq.protocol.explain.GroupStory;
 
 /**
- * Corrects the verdict on a message whose time to live is over. The log records the reads that have passed expired messages, but not
- * when a consumer has finished a message, or has dropped it from its buffer. Runs on the leader. Thread-safe; reads from disk.
+ * Corrects the verdict on a message whose time to live is over. The log records the reads that have passed expired
+ * messages, but not when a consumer has finished a message, or has dropped it from its buffer. Runs on the leader.
+ * Thread-safe; reads from disk.
  *
- * <p>Once the deadline of a committed message is over, it says {@code DONE_OR_EXPIRED}: the brokers do not record when
- * a consumer has finished a message, or whether it has dropped it from its buffer.
+ * <p>So a committed message whose deadline is over gets {@code DONE_OR_EXPIRED}, unless a read has passed it as
+ * expired.
  */
 public final class ExpiryVerdicts {
     private final ConsumeQueueIndex index;

@@ -29,9 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Trailing input is an error. RocketMQ's broker ignores it, so there {@code a LIKE 'x%'} matches nothing, and {@code
  * a = 1 b = 2} matches too much.
  *
- * <p>An expression may have 32,768 characters and 200 nested parentheses. RocketMQ skips a message if its comparison
- * with 3 meets {@code 9.99} or {@code free}, even if another part of the expression is true. Here such a comparison
- * goes by value, a value that is no number makes only that comparison unknown, and the rest is evaluated.
+ * <p>An expression may have 32,768 characters and 200 nested parentheses.
+ *
+ * <p>RocketMQ skips a message if an integer such as 3 is compared with a property such as {@code 9.99} or {@code free},
+ * even if another part of the expression is true. Here such a comparison goes by value, a value that is no number makes
+ * only that comparison unknown, and the rest is evaluated.
  */
 final class Parser {
     /** The longest expression. A longer one is usually a list of values, which a separate topic serves better. */

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Decides whether the leader may release the queue locks of a client that has left a consumer group, before their lease ends. The
- * leader must not release a lock that its holder may still trust. {@link LockReleaser} gathers the facts, and carries the decision out.
+ * Decides whether the leader may release the queue locks of a client that has left a consumer group, before their lease
+ * ends. The leader must not release a lock that its holder may still trust. {@link LockReleaser} gathers the facts, and
+ * carries the decision out.
  *
  * <p>The functions are pure.
  *

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the active consumer groups in the background, on the leader. A consumer group is watched while it has members and a backlog, or
- * failed messages. It gets a look every 30 s, and every 5 s while it has failed messages or is nearly stuck. An idle one costs a few map reads
- * every 30 s if it has members, and otherwise nothing.
+ * Looks at the active consumer groups in the background, on the leader. A consumer group is watched while it has
+ * members and a backlog, or failed messages. It gets a look every 30 s, and every 5 s while it has failed messages or
+ * is nearly stuck. An idle one costs a few map reads every 30 s if it has members, and otherwise nothing.
  *
  * <p>Thread-safe. The looks run on a pool, one round at a time.
  *

@@ -5,16 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Counts how a consumer group's most recent messages have fared. A message fails when it comes back for the first time, and succeeds when
- * a commit or an acknowledgement finishes it. A retry that fails counts for nothing, because on a quiet topic all deliveries soon are
- * retries of the same few bad messages. No clock and no I/O. Not thread-safe.
+ * Counts how a consumer group's most recent messages have fared. A message fails when it comes back for the first time,
+ * and succeeds when a commit or an acknowledgement finishes it. A retry that fails counts for nothing, because on a
+ * quiet topic all deliveries soon are retries of the same few bad messages. No clock and no I/O. Not thread-safe.
  *
- * <p>The count has these limits. A new leader has not seen the earlier messages. On a quiet topic, 10 bad messages then
- * count as failing until others succeed, or until they become dead letters. Failures within a minute of many successes
- * can count with those. If the topic then falls quiet, it takes 10 further failures to be failing. A long call hides
- * the successes behind it in its queue. While the commits pass fewer than half of the failures, all other uncommitted
- * messages count as successes. Otherwise the bad messages behind the call can outnumber the successes of the other
- * queues.
+ * <p>The count has these limits:
+ *
+ * <ul>
+ *   <li>A new leader has not seen the earlier messages. On a quiet topic, 10 bad messages then count as failing until
+ *       others succeed, or until they become dead letters.
+ *   <li>Failures within a minute of many successes can count with those. If the topic then falls quiet, it takes 10
+ *       further failures to be failing.
+ *   <li>A long call hides the successes behind it in its queue. While the commits pass fewer than half of the failures,
+ *       all other uncommitted messages count as successes. Otherwise the bad messages behind the call can outnumber the
+ *       successes of the other queues.
+ * </ul>
  */
 final class RecentMessages {
     /** How the most recent messages have fared. */

@@ -15,11 +15,13 @@ import java.util.Optional;
  * <p>Such a node is called a survivor. It keeps serving reads until a majority is back.
  *
  * <p>A consumer starts at the last saved offset that the survivor has applied. A new consumer group that starts at the
- * first message reads from there. One that starts at the end or at a time waits for a leader. {@code
- * PullConsumer.committed} and {@code endOffset} fail, and never return a stale value. Of RocketMQ's calls, {@code
- * fetchConsumeOffset} returns the last saved offset, which may be stale, while {@code maxOffset} fails, and so does the
- * {@code seek} of a {@code DefaultLitePullConsumer}. RocketMQ's consumers find a survivor at their next route poll, and
- * new ones get queues at the first rebalance that is at least 4 s after the leader was lost.
+ * first message reads from there. One that starts at the end or at a time waits for a leader.
+ * {@code PullConsumer.committed} and {@code endOffset} fail, and never return a stale value.
+ *
+ * <p>Of RocketMQ's calls, {@code fetchConsumeOffset} returns the last saved offset, which may be stale, while
+ * {@code maxOffset} fails, and so does the {@code seek} of a {@code DefaultLitePullConsumer}. RocketMQ's consumers find
+ * a survivor at their next route poll, and new ones get queues at the first rebalance that is at least 4 s after the
+ * leader was lost.
  *
  * <p>No offset is saved without a leader. A consumer that keeps its queues gets no duplicates, and commits its position
  * when a leader is back. After each restart or reassignment, the survivor redelivers everything since the last applied

@@ -12,10 +12,17 @@ import io.triadmq.broker.store.model.QueueId;
  * which the leader stamps log entries.
  *
  * <p>The broker counts leases as attempts, and not listener calls. So a message can become a dead letter after fewer
- * calls than its retry limit allows, or without any call. A member that crashes or freezes uses an attempt. So does a
- * response that is lost or late, unless an ordered or gRPC consumer repeats its request with the same attempt id in
- * time. So does a leader that fails after it has stored the lease, and a renewal or an acknowledgement that does not
- * reach the leader in time. With a limit of 0 retries, 1 such event makes a dead letter of a healthy message.
+ * calls than its retry limit allows, or without any call. An attempt is also used up by:
+ *
+ * <ul>
+ *   <li>a member that crashes or freezes;
+ *   <li>a response that is lost or late, unless an ordered or gRPC consumer repeats its request with the same attempt
+ *       id in time;
+ *   <li>a leader that fails after it has stored the lease;
+ *   <li>a renewal or an acknowledgement that does not reach the leader in time.
+ * </ul>
+ *
+ * <p>With a limit of 0 retries, 1 such event makes a dead letter of a healthy message.
  */
 public interface AttemptLimit {
     AttemptLimit NONE = new AttemptLimit() {};

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * attempt of every message that the process holds. So if crashes have ended the 2 attempts before a message's last one,
  * the last attempt is isolated: a member holds only one such attempt at a time. With 1 retry, 1 crash must suffice.
  *
- * <p>An attempt has ended in a crash if its member has reported no failure, and has not asked for messages since the lease
- * expired. A fatal message ends every attempt that way. A failing listener ends none, and a deployment ends only one.
+ * <p>An attempt has ended in a crash if its member has reported no failure, and has not asked for messages since the
+ * lease expired. A fatal message ends every attempt that way. A failing listener ends none, and a deployment ends only
+ * one.
  *
  * <p>The leader keeps this state in memory, and forgets the entries that it has not used for longest. It isolates no
  * message whose latest attempt it does not know, so a failover never slows a healthy consumer down.

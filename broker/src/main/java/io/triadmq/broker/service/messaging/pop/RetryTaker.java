@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Chooses messages from a consumer group's retry queue, which mixes the messages of all its topics. A pop gets only
  * those of the topic that it has requested. Thread-safe; the caller holds the queue's lock.
  *
- * <p>Those messages are resent dead letters, and the retries that remoting consumers have left. They arrive under their
- * original topic, and the filter does not apply to them. In an ordered consumer group they keep their order among
+ * <p>The retry queue holds resent dead letters and the retries that remoting consumers have left. They arrive under
+ * their original topic, and the filter does not apply to them. In an ordered consumer group they keep their order among
  * themselves, but not relative to newer messages.
  */
 final class RetryTaker {

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * transaction stops a named message if its half message was stored before the due time and the transaction commits.
  *
  * <p>Alibaba Cloud's {@code setStartDeliverTime} sets {@code __STARTDELIVERTIME}, in milliseconds since 1970. The
- * broker treats it as {@code TIMER_DELIVER_MS}, and consumers get both properties. A delay level or another timer
- * property takes precedence, except for a {@code TIMER_DELIVER_MS} that has passed. For TriadMQ's client it is a user
- * property without an effect, and the application calls {@code withDeliverAt} instead.
+ * broker treats that property as {@code TIMER_DELIVER_MS}, and consumers get both properties. A delay level or another
+ * timer property takes precedence, except for a {@code TIMER_DELIVER_MS} that has passed. For TriadMQ's client it is a
+ * user property without an effect, and the application calls {@code withDeliverAt} instead.
  */
 public final class DelayedSends {
     public static final long LONGEST_DAYS = 366;

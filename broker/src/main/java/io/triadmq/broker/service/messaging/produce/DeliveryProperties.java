@@ -6,8 +6,8 @@ import io.triadmq.protocol.message.SystemTopic;
 import java.util.List;
 
 /**
- * Removes the properties that describe an earlier delivery from a message that a consumer forwards. The next consumer would
- * take them for those of its own delivery.
+ * Removes the properties that describe an earlier delivery from a message that a consumer forwards. The next consumer
+ * would take them for those of its own delivery.
  *
  * <p>{@code POP_CK} is always removed. {@code RETRY_TOPIC}, {@code ORIGIN_MESSAGE_ID} and {@code 1ST_POP_TIME} are
  * removed unless the message goes to a retry or dead-letter topic. Consumers get the delay level 3 as {@code +3}, which

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A half message of RocketMQ's clients keeps its delivery time, which RocketMQ ignores. Client 4.9.8 removes a delay
  * level before it sends such a message, so an application sets {@code TIMER_DELIVER_MS} there. Client 5.5 refuses a
- * delay level and the timer properties itself. An open transaction of these clients delays no other message. The send
- * result of a half or delayed message has the position in the CommitLog as its queue offset, because the message is not
- * in its queue yet.
+ * delay level and the timer properties itself.
+ *
+ * <p>An open transaction of these clients delays no other message. The send result of a half or delayed message has the
+ * position in the CommitLog as its queue offset, because the message is not in its queue yet.
  */
 public final class HalfSends {
     /** Caps the delay that a producer may request before the first transaction check. */

@@ -24,13 +24,14 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * RocketMQ's cancellation of a delayed message: a second delayed message whose property {@code TIMER_DEL_UNIQKEY} has the first
- * one's id. The leader recalls the first message, and does not store the second. As in RocketMQ, the send succeeds also if no
- * such message is pending. Unlike there, the two due times need not be equal. Never blocks. Thread-safe.
+ * RocketMQ's cancellation of a delayed message: a second delayed message whose property {@code TIMER_DEL_UNIQKEY} has
+ * the first one's id. The leader recalls the first message, and does not store the second. As in RocketMQ, the send
+ * succeeds also if no such message is pending. Unlike there, the two due times need not be equal. Never blocks.
+ * Thread-safe.
  *
- * <p>The property's value is the first message's {@code msgId}, or {@code TOPIC+msgId}. The second message must go to
- * the first one's queue, because only that broker group holds it, and is refused if its own due time has passed. The
- * first message must be stored already, and have the same topic.
+ * <p>The id is the first message's {@code msgId}, or {@code TOPIC+msgId}. The second message must go to the first one's
+ * queue, because only that broker group holds it, and is refused if its own due time has passed. The first message must
+ * be stored already, and have the same topic.
  */
 public final class TimerDeletions {
     private final MessageKeys keys;

@@ -3,9 +3,9 @@ package io.triadmq.broker.service.messaging.pull;
 import io.triadmq.broker.store.model.QueueId;
 
 /**
- * Tells how far a consumer group may read a queue. After a topic's queues change, a sharding key may move to another queue, where its
- * newer messages could overtake the older ones. An <i>order barrier</i> is each queue's end at that change. A consumer group that keeps
- * order passes it only after it has finished the messages before it in all queues.
+ * Tells how far a consumer group may read a queue. After a topic's queues change, a sharding key may move to another
+ * queue, where its newer messages could overtake the older ones. An <i>order barrier</i> is each queue's end at that
+ * change. A consumer group that keeps order passes it only after it has finished the messages before it in all queues.
  *
  * <p>Read the queue's end before asking: a barrier is known before any message beyond it. Thread-safe; never blocks.
  *

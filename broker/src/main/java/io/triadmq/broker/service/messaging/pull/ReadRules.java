@@ -10,17 +10,17 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides each read of a pull: serve up to an offset, wait, ask the leader, or move the consumer. A pull reads again after
- * each wait, and every read begins at {@link #decide}, on whichever thread it runs. {@link PullProcessor} carries the
- * decision out.
+ * Decides each read of a pull: serve up to an offset, wait, ask the leader, or move the consumer. A pull reads again
+ * after each wait, and every read begins at {@link #decide}, on whichever thread it runs. {@link PullProcessor} carries
+ * the decision out.
  *
- * <p>A consumer that gets "offset moved" overwrites the offset that its consumer group has saved. So only the leader gives
- * that result, and for an offset beyond the queue's end only after a Raft read.
+ * <p>A consumer that gets "offset moved" overwrites the offset that its consumer group has saved. So only the leader
+ * gives that result, and for an offset beyond the queue's end only after a Raft read.
  *
  * <p>Thread-safe; never blocks.
  *
- * <p>A pull beyond the end of a queue continues at its consumer group's offset, or else at the beginning, and not at
- * the end as in RocketMQ. The consumer has read messages that no longer exist, so it may have missed those that do.
+ * <p>A pull beyond the end of a queue continues at its consumer group's offset, or else at the beginning. RocketMQ
+ * continues at the end. But the consumer has read messages that no longer exist, so it may have missed those that do.
  *
  * <p>A {@code DefaultLitePullConsumer} with a filter commits the offset after the last message that {@code poll}
  * returned. Filtered messages after that count as backlog, and are retained, until another message matches. Push

@@ -7,9 +7,11 @@
  * member stops before each <em>reserved</em> message, which only a wider member wants.
  *
  * <p>{@code Coverage} compares the members. One subscription <em>covers</em> another if it takes every message that the
- * other takes. A tag set covers its subsets, and {@code *} covers every filter. Members that divide queues share one
- * member list, so one of them must cover all topics of the others. POP and gRPC members are compared per topic. If no
- * subscription covers the others, all admitted members read.
+ * other takes. A tag set covers its subsets, as {@code paid || refunded} covers {@code paid}, and {@code *} covers
+ * every filter. Members that divide queues (push, orderly, subscribing pull and lite pull consumers) share one member
+ * list, so one of them must cover all topics of the others. POP and gRPC members are compared per topic. So
+ * {@code SharedConsumer} and the gRPC SDKs may read different topics permanently. Broadcasting consumers and consumers
+ * with assigned queues are not compared. If no subscription covers the others, all admitted members read.
  *
  * <p>The consumer group's attribute {@code subscription.rejectConflicts} decides which differing members the leader
  * admits.
@@ -28,6 +30,11 @@
  * restarts of their members ({@code Seniority}). The leader keeps them in the replicated setting
  * {@code admitted/GROUP}, and tells its followers which members it refuses.
  *
+ * <p>A second service or a canary that joins with another tag is thus refused, also while the admitted version
+ * restarts. The brokers count the messages that only the refused members want, and {@code triad status} fails until an
+ * operator replays or dismisses them. The brokers refuse a replay while the members that read would skip the messages
+ * again, so the deployment must end first.
+ *
  * <h2>Waiting and displacement</h2>
  *
  * <p>A narrower member waits at a {@code ReadGate}. Each pull and pop has one, which is asked after the queue's end is
@@ -37,8 +44,9 @@
  *
  * <p>The wider members then <em>displace</em> the narrower one, which means that they take its queues
  * ({@code Displacement}). This begins when a member that divides queues reaches a reserved message, or when an added
- * topic has a message that the wider members want. It lasts until the wider members leave. POP and gRPC members need no
- * displacement.
+ * topic has a message that the wider members want. It lasts until the wider members leave. A stray process that
+ * subscribes to everything thus gets all the load. POP and gRPC members need no displacement: the narrower ones go on
+ * as soon as a wider one has taken the message.
  *
  * <p>The member list omits a displaced member. TriadMQ's client releases queues only if its heartbeat fails too, so the
  * leader fails that heartbeat, and marks it as {@code displaced}. Queue locks then pass as in any rebalance.
@@ -93,6 +101,23 @@
  *           them.
  * </table>
  *
+ * <p>The grace is 15 s by default, so a message with a removed tag holds up its queue for that long after the last old
+ * member has stopped. A failover starts the grace again. A reader that waits longer raises {@code rollout-stalled}. The
+ * offsets of a dropped topic do not go to the trash, and its pending retries are still delivered.
+ *
+ * <h2>Rollbacks and sick versions</h2>
+ *
+ * <p>After a rollback, the brokers count the skipped messages in {@code triad_consumer_passed_over_total}, and the
+ * warning becomes an error when the wider version runs again. The messages and their count stay until an operator
+ * replays or dismisses them. A tag that no producer sends in the 24 hours after the rollback counts as removed. An
+ * added topic needs no replay: the repaired version gets all its messages since the wider version's first heartbeat,
+ * and they count as lag meanwhile.
+ *
+ * <p>A sick new version costs at most its own share while nothing new is sent. If it crashes in a loop after the new
+ * tag is sent, the queues pause for 15 s, and then the old version reads on as after a rollback. The 16 retries of a
+ * displacement apply to concurrent consumers, even if the application has set fewer. An orderly consumer with a retry
+ * limit, or a listener that returns {@code DEAD_LETTER}, gives messages up at once, and keeps all queues.
+ *
  * <h2>Failovers</h2>
  *
  * <p>{@code RolloutTracker} keeps the covering filter, the start, the crash loops and the counts in the replicated
@@ -143,45 +168,6 @@
  *   <tr><td>A consumer with assigned queues sends no heartbeat.
  *       <td>During a rollout in its consumer group, it waits like a member if its filter is narrower.
  * </table>
- *
- * <p>RocketMQ's lite pull consumer does not tell the broker where it starts. If a new version adds a topic and starts
- * before its end, the older messages can wait until the deployment ends, and {@code triad status} warns of them.
- *
- * <p>One subscription covers another if it matches every message that the other matches. For example, {@code paid ||
- * refunded} covers {@code paid}. The broker refuses a member if neither its subscription nor the admitted one covers
- * the other. {@code subscription.rejectConflicts} changes that rule. Push, orderly and subscribing pull consumers are
- * compared as a whole, so a covering member has all topics of the others. RocketMQ's lite pull consumer is compared in
- * the same way, and if it starts at the end, it gets the messages of an added topic since its first heartbeat. {@code
- * SharedConsumer} and the gRPC SDKs are compared per topic, so their members may read different topics permanently.
- * Broadcasting consumers and consumers with assigned queues are not compared.
- *
- * <p>A member stops before a message that only a wider subscription takes, and the wider version then gets all queues.
- * Narrower members of {@code SharedConsumer} and the gRPC SDKs go on as soon as the wider version has taken the
- * message. A stray process that subscribes to everything gets all the load in the same way. An added topic starts with
- * the messages that are sent after the first heartbeat of the wider version, unless the consumer has another start
- * position.
- *
- * <p>After the last old member has stopped, a message with the removed tag holds up its queue for up to 15 s, because
- * that member may only be restarting. {@code subscription.restartGrace} sets that time. A failover starts the 15 s
- * again. If the old member stopped while the brokers restarted, the new leader first waits 60 s for its heartbeat.
- * {@code triad status} then reports {@code rollout-stalled}. The offsets of a dropped topic do not go to the trash, and
- * its pending retries are still delivered.
- *
- * <p>A second service or a canary that joins with another tag is refused in the same way, also while the admitted
- * version restarts. The brokers count the messages that only the refused members want, and {@code triad status} fails
- * until you replay or dismiss them. The brokers refuse a replay while the members that read would skip the messages
- * again, so finish the deployment first.
- *
- * <p>After a rollback, the brokers count the skipped messages in {@code triad_consumer_passed_over_total}, and the
- * warning becomes an error when the wider version runs again. The messages and their count stay until you replay or
- * dismiss them. A tag that no producer sends in the 24 hours after the rollback counts as removed. An added topic needs
- * no replay: the repaired version gets all its messages since that first heartbeat, and they count as lag meanwhile.
- *
- * <p>A sick new version costs at most its own share while nothing new is sent. If it crashes in a loop after the new
- * tag is sent, the queues pause for 15 s, and then the old version reads on as after a rollback. While the wider
- * version has all queues, a message of a concurrent consumer gets at least 16 retries, even if the application has set
- * fewer. An orderly consumer with a retry limit, or a listener that returns {@code DEAD_LETTER}, gives messages up at
- * once, and keeps all queues. The error {@code rollout-stalled} ends 5 minutes after the last dead letter.
  */
 @NullMarked
 package io.triadmq.broker.service.messaging.rollout;

@@ -34,19 +34,19 @@ import org.jspecify.annotations.Nullable;
  * loss, and so does the deletion of a topic that the consumer group had read ({@link Losses#of}).
  *
  * <p>A request of these clients does not say which life of the queue its offset belongs to. So while a loss
- * {@linkplain #isPending is pending} for a consumer group, a client's first pull of a queue on each connection must be at a safe
- * offset, which skips no message. A client above that offset is moved back. Once the client pulls at a safe offset, the leader logs a
- * {@link Resumption} for the client. Until then, the client's commits cannot raise the saved offset. Runs on every
- * node. Thread-safe; never blocks.
+ * {@linkplain #isPending is pending} for a consumer group, a client's first pull of a queue on each connection must be
+ * at a safe offset, which skips no message. A client above that offset is moved back. Once the client pulls at a safe
+ * offset, the leader logs a {@link Resumption} for the client. Until then, the client's commits cannot raise the saved
+ * offset. Runs on every node. Thread-safe; never blocks.
  *
- * <p>After a takeover without a proof, a client that has resumed can still read at the abandoned site, and come back. So the leader
- * then trusts a clustering push consumer only up to the offsets that the leader itself has served.
+ * <p>After a takeover without a proof, a client that has resumed can still read at the abandoned site, and come back.
+ * So the leader then trusts a clustering push consumer only up to the offsets that the leader itself has served.
  *
  * <p>After a loss of a consumer group's offsets, its pending retries may be lost too. So its running push consumers go
  * back to the oldest message, or to the point of the loss if they are set to start at the end. A consumer that comes
  * from an abandoned site with a loss of its own returns to its consumer group's offset. A broadcasting consumer has
  * none, so it reads the queue from its start. After both sites have taken over, every consumer group returns to one
- * minute before the split.
+ * minute before the split ({@link CommonForks}).
  *
  * <p>A consumer group without offsets starts at the point of the loss, until retention has deleted the topic's first
  * messages after the loss. A consumer group with other offsets starts a topic there until it has committed a message

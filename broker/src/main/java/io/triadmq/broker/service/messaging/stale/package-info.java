@@ -233,11 +233,19 @@
  * <p>Without such a sign, the request equals that of a consumer with its own offset store, and the broker trusts it.
  * That is the case when a new member of the consumer group arrives first, or when the queue is no longer young.
  *
- * <p>After a loss, these consumers can still skip new messages until an operator resets them: an application that
- * passes an old bare offset to {@code seek} or {@code commit}; a RocketMQ remoting consumer that returns with an old
- * offset after more than 72 hours, when the rest of its consumer group has gone on; and some consumers that have read
- * from two histories of a broker group, above all RocketMQ's broadcasting and pull consumers. If all stores and all
- * NameServers lose their state together, the result is a new cluster, and the clients must be restarted.
+ * <h2>Limits</h2>
+ *
+ * <p>After a loss, these consumers can still skip new messages until an operator resets them:
+ *
+ * <ul>
+ *   <li>an application that passes an old bare offset to {@code seek} or {@code commit};
+ *   <li>a RocketMQ remoting consumer that returns with an old offset after more than 72 hours, when the rest of its
+ *       consumer group has gone on;
+ *   <li>some consumers that have read from two histories of a broker group, above all RocketMQ's broadcasting and pull
+ *       consumers.
+ * </ul>
+ *
+ * <p>After a wipe without a record, the clients must be restarted, because the signs above can be missing.
  */
 @NullMarked
 package io.triadmq.broker.service.messaging.stale;

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules transaction checks on the leader. By default the checks go on until a producer answers, with pauses that grow to an
- * hour. If {@code transactionCheckMax} is set, this class parks the half messages that run out of checks, except for those that are
- * checked {@linkplain HalfMessage#untilResolved until they are resolved}.
+ * Schedules transaction checks on the leader. By default the checks go on until a producer answers, with pauses that
+ * grow to an hour. If {@code transactionCheckMax} is set, this class parks the half messages that run out of checks,
+ * except for those that are checked {@linkplain HalfMessage#untilResolved until they are resolved}.
  *
  * <p>The log records each check and the time of the next one before the check is sent. A new leader therefore continues
  * the schedule, and the next check replaces a lost one. No check is counted while the producer group has no connected
@@ -39,10 +39,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A parked message gets no more checks, and waits for an operator to resolve it.
  *
- * <p>The first 15 pauses between checks take 30 s each. After a late commit, a message stays readable for at least
- * three quarters of {@code fileReservedTime}. A producer group may have a quarter of the {@code half-message} budget in
- * half messages that are still open after 15 checks. Beyond that, the broker refuses only that producer group's
- * transactions.
+ * <p>By default, the first 15 pauses between checks take 30 s each. After a late commit, a message stays readable for
+ * at least three quarters of {@code fileReservedTime}. A producer group may have a quarter of the {@code half-message}
+ * budget in half messages that are still open after 15 checks. Beyond that, the broker refuses only that producer
+ * group's transactions.
  */
 public final class CheckService {
     private static final Logger LOG = LoggerFactory.getLogger(CheckService.class);

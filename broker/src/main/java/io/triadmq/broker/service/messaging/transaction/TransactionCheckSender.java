@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * heartbeat names the group are preferred, and among them those that have used transactions, because a group may have
  * non-transactional producers too. Thread-safe; reads from disk.
  *
- * <p>The heartbeat matters because RocketMQ's proxy drops checks on the connections that carry its sends. Every fourth
+ * <p>The heartbeat counts because RocketMQ's proxy drops checks on the connections that carry its sends. Every fourth
  * check of a message goes to another producer, in case the preferred ones are dead. RocketMQ's plain producers do not
  * say that they cannot answer checks, so they get checks in turn until a member has answered one or sent a half
  * message, and occasionally after that.

@@ -19,15 +19,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the node for the next pull of a consumer that reads in its zone, and passes each of its reads on towards the leader's tables. The
- * package comment has the rules. Runs on every node. Thread-safe; never blocks.
+ * Chooses the node for the next pull of a consumer that reads in its zone, and passes each of its reads on towards the
+ * leader's tables. The package comment has the rules. Runs on every node. Thread-safe; never blocks.
  *
- * <p>A leader sends a consumer with a large backlog only to a follower in its own zone, unless the consumer group reads
- * in its zones. RocketMQ's Java client names its zone from 5.0.0 on, also with the variable {@code ROCKETMQ_ZONE}. The
- * leader serves a queue's first batch, and then sends the consumer to a follower in its zone. It does so again after
- * each rebalance, seek or reset. A message arrives less than one round trip later than from the leader. {@code
- * explain}, lags and the states of consumer groups see a follower's reads up to 250 ms late. {@code --no-read-in-zone}
- * brings all consumers back to the leader.
+ * <p>RocketMQ's Java client names its zone from 5.0.0 on, also with the variable {@code ROCKETMQ_ZONE}. The leader
+ * serves a queue's first batch, also after each rebalance, seek or reset, and then sends the consumer to a follower in
+ * its zone. A message arrives less than one round trip later than from the leader. {@code explain}, lags and the states
+ * of consumer groups see a follower's reads up to 250 ms late. {@code --no-read-in-zone} brings all consumers back to
+ * the leader. Without that attribute, the leader sends only a consumer with a large backlog to a follower
+ * ({@code ReplicaChoice}).
  *
  * <p>A consumer stays with the leader if it names no zone, if no follower in its zone is up to date, or while its
  * consumer group's subscriptions differ. {@code triad_zone_reads_ready} is 1 on a follower that can serve. Consumers

@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the snapshots that backups have opened, and limits the disk space that they hold. A snapshot holds hard links to the
- * state's files, and nothing of the log. Thread-safe; every method but {@link #use} may block on the disk.
+ * Owns the snapshots that backups have opened, and limits the disk space that they hold. A snapshot holds hard links to
+ * the state's files, and nothing of the log. Thread-safe; every method but {@link #use} may block on the disk.
  *
- * <p>The node pauses apply while it flushes its state and hard-links the state's files into {@code
- * state/backup-snapshots}. A backup never delays retention. The node deletes the links when the command has copied the
- * state, after 2 minutes without a request, after 12 hours, or at its next start. It keeps at most 4 snapshots open.
+ * <p>The node pauses apply while it flushes its state and hard-links the state's files into
+ * {@code state/backup-snapshots}. A backup never delays retention. The node deletes the links when the command has
+ * copied the state, after 2 minutes without a request, after 12 hours, or at its next start. The node keeps at most 4
+ * snapshots open.
  */
 public final class OpenSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(OpenSnapshots.class);

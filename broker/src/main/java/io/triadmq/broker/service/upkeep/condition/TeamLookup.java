@@ -10,7 +10,8 @@ import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.message.SystemTopic;
 
 /**
- * Finds the team that owns a condition, in the settings of the condition's consumer group or topic. Thread-safe; never blocks.
+ * Finds the team that owns a condition, in the settings of the condition's consumer group or topic. Thread-safe; never
+ * blocks.
  *
  * <p>A problem of a consumer group, or of its retry or dead-letter topic, has the consumer group's team. A problem of a
  * topic's queues, permission or quota has the topic's team. Open or parked transactions have the team of the oldest

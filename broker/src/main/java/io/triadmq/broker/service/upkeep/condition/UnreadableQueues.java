@@ -21,17 +21,18 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Finds unconsumed messages in queues that routes do not offer to consumers: queues beyond a topic's read queues, and all
- * queues of a topic without read permission. Thread-safe; never touches the disk.
+ * Finds unconsumed messages in queues that routes do not offer to consumers: queues beyond a topic's read queues, and
+ * all queues of a topic without read permission. Thread-safe; never touches the disk.
  *
- * <p>Messages in unreadable queues count as backlog in {@code triad group show} and {@code list}, the console, {@code
- * mqadmin consumerProgress} and {@code triad_consumer_backlog}. A queue beyond the read queues is listed only while the
- * consumer group has a backlog in it. A removed queue is no backlog for a consumer group that drained it before, or
- * that started later while another consumer group has an offset there. If the topic has no consumer group, every stored
- * message counts. With only broadcasting consumers there is a warning while one is connected, because brokers do not
- * know their offsets. When the queue becomes readable, each consumer group without an offset there starts with its
- * first message. {@code triad group reset GROUP --topic TOPIC --to now} skips the messages, along with the rest of the
- * backlog.
+ * <p>Messages in unreadable queues count as backlog in {@code triad group show} and {@code list}, the console,
+ * {@code mqadmin consumerProgress} and {@code triad_consumer_backlog}. A queue beyond the read queues is listed only
+ * while the consumer group has a backlog in it. A removed queue is no backlog for a consumer group that drained it
+ * before, or that started later while another consumer group has an offset there. If the topic has no consumer group,
+ * every stored message counts. With only broadcasting consumers there is a warning while one is connected, because
+ * brokers do not know their offsets.
+ *
+ * <p>When the queue becomes readable, each consumer group without an offset there starts with its first message.
+ * {@code triad group reset GROUP --topic TOPIC --to now} skips the messages, along with the rest of the backlog.
  */
 public final class UnreadableQueues {
     private static final int MAX_NAMED_GROUPS = 3;

@@ -37,17 +37,26 @@ import java.util.stream.Stream;
  * <p>A drain stops a broker group's writes so that it can be retired. The trash keeps deleted topics and consumer
  * groups until they are undeleted or purged.
  *
- * <p>The kind {@code unread} counts the messages after a consumer group's saved offset, or in queues of its topics that
- * it has never read, and {@code retries} the same in a retry topic. Both end when the consumer group reads them or is
- * deleted. {@code in-flight} counts unacknowledged POP messages, which are {@code unread} too. {@code delayed} counts
- * delayed messages and retries that are not due. {@code unresolved} counts half messages, and {@code --ignore} does not
- * cover those of a {@code JdbcProducer}. {@code no-consumer} counts the messages of a topic in which no consumer group
- * has an offset, as with broadcasting consumers. {@code no-lane} counts messages that wait for a lane which the
- * consumer group lacks, or that have not been scanned for their lane. {@code dead-letters} includes the copies of
- * parked transactions; export them last, and then ignore the topic. {@code ordered-topic} counts the queues of an
- * ordered topic whose entry names this broker group, and ends if the entry names another one too. {@code membership}
- * lasts until another broker group has stored that this one leaves the catalog. {@code trash} and {@code only-here} do
- * not block.
+ * <p>The items have these kinds:
+ *
+ * <ul>
+ *   <li>{@code unread}: the messages after a consumer group's saved offset, or in queues of its topics that it has
+ *       never read. {@code retries} is the same in a retry topic. Both end when the consumer group reads them or is
+ *       deleted.
+ *   <li>{@code in-flight}: unacknowledged POP messages, which are {@code unread} too.
+ *   <li>{@code delayed}: delayed messages and retries that are not due.
+ *   <li>{@code unresolved}: half messages. {@code --ignore} does not cover those of a {@code JdbcProducer}.
+ *   <li>{@code no-consumer}: the messages of a topic in which no consumer group has an offset, as with broadcasting
+ *       consumers.
+ *   <li>{@code no-lane}: messages that wait for a lane which the consumer group lacks, or that have not been scanned
+ *       for their lane.
+ *   <li>{@code dead-letters} includes the copies of parked transactions. An operator exports them last, and then
+ *       ignores the topic.
+ *   <li>{@code ordered-topic}: the queues of an ordered topic whose entry names this broker group. It ends if the entry
+ *       names another one too.
+ *   <li>{@code membership} lasts until another broker group has stored that this one leaves the catalog.
+ *   <li>{@code trash} and {@code only-here} do not block.
+ * </ul>
  */
 public final class Remains {
     /** Delayed and half messages are read to find their topics. Beyond this number they are listed as one item. */

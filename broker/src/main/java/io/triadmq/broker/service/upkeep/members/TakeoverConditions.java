@@ -21,9 +21,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Reports what an operator still has to do after a site takeover. Thread-safe; never blocks.
  *
- * <p>{@code consumer-may-skip} lasts until the old site has returned and no store is set aside. A node that has just
- * returned names the consumer groups only after their next heartbeat. No node can see a consumer that is connected only
- * to the old site, or one that goes from the surviving site to the old one and back.
+ * <p>After a takeover without a proof, {@code consumer-may-skip} lasts until the old site has returned and no store is
+ * set aside. A node that has just returned names the consumer groups only after their next heartbeat. No node can see a
+ * consumer that is connected only to the old site, or one that goes from the surviving site to the old one and back.
  */
 public final class TakeoverConditions {
     private final SealableLog log;

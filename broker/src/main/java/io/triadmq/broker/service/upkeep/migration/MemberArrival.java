@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  * The members find this node one by one, and a partial list would make them read each other's queues. So for a while,
  * only RocketMQ's brokers give the list. Thread-safe, never blocks.
  *
- * <p>That time is 65 s after the node begins to register, and applies to a consumer group whose migrated topics all
- * await their first switch. A consumer that asks meanwhile keeps its queues, logs a warning, and asks again at its next
- * rebalance.
+ * <p>The wait lasts 65 s from when the node begins to register, and applies to a consumer group whose migrated topics
+ * all await their first switch. A consumer that asks meanwhile keeps its queues, logs a warning, and asks again at its
+ * next rebalance.
  */
 public final class MemberArrival {
     /** A stock client reads its routes every 30 s, and sends its next heartbeat up to 30 s later. */

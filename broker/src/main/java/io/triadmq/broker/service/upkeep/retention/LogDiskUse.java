@@ -8,11 +8,11 @@ import java.util.function.DoubleSupplier;
  * segment is writable, even if a large share of a small disk is free. That segment's fill level is then mapped to the
  * range from {@code stopWrites} to 1, so sends stop at once.
  *
- * <p>For sizing: a record takes about 100 bytes, plus its body, its topic's name and its properties, of which {@code
- * UNIQ_KEY} takes about 50. Below about 1,000 messages per second, each message has a log entry of its own, which adds
- * 60 bytes. {@code bench/run --rows deep-backlog} prints the log and index bytes per message. A new node copies the
- * whole log, which takes {@code triad_log_size_bytes} divided by the link's speed or by {@code
- * maxHaTransferByteInSecond}, whichever is lower.
+ * <p>In the log, a record takes about 100 bytes, plus its body, its topic's name and its properties, of which
+ * {@code UNIQ_KEY} takes about 50. Below about 1,000 messages per second, each message has a log entry of its own,
+ * which adds 60 bytes. {@code bench/run --rows deep-backlog} prints the log and index bytes per message. A new node
+ * copies the whole log, which takes {@code triad_log_size_bytes} divided by the link's speed or by
+ * {@code maxHaTransferByteInSecond}, whichever is lower.
  *
  * @param lastSegmentUse see {@link io.triadmq.raftlog.CommitLog#lastSegmentUse}
  */

@@ -19,7 +19,12 @@
  *   <tr><td>half messages, pending timers and leased messages<td>until they end, or the leader has appended them again
  * </table>
  *
- * <p>Messages in the trash keep nothing: they count as read, and the leader drops those that are pending.
+ * <p>A backlog begins at a consumer group's offset or recorded start, and includes its waiting retries. Tools,
+ * broadcasting consumers, and a consumer with assigned queues that has saved no offset keep nothing. Neither do deleted
+ * topics and consumer groups in the trash: their messages count as read, and the leader drops those that are pending.
+ *
+ * <p>Neither age nor a full disk deletes an unfinished message. A few of them in an expired segment are moved to the
+ * end of the log, while a large backlog keeps its segment and all later ones.
  *
  * <p>With {@code retention.protectUnread=false}, backlogs and dead letters keep nothing. A lease that no consumer has
  * asked for in a whole retention period then becomes a dead letter, and a half message that has been parked for three
@@ -125,21 +130,14 @@
  * <p>{@code triad status} and {@code triad doctor} name the full disk. From 85 % on, retention runs every second
  * instead of every 10 s.
  *
+ * <p>With default settings, the broker logs warnings from 70 % of the disk on, and {@code triad status} also names the
+ * backlogs in the older half of the log. From 75 % it deletes expired messages at any hour. From 85 % it deletes
+ * younger ones that every consumer group has read, except in the mode for small disks. A refused send gets code 14,
+ * "disk full", first from the fullest node.
+ *
  * <p>{@code LogDiskUse} counts a segment that will not fit on a small disk. A follower accepts only entries that it has
  * room for ({@code FollowerSpace}), and the leader refuses sends when no majority has room ({@code FollowerDisks}).
  * RocksDB's flush waits for room, because a failed flush ends the node.
- *
- * <p>These messages are unfinished, and neither age nor a full disk deletes them: those at or after a consumer group's
- * offset or recorded start, waiting retries, open dead letters, messages that another version's filter skipped, pending
- * delayed messages, and unresolved half messages. A queue holds nothing for tools, for broadcasting consumers, or for a
- * consumer with assigned queues that has saved no offset. Deleted topics and consumer groups in the trash hold no
- * space. A few unfinished messages in an expired segment are moved to the end of the log, while a large backlog keeps
- * its segment and all later ones.
- *
- * <p>With default settings, the broker logs warnings from 70 % of the disk on, and {@code triad status} also names the
- * backlogs in the older half of the log. From 75 % it deletes expired messages at any hour. From 85 % it deletes
- * younger ones that every consumer group has read, except in the mode for small disks. From 90 % it refuses sends with
- * code 14, "disk full". The fullest node refuses first, and transfers leadership.
  */
 @NullMarked
 package io.triadmq.broker.service.upkeep.retention;

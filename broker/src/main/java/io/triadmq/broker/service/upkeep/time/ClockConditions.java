@@ -15,10 +15,12 @@ import java.util.stream.Collectors;
  * pauses while that time is in doubt.
  *
  * <p>If no majority of the clocks agrees, the broker group's time advances at the monotonic clock's pace, and expiry
- * stops ({@code clocks-disagree}). If the clocks of a majority or of a lone node jump, expiry stops too ({@code
- * clock-jumped}). The time then follows the clocks after 1 minute if the witnesses agree. It keeps the monotonic pace,
- * also after a restart, if they disagree or no NameServer answers. If no witness exists, it follows a majority after 1
- * minute, while a lone node ignores a jump of more than 1 minute.
+ * stops ({@code clocks-disagree}).
+ *
+ * <p>If the clocks of a majority or of a lone node jump, expiry stops too ({@code clock-jumped}). The time then follows
+ * the clocks after 1 minute if the witnesses agree. It keeps the monotonic pace, also after a restart, if they disagree
+ * or no NameServer answers. If no witness exists, it follows a majority after 1 minute, while a lone node ignores a
+ * jump of more than 1 minute.
  *
  * <p>If a lone node starts after more than 1 hour, or a running majority has jumped that far ahead, the time follows
  * the clock, but expiry does not count the gap until one retention time has passed ({@code time-unconfirmed}). Two

@@ -30,15 +30,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Protects delayed messages and retention from wrong clocks, by comparing the nodes' clocks with the broker group's
  * time. The leader moves that time to the majority's clock. A node whose clock is an outlier declines leadership, and
- * expiry pauses while the clocks disagree. {@code broker/src/main/java/io/triadmq/broker/service/upkeep/time/package-info.java} has the rules. Thread-safe.
+ * expiry pauses while the clocks disagree. The package comment has the rules, and {@link Witnesses} says when delayed
+ * messages can still come early. Thread-safe.
  *
  * <p>A step is a jump of the broker group's time that is recorded in the log. A witness is a NameServer, or another
  * broker group's leader, on another machine, whose clock can confirm such a jump. Log time is the timestamp that the
  * leader puts on each log entry.
- *
- * <p>Delayed messages can come early in a broker group that first started with clocks that were behind, and after
- * machines reboot with wrong clocks while no witness has a right one. A witness is a NameServer or another broker
- * group's leader on another machine.
  */
 public final class ClockService {
     private static final Logger LOG = LoggerFactory.getLogger(ClockService.class);
