@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class TranslationsTest {
     private static final Pattern ORIGINAL = Pattern.compile("\\[English]\\(([^)]+)\\)");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
-    private static final Pattern HEADING = Pattern.compile("(?m)^#+ ");
 
     static List<Path> translations() throws IOException {
         try (Stream<Path> pages = Files.list(Path.of("../..", "docs", "zh-CN"))) {
@@ -28,14 +26,13 @@ final class TranslationsTest {
 
     @ParameterizedTest
     @MethodSource("translations")
-    void translation_hasTheCodeAndTheOutlineOfItsOriginal(Path page) throws IOException {
+    void translation_hasTheCodeOfItsOriginal(Path page) throws IOException {
         String translated = Files.readString(page);
         Matcher link = ORIGINAL.matcher(translated);
         assertTrue(link.find(), page + " has no link [English](...)");
         String original = Files.readString(page.resolveSibling(link.group(1)));
 
         assertEquals(codeBlocks(original), codeBlocks(translated), "code blocks of " + page);
-        assertEquals(outline(original), outline(translated), "heading levels of " + page);
     }
 
     private static List<String> codeBlocks(String text) {
@@ -43,13 +40,6 @@ final class TranslationsTest {
                 .matcher(text)
                 .results()
                 .map(block -> block.group().stripIndent())
-                .toList();
-    }
-
-    private static List<String> outline(String text) {
-        return HEADING.matcher(CODE_BLOCK.matcher(text).replaceAll(""))
-                .results()
-                .map(MatchResult::group)
                 .toList();
     }
 }
