@@ -19,24 +19,26 @@ import org.jspecify.annotations.Nullable;
  * A message to send. A send takes a copy, so the application may change the message or its body afterwards. Sending it again
  * creates another message with another id. Not thread-safe.
  *
- * <p>Named messages. A name has 1 to 255 bytes, and is free again after the delivery. A cancel succeeds also if nothing
- * is pending. It counts as a send for rights and quotas. Like any send, a cancel creates a misspelt topic on a
- * development cluster. A cluster from {@code triad init} refuses it. The changes of a name take effect in the order in
- * which the brokers stored them. For transactions that lock a common row, such as the order's, that is their commit
- * order. A transaction stores its change of a name when it begins to commit; a {@code TransactionProducer} does so
- * before the local transaction. From then until the outcome is known, the name's message waits, even if it is due. The
- * metric {@code triad_timers_held} counts such messages, and {@code triad transaction list} shows the transactions. The
- * metric {@code triad_timers_named} counts the names. The name chooses the queue, as a sharding key with the same text
- * would. So a named message can have no other key, selector or queue. After {@code topic expand} or during a drain, a
- * change also needs the name's former broker group. If the send's outcome is unknown, send it again. RocketMQ's clients
- * have no names, and cancel by {@code TIMER_DEL_UNIQKEY} instead.
+ * <p><b>Named messages.</b> A {@linkplain #withName name} is free again after the delivery. A named message can have no
+ * selector or queue, because the name chooses the queue. A cancel succeeds also if nothing is pending. It counts as a
+ * send for rights and quotas. Like any send, it creates a misspelt topic on a development cluster, and a cluster from
+ * {@code triad init} refuses it.
  *
- * <p>Delays in a database transaction. A delay counts from when the broker stores the message, just before the commit.
- * If the commit comes after the due time, the message is delivered at once. It waits for no other message of its key,
- * and none waits for it.
+ * <p>The changes of a name take effect in the order in which the brokers stored them. For transactions that lock a
+ * common row, such as the order's, that is their commit order. A transaction stores its change of a name when it begins
+ * to commit; a {@code TransactionProducer} does so before the local transaction. From then until the outcome is known,
+ * the name's message waits, even if it is due. The metric {@code triad_timers_held} counts such messages, and
+ * {@code triad transaction list} shows the transactions. The metric {@code triad_timers_named} counts the names.
  *
- * <p>Priorities. A message with a higher priority does not overtake those that a shared consumer has already taken, and
- * each broker group sorts only its own messages.
+ * <p>After {@code topic expand} or during a drain, a change also needs the name's former broker group. If the send's
+ * outcome is unknown, send it again. RocketMQ's clients have no names, and cancel by {@code TIMER_DEL_UNIQKEY} instead.
+ *
+ * <p><b>Delays in a database transaction.</b> A delay counts from when the broker stores the message, just before the
+ * commit. If the commit comes after the due time, the message is delivered at once. It waits for no other message of
+ * its key, and none waits for it.
+ *
+ * <p><b>Priorities.</b> A message with a higher priority does not overtake those that a shared consumer has already
+ * taken, and each broker group sorts only its own messages.
  */
 public final class Message {
     private static final String KEY_SEPARATOR = " ";

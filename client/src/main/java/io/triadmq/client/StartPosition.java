@@ -6,10 +6,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a consumer group starts in a queue for which it has no committed offset. Immutable.
  *
- * <p>A broadcasting consumer starts by default with the first message that is sent after its start. In two cases a
- * consumer group starts before the end, so that it misses no message. If the servers do not answer within 3 s, it also
- * gets the messages of the last minute. If the broker group has lost data that may have held its offsets, it gets all
- * messages since the loss. Running {@code triad group create} again for a consumer group moves no offset.
+ * <p>A broadcasting consumer starts by default with the first message that is sent after its start.
+ *
+ * <p>In two cases a consumer group starts before the end, so that it misses no message. If the servers do not answer
+ * within 3 s, it also gets the messages of the last minute. If the broker group has lost data that may have held its
+ * offsets, it gets all messages since the loss.
+ *
+ * <p>Running {@code triad group create} again for a consumer group moves no offset.
  */
 public final class StartPosition {
     /** The kinds of positions. */

@@ -23,11 +23,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The files are PEM. A client reads them when it is built, and again for new connections after they change. Immutable.
  *
- * <p>The client verifies the chain and the host name by default. {@code TRIAD_TLS_CA} defaults to the JDK's trust
- * store. {@code TRIAD_TLS} is {@code true}, {@code false}, {@code any-name} for no host name check, or {@code insecure}
- * for no check, and defaults to true if a CA or certificate is set. The system property {@code triad.tls} replaces all
- * these variables, together with {@code triad.tls.ca}, {@code triad.tls.cert}, {@code triad.tls.key} and {@code
- * triad.tls.key.password}. A client certificate only opens the connection, and the request's signature names the user.
+ * <p>In the {@linkplain #fromEnvironment environment}, {@code TRIAD_TLS} is {@code true}, {@code false},
+ * {@code any-name} for no host name check, or {@code insecure} for no check. It defaults to true if a CA or certificate
+ * is set. {@code TRIAD_TLS_CA} defaults to the JDK's trust store.
+ *
+ * <p>A client certificate only opens the connection. The request's signature names the user.
  */
 public final class Tls {
     private static final String MODE = "TRIAD_TLS";

@@ -1,28 +1,29 @@
 /**
- * The types that producers and consumers share: messages, queues, listeners, results, exceptions and security settings.
- * The clients themselves are in the packages {@code produce}, {@code consume}, {@code jdbc} and {@code admin}.
+ * The types that producers and consumers share: messages, queues, listeners, results, filters, exceptions and security
+ * settings.
  *
- * <p>A program that follows the manual runs unchanged on later releases, which may add classes, methods, record
- * components, default methods and enum constants. Packages named {@code internal}, the rest of {@code
- * io.triadmq.protocol}, and the relocated libraries below {@code io.triadmq.shaded} and {@code
- * io.triadmq.testkit.shaded} are not stable. The client depends on {@code triadmq-protocol-shaded}, which has a private
- * Netty and Jackson. {@code triadmq-bom} sets the versions of TriadMQ's artifacts, and of no other library.
+ * <p>The producers are in {@code produce} and {@code jdbc}, the consumers in {@code consume}, deduplication in
+ * {@code consume.dedup}, metrics and traces in {@code micrometer}, {@code trace} and {@code opentelemetry}, and
+ * administration in {@code admin}. The packages named {@code internal} and {@code route} are not for applications.
  *
- * <p>This package has the messages, listeners, results, filters and exceptions. The producers are in {@code produce}
- * and {@code jdbc}, the consumers in {@code consume}, deduplication in {@code consume.dedup}, metrics and traces in
- * {@code micrometer}, {@code trace} and {@code opentelemetry}, and administration in {@code admin}. The packages named
- * {@code internal} and {@code route} are not for applications.
+ * <p><b>Stability.</b> A program that follows the manual runs unchanged on later releases, which may add classes,
+ * methods, record components, default methods and enum constants. Packages named {@code internal}, the classes of
+ * {@code io.triadmq.protocol} that neither the manual nor a stable signature shows, and the relocated libraries below
+ * {@code io.triadmq.shaded} and {@code io.triadmq.testkit.shaded} are not stable.
  *
- * <p>Dependencies. The client has its own copies of Netty, Jackson and BoringSSL below {@code io.triadmq.shaded}. That
- * Netty's system properties and loggers start with {@code io.triadmq.shaded.io.netty}. An application that uses Netty
- * or Jackson itself must declare it. The ordinary dependencies are {@code slf4j-api}, {@code jspecify}, {@code
- * lz4-java} and {@code zstd-jni}. The native libraries of the last two cannot be relocated. Do not add {@code
- * triadmq-protocol} to an application. It has the same classes without relocation, and needs Netty 4.2. An application
- * that embeds {@code triadmq-broker} or {@code triadmq-ops} also needs Netty 4.2. The testkit does not.
+ * <p><b>Dependencies.</b> {@code triadmq-bom} sets the versions of TriadMQ's artifacts, and of no other library. The
+ * client depends on {@code triadmq-protocol-shaded}, which has private copies of Netty, Jackson and BoringSSL below
+ * {@code io.triadmq.shaded}. That Netty's system properties and loggers start with {@code io.triadmq.shaded.io.netty}.
+ * An application that uses Netty or Jackson itself must declare it. The ordinary dependencies are {@code slf4j-api},
+ * {@code jspecify}, {@code lz4-java} and {@code zstd-jni}. The native libraries of the last two cannot be relocated.
  *
- * <p>The client loads a native library for TLS, and for a body that is compressed with LZ4 or zstd. The JVM then warns
- * of a restricted method, which does not affect the client. To end the warning, start Java with {@code
- * --enable-native-access=ALL-UNNAMED}, or put {@code Enable-Native-Access: ALL-UNNAMED} into the manifest of an
+ * <p>Do not add {@code triadmq-protocol} to an application. It has the same classes without relocation, and needs Netty
+ * 4.2. An application that embeds {@code triadmq-broker} or {@code triadmq-ops} also needs Netty 4.2. The testkit does
+ * not.
+ *
+ * <p><b>JVM options.</b> The client loads a native library for TLS, and for a body that is compressed with LZ4 or zstd.
+ * The JVM then warns of a restricted method, which does not affect the client. To end the warning, start Java with
+ * {@code --enable-native-access=ALL-UNNAMED}, or put {@code Enable-Native-Access: ALL-UNNAMED} into the manifest of an
  * executable jar. With that option the client also uses Netty's epoll transport on Linux, and otherwise the JDK's NIO.
  *
  * <p>The client, the NameServer and the commands that open no store work with {@code
@@ -33,9 +34,9 @@
  * broker also uses {@code Unsafe} through JCTools and Protostuff. The release's scripts pass the option, and its
  * systemd units and image start those scripts.
  *
- * <p>Retries in an outage. When a broker group has had no reachable leader for 4 s, a client sends one of its waiting
- * retries every 500 ms as a probe. The other retries follow when a node serves the probe, or when a NameServer names a
- * new leader. A node that is electing holds the probe, and so answers it as soon as there is a leader. Without
+ * <p><b>Retries in an outage.</b> When a broker group has had no reachable leader for 4 s, a client sends one of its
+ * waiting retries every 500 ms as a probe. The other retries follow when a node serves the probe, or when a NameServer
+ * names a new leader. A node that is electing holds the probe, and so answers it as soon as there is a leader. Without
  * NameServers, a client can need 500 ms to notice that a single-node broker group is back. If the client reaches a
  * NameServer but no node, probing begins after 1 s and repeats once per second, because the NameServer reports the next
  * leader.

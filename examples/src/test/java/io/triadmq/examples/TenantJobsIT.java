@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs the recipe for fairness between tenants. Small tenants send after a backlog, into the same queue.
  *
- * <p>In one run on 2 cores, with one broker and one queue, busy tenants sent 1,500 jobs of 10 ms, and then 5 small
+ * <p>Measured on 2 cores, with one broker and one queue, busy tenants sent 1,500 jobs of 10 ms, and then 5 small
  * tenants sent one job each. With order per key and 2 busy tenants (8 keys), the small tenants' jobs were delivered at
  * the positions 25 to 29. Without order per key, and with 25 busy tenants (100 keys), they were delivered at 1,501 to
  * 1,505.
@@ -50,9 +50,7 @@ final class TenantJobsIT {
         String source = Files.readString(Path.of("src/test/java/io/triadmq/examples/TenantJobs.java"));
         assertEquals(
                 source.substring(source.indexOf("import ")).strip(),
-                JavaBlock.allOf(Path.of("../docs/develop/consuming.md"))
-                        .get(0)
-                        .code());
+                JavaBlock.allOf(Path.of("../docs/develop/consuming.md")).get(0).code());
     }
 
     @Test

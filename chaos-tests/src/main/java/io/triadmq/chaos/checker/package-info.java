@@ -1,14 +1,20 @@
 /**
  * Compares what was promised with what is stored.
  *
- * <p>A checker gives each violation an {@code Anomaly}, and reports a time limit with {@code Findings.missed}. {@code
- * OutsideLoad} alone decides what load explains. These promises have time limits. On sends: {@code availability},
- * {@code resumes-in-time}, {@code short-waits}, {@code progress-in-minority-faults}, {@code follower-slows-nobody};
- * {@code sends-go-on} and {@code commits-need-no-broker}, for a slow operation. On deliveries: {@code
- * commit-shows-in-time}, {@code takeover-in-time}, {@code relay-goes-on}, {@code healthy-members-go-on}. On the
- * cluster: {@code leader-is-known}; {@code takeover-proves}, if a rerun succeeds; {@code recovers-by-itself}, unless a
- * node exits; {@code replicas-identical}, if a node does not catch up or answer; {@code node-logs-clean}, for an error
- * about an unreachable peer. On retention: {@code retention-frees-disk}, whose 10 minutes no load excuses.
+ * <p>A checker gives each violation an {@code Anomaly}, and reports a time limit with {@code Findings.missed}.
+ * {@code OutsideLoad} alone decides what load explains. These promises have time limits:
+ *
+ * <ul>
+ *   <li>On sends: {@code availability}, {@code resumes-in-time}, {@code short-waits},
+ *       {@code progress-in-minority-faults}, {@code follower-slows-nobody}; {@code sends-go-on} and
+ *       {@code commits-need-no-broker}, for a slow operation.
+ *   <li>On deliveries: {@code commit-shows-in-time}, {@code takeover-in-time}, {@code relay-goes-on},
+ *       {@code healthy-members-go-on}.
+ *   <li>On the cluster: {@code leader-is-known}; {@code takeover-proves}, if a rerun succeeds;
+ *       {@code recovers-by-itself}, unless a node exits; {@code replicas-identical}, if a node does not catch up or
+ *       answer; {@code node-logs-clean}, for an error about an unreachable peer.
+ *   <li>On retention: {@code retention-frees-disk}, whose 10 minutes no load excuses.
+ * </ul>
  *
  * <p>A slow consumer is no loss. At its end, a run waits for missing messages as long as their number falls, and gives
  * up after 60 s without progress. If the cluster had recovered, the messages that are still missing are lost. If it was

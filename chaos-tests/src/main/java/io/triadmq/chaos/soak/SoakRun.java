@@ -45,15 +45,16 @@ import java.util.stream.Stream;
  * <p>Each round is an ordinary {@link ChaosRun} with new clients and one fault, and is judged at once by the usual checkers. Only its
  * totals and a bounded number of samples remain, so neither memory nor disk depends on the length of the soak. Used once, by one thread.
  *
- * <p>Each round creates topics, consumer groups and clients under new names; only {@code queue} keeps its own. It sends
- * for 2 minutes, at a rate of 100 by default. Halfway, it kills or stops a broker, or kills a NameServer. {@code
- * broker-a-n0} and {@code namesrv-0} run throughout, and that broker leads at the round's start. It reads every replica
- * back, compares their files, and judges the promises as any other run does. It deletes its topics and consumer groups,
- * lets its log expire, measures every process, and updates {@code report.html}. A short soak has shorter rounds, and
- * runs up to 10 of them until retention has deleted a segment. The soak goes on after a broken promise, unless a
- * message is missing, replicas differ or the cluster does not recover. The promise {@code retention-frees-disk} is
- * broken by an expired segment that still exists after 10 minutes. The promise {@code archive-is-intact} is broken by a
- * corrupt checkpoint or a gap in the archive at the end.
+ * <p>Each round creates topics, consumer groups and clients under new names; only {@code queue} keeps its own. The
+ * round sends for 2 minutes, at a rate of 100 by default. Halfway, it kills or stops a broker, or kills a NameServer.
+ * {@code broker-a-n0} and {@code namesrv-0} run throughout, and that broker leads at the round's start. The harness
+ * then reads every replica back, compares their files, and judges the promises as any other run does. It deletes its
+ * topics and consumer groups, lets its log expire, measures every process, and updates {@code report.html}.
+ *
+ * <p>A short soak has shorter rounds, and runs up to 10 of them until retention has deleted a segment. The soak goes on
+ * after a broken promise, unless a message is missing, replicas differ or the cluster does not recover. The promise
+ * {@code retention-frees-disk} is broken by an expired segment that still exists after 10 minutes. The promise
+ * {@code archive-is-intact} is broken by a corrupt checkpoint or a gap in the archive at the end.
  *
  * <p>The directory {@code rounds} keeps the last round and the first 5 that did not pass. The report keeps 1,000
  * samples for each line of a chart, in {@code timelines} of its JSON form, and 20 findings for each promise. The

@@ -41,11 +41,13 @@ import java.util.concurrent.TimeUnit;
  * <p>Every broker must be up at the start, and no broker group may be draining or closed to producers. The run needs no
  * root. Exit code 1 means that the run could not be done, and 2 means wrong usage, a wrong faults file or no
  * confirmation. A run is inconclusive if it saw no fault, a replica could not be read, a fault command failed, or the
- * cluster did not recover. The output names the first messages of each finding by producer and sequence number. The
- * lines above the verdict say what the run compared, and which faults it did and did not try. {@code report.json} has
- * the same facts in {@code coverage}. A restarted broker reports whether it had crashed, so a clean stop does not count
- * as a crash. The run recognizes isolation and pauses only with {@code --faults}. It always lists power cuts, disk
- * faults, wrong clocks and NameServer outages as not tried.
+ * cluster did not recover.
+ *
+ * <p>The output names the first messages of each finding by producer and sequence number. The lines above the verdict
+ * say what the run compared, and which faults it did and did not try. {@code report.json} has the same facts in
+ * {@code coverage}. A restarted broker reports whether it had crashed, so a clean stop does not count as a crash. The
+ * run recognizes isolation and pauses only with {@code --faults}. It always lists power cuts, disk faults, wrong clocks
+ * and NameServer outages as not tried.
  *
  * <p>Three workloads run: ordered queues and a consumer group with two members, each at {@code --rate} (200) messages
  * per second, and transactions at a tenth of that. Ordered messages and transactions are read back from every replica

@@ -29,11 +29,12 @@ import org.springframework.util.backoff.BackOffExecution;
  * {@code keysInParallel}. {@code maxRetries} also ends a backoff. To give a concurrent listener more than 16 retries,
  * raise {@code maxRetries}. With {@code shared}, raise the consumer group's {@code retryMaxTimes}.
  *
- * <p>Suppose that a producer sends a new enum value before the listener's next version runs. The body then counts as
- * malformed. To make its key wait for that version even beyond a retry limit, add the rule {@code
- * hold(InvalidFormatException.class)}, with the class of the Jackson version in use. {@code triad status} reports the
- * wait. Each consumer group logs one warning a minute for its held messages, and one for its retries in place. The rest
- * is logged at DEBUG.
+ * <p>A body counts as malformed if a producer sends a new enum value before the listener's next version runs. To make
+ * its key wait for that version even beyond a retry limit, add the rule {@code hold(InvalidFormatException.class)},
+ * with the class of the Jackson version in use. {@code triad status} reports the wait.
+ *
+ * <p>Each consumer group logs one warning a minute for its held messages, and one for its retries in place. The rest is
+ * logged at DEBUG.
  */
 public final class BackOffErrorHandler implements ListenerErrorHandler {
     private static final long LONGEST_DELAY_MILLIS = Duration.ofDays(3).toMillis();

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #batchKey}. Must be thread-safe.
  *
  * <p>If any interceptor lacks {@code batchKey}, the starter does not batch, and logs a warning at startup. With
- * batches, the interceptors run outside the calls' traces. If an interceptor skips a batch or swallows its failure, the
- * starter redelivers the messages one by one.
+ * batches, the interceptors run outside the traces of the single calls. If an interceptor skips a batch or swallows its
+ * failure, the starter redelivers the messages one by one.
  *
  * <p>An aspect on the listener bean can choose a tenant too. If the method is transactional, give the aspect an order,
  * so that it runs first.

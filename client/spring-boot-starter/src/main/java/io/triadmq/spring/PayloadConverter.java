@@ -10,9 +10,11 @@ import org.jspecify.annotations.Nullable;
  * <p>By default the starter converts JSON without default typing, so the listener's parameter decides the class. The
  * starter takes the first of these: the {@code JsonMapper} bean of Jackson 3, the {@code ObjectMapper} bean of Jackson
  * 2, or its own Jackson 2 mapper with Spring Boot's defaults. Among several beans of one kind, it takes only a primary
- * one. The starter recognizes the parse errors of Jackson, protobuf and the JDK. It retries other failures of a
- * converter, such as an unreachable schema registry, so a converter for another format throws {@code
- * DeadLetterException} for a malformed body.
+ * one.
+ *
+ * <p>The starter recognizes the parse errors of Jackson, protobuf and the JDK. It retries other failures of a
+ * converter, such as an unreachable schema registry, so a converter for another format throws
+ * {@code DeadLetterException} for a malformed body.
  */
 public interface PayloadConverter {
     byte[] toBody(Object payload) throws IOException;

@@ -8,17 +8,24 @@ import org.jspecify.annotations.Nullable;
  * Names the tenants' databases. Declare a bean of this type unless they are the targets of an {@code AbstractRoutingDataSource},
  * whose list it replaces. Must be thread-safe.
  *
- * <p>The starter also reads the list at its start and when a send meets an unknown database, and refuses a send in a
- * database that is not listed. It keeps its tables in each tenant's database. A send, and the mark of a listener with
- * {@code once}, go to the database of their transaction.
+ * <p>The starter keeps its tables in each tenant's database. A send, and the mark of a listener with {@code once}, go
+ * to the database of their transaction. Besides polling {@link #all}, the starter reads it at its start and when a send
+ * meets an unknown database. It refuses a send in a database that is not listed.
  *
- * <p>No bean is needed for an {@code AbstractRoutingDataSource} with {@code setTargetDataSources}, also behind a {@code
- * LazyConnectionDataSourceProxy}; to add a tenant at run time, set the targets again and call {@code initialize()}.
- * With a transaction manager per tenant, set {@code triadmq.transaction.managers=*} if one of them is primary, and add
- * one at run time with {@code registerBean}. A primary transaction manager that delegates to those beans needs nothing.
- * A router that overrides {@code determineTargetDataSource}, or has targets that TriadMQ must leave alone, needs this
- * bean. With one pool and a schema per tenant, put the tables into one schema, as with {@code
- * triadmq.transaction.table-prefix=public.triad_}.
+ * <p>What each layout needs:
+ *
+ * <ul>
+ *   <li>An {@code AbstractRoutingDataSource} with {@code setTargetDataSources} needs no bean, also behind a
+ *       {@code LazyConnectionDataSourceProxy}. To add a tenant at run time, set the targets again and call
+ *       {@code initialize()}.
+ *   <li>With a transaction manager per tenant, set {@code triadmq.transaction.managers=*} if one of them is primary,
+ *       and add one at run time with {@code registerBean}. A primary transaction manager that delegates to those beans
+ *       needs nothing.
+ *   <li>A router that overrides {@code determineTargetDataSource}, or has targets that TriadMQ must leave alone, needs
+ *       this bean.
+ *   <li>With one pool and a schema per tenant, put the tables into one schema, as with
+ *       {@code triadmq.transaction.table-prefix=public.triad_}.
+ * </ul>
  *
  * <p>Each database has a producer of its own, and all producers share their connections to the brokers. An idle tenant
  * costs one thread, and borrows a database connection every 5 s for a heartbeat. For a minute after a transaction, the

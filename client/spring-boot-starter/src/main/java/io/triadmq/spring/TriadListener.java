@@ -17,46 +17,47 @@ import java.lang.annotation.Target;
  * <p>The methods of one consumer group share a consumer. They may differ only in topic, filter, {@link #batchSize}, {@link #once}
  * and {@link #errorHandler}. A property such as {@code triadmq.listener.groups.shipping.threads} replaces an attribute.
  *
- * <p>From rocketmq-spring: a method with this annotation replaces a {@code RocketMQMessageListener} class, and {@code
- * ReceivedMessage} replaces {@code MessageExt}. An error handler replaces {@code delayLevelWhenNextConsume} and {@code
- * suspendCurrentQueueTimeMillis}. The local offsets of a broadcasting listener are not taken over.
+ * <p><b>Validation.</b> A wrong annotation fails the start and names the method. The brokers check {@code sql} at the
+ * start if the topic exists, and otherwise later, with a warning in the log. {@code shared} excludes {@code orderly},
+ * {@code batchSize}, {@code maxRetries} and {@code batched}, and {@code broadcasting} excludes {@code shared} and
+ * {@code once}.
  *
- * <p>A wrong annotation fails the start and names the method. The brokers check {@code sql} at the start if the topic
- * exists, and otherwise later, with a warning in the log. {@code shared} excludes {@code orderly}, {@code batchSize},
- * {@code maxRetries} and {@code batched}, and {@code broadcasting} excludes {@code shared} and {@code once}. Without
- * {@code batchSize}, a {@code List} parameter is one JSON array. A header is converted to its parameter's type, and may
- * be absent with {@code required = false}, a {@code defaultValue} or an {@code Optional}. A parameter of the type
- * {@code MessageHeaders} gets the user properties and the headers of {@code TriadHeaders}.
+ * <p><b>Parameters.</b> Without {@code batchSize}, a {@code List} parameter is one JSON array. A header is converted to
+ * its parameter's type, and may be absent with {@code required = false}, a {@code defaultValue} or an {@code Optional}.
+ * A parameter of the type {@code MessageHeaders} gets the user properties and the headers of {@code TriadHeaders}.
  *
- * <p>Without an error handler, a message is retried if the method or an interceptor throws, and is delivered again in a
- * batch of its own. It becomes a dead letter if its body or a header is malformed, a required header is missing, or the
- * code throws {@code DeadLetterException}. {@code triad dlq show} prints the reason as {@code DLQ_REASON}. Where the
- * delivery is ordered, a message that cannot be converted is retried like any failure, so its key does not go on
- * without it. That applies to an {@code orderly} listener, and to a {@code shared} one with order per key. To give such
- * a message up, add the rule {@code .giveUp(DeadLetterException.class)}.
+ * <p><b>Failures.</b> Without an error handler, a message is retried if the method or an interceptor throws, and is
+ * delivered again in a batch of its own. It becomes a dead letter if its body or a header is malformed, a required
+ * header is missing, or the code throws {@code DeadLetterException}. {@code triad dlq show} prints the reason as
+ * {@code DLQ_REASON}. Where the delivery is ordered, a message that cannot be converted is retried like any failure, so
+ * its key does not go on without it. That applies to an {@code orderly} listener, and to a {@code shared} one with
+ * order per key. To give such a message up, add the rule {@code .giveUp(DeadLetterException.class)}.
  *
- * <p>With {@code once}, the method's updates and sends happen exactly once, and every exception rolls them back. The
- * transaction begins where {@code @Transactional} would begin it, so the bean's aspects run before it unless they are
- * ordered after Spring's transaction advice. Add {@code @Transactional} only for such aspects, or to choose the
- * transaction manager, isolation or timeout. The starter marks the message as consumed before it calls the method, so
- * the database refuses {@code SET TRANSACTION ISOLATION LEVEL} inside the method. SQL that ran earlier in the
- * transaction, such as an aspect's {@code SET LOCAL}, stays in effect with every connection pool. If the method rolls
- * its connection back, the call fails.
+ * <p><b>Once.</b> With {@code once}, the transaction begins where {@code @Transactional} would begin it, so the bean's
+ * aspects run before it unless they are ordered after Spring's transaction advice. Add {@code @Transactional} only for
+ * such aspects, or to choose the transaction manager, isolation or timeout. The starter marks the message as consumed
+ * before it calls the method, so the database refuses {@code SET TRANSACTION ISOLATION LEVEL} inside the method. SQL
+ * that ran earlier in the transaction, such as an aspect's {@code SET LOCAL}, stays in effect with every connection
+ * pool. If the method rolls its connection back, the call fails.
  *
- * <p>With {@code batched}, the starter flushes and clears JPA's persistence context and MyBatis's session between the
- * calls. Where calls cannot share a transaction safely, it commits earlier and logs the reason once. A batch commits
- * after a call that registers a transaction callback or binds a resource, as a transactional event does, that changes a
- * setting or filter of the {@code EntityManager}, or that leaves work to Hibernate's commit, as the optimistic lock
- * modes do. A call that uses {@code REQUIRES_NEW} rolls its batch back, and runs again alone. If the transaction
- * manager has a {@code TransactionExecutionListener} of the application, each call commits alone. A call that is rolled
- * back gets its rollback callbacks, even if it then succeeds alone.
+ * <p><b>Batches.</b> With {@code batched}, the starter flushes and clears JPA's persistence context and MyBatis's
+ * session between the calls. Where calls cannot share a transaction safely, it commits earlier and logs the reason
+ * once. A batch commits after a call that registers a transaction callback or binds a resource, as a transactional
+ * event does, that changes a setting or filter of the {@code EntityManager}, or that leaves work to Hibernate's commit,
+ * as the optimistic lock modes do. A call that uses {@code REQUIRES_NEW} rolls its batch back, and runs again alone. If
+ * the transaction manager has a {@code TransactionExecutionListener} of the application, each call commits alone. A
+ * call that is rolled back gets its rollback callbacks, even if it then succeeds alone.
  *
- * <p>With {@code batched}, a transaction's timeout applies to the whole batch. An aspect that would run before the
- * transaction fails the startup, because the aspect could no longer choose the database.
+ * <p>A transaction's timeout applies to the whole batch. An aspect that would run before the transaction fails the
+ * startup, because the aspect could no longer choose the database.
  *
- * <p>A broadcasting process starts at the next message, or at the oldest with {@code fromBeginning}. Each running
- * process needs its own directory; the start fails if another holds it. Each process that gives up on a message writes
- * a dead letter of its own.
+ * <p><b>Broadcasting.</b> A broadcasting process starts at the next message, or at the oldest with
+ * {@code fromBeginning}. Each running process needs its own {@code triadmq.listener.offset-directory}; the start fails
+ * if another holds it. Each process that gives up on a message writes a dead letter of its own.
+ *
+ * <p><b>From rocketmq-spring.</b> A method with this annotation replaces a {@code RocketMQMessageListener} class, and
+ * {@code ReceivedMessage} replaces {@code MessageExt}. An error handler replaces {@code delayLevelWhenNextConsume} and
+ * {@code suspendCurrentQueueTimeMillis}. The local offsets of a broadcasting listener are not taken over.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -30,28 +30,28 @@ import org.springframework.util.ClassUtils;
  *
  * <p>Thread-safe. Not final, so that applications can proxy it and replace it in tests.
  *
- * <p>From rocketmq-spring: {@code syncSend} with its result becomes {@code sendNow(triad.message(topic, payload))},
- * {@code asyncSend} becomes {@code sendAsync} or {@code sendNowAsync}, and {@code sendAndReceive} becomes {@code
- * request} of the {@code Producer} bean. A delay is set with {@code withDelayLevel}, {@code withDelay} or {@code
- * withDeliverAt}, and a tag with {@code withTag} or {@code TriadHeaders.TAG}.
- *
- * <p>The key comes before the payload. To catch the reverse order, the template throws {@code IllegalArgumentException}
- * if the payload is a word or a number and the key is a {@code Message}, an array or an object without {@code
- * toString()}. It warns once per type if the key is a record, a map or JSON text.
+ * <p><b>Keys.</b> The key comes before the payload. To catch the reverse order, the template throws
+ * {@code IllegalArgumentException} if the payload is a word or a number and the key is a {@code Message}, an array or
+ * an object without {@code toString()}. It warns once per type if the key is a record, a map or JSON text.
  *
  * <p>The key of a send is also its index key for {@code triad explain}, unless it has spaces or more than 255
- * characters, or the message has index keys. The headers of a Spring message become user properties, as text. The
- * starter omits {@code id}, {@code timestamp} and the channel headers, and refuses a reserved name.
+ * characters, or the message has index keys.
  *
- * <p>The starter stores a transaction's messages before its commit, after JPA's last flush. If that fails, the
- * transaction rolls back and the caller gets the exception. A later send of a key does not overtake a transaction that
- * has committed. A send joins the transaction in {@code beforeCommit} callbacks, in {@code BEFORE_COMMIT} event
- * listeners and in JPA's entity callbacks; with another provider than Hibernate, call {@code flush()} before the
- * transaction ends. With {@code REQUIRES_NEW} or nested transaction managers, it joins the transaction that began last.
- * Spring has no savepoints with Hibernate. Under {@code NOT_SUPPORTED}, it is a plain send. A send after the commit can
- * be lost, and the first one logs a warning. A send throws {@code IllegalStateException} under JTA, in a database
- * outside {@code triadmq.transaction.managers}, and outside a transaction in an application with a reactive transaction
- * manager, whose transactions it cannot detect.
+ * <p>The headers of a Spring message become user properties, as text. The starter omits {@code id}, {@code timestamp}
+ * and the channel headers, and refuses a reserved name.
+ *
+ * <p><b>Transactions.</b> The starter stores a transaction's messages before its commit, after JPA's last flush. If
+ * that fails, the transaction rolls back and the caller gets the exception. A later send of a key does not overtake a
+ * transaction that has committed.
+ *
+ * <p>A send joins the transaction in {@code beforeCommit} callbacks, in {@code BEFORE_COMMIT} event listeners and in
+ * JPA's entity callbacks; with another provider than Hibernate, call {@code flush()} before the transaction ends. With
+ * {@code REQUIRES_NEW} or nested transaction managers, it joins the transaction that began last. Under
+ * {@code NOT_SUPPORTED}, it is a plain send. Spring has no savepoints with Hibernate.
+ *
+ * <p>A send after the commit can be lost, and the first one logs a warning. A send throws {@code IllegalStateException}
+ * under JTA, in a database outside {@code triadmq.transaction.managers}, and outside a transaction in an application
+ * with a reactive transaction manager, whose transactions it cannot detect.
  *
  * <p>After a send, the starter refuses what would commit the connection without Spring's knowledge: a JDBC transaction
  * manager that begins inside a JPA transaction on the same data source, and a statement such as {@code COMMIT}, or DDL
@@ -59,11 +59,16 @@ import org.springframework.util.ClassUtils;
  * before the first send. If such a statement commits and a rollback follows, the starter still sends the messages of
  * the committed part, and logs an error. A crash before that loses them.
  *
- * <p>The application also starts if its database is absent or read-only. The starter then logs the cause once and keeps
- * trying. A send in a transaction tries at once, and throws {@code DataAccessResourceFailureException} with the cause
- * until the database is usable. The starter works with {@code spring.threads.virtual.enabled=true}, and keeps nothing
- * for a thread after its transaction. The connection pool limits how many transactions run at a time. Listeners still
- * run on their consumer's platform threads.
+ * <p><b>Database and threads.</b> The application also starts if its database is absent or read-only. The starter then
+ * logs the cause once and keeps trying. A send in a transaction tries at once, and throws
+ * {@code DataAccessResourceFailureException} with the cause until the database is usable. The starter works with
+ * {@code spring.threads.virtual.enabled=true}, and keeps nothing for a thread after its transaction. The connection
+ * pool limits how many transactions run at a time. Listeners still run on their consumer's platform threads.
+ *
+ * <p><b>From rocketmq-spring.</b> {@code syncSend} with its result becomes {@code sendNow(triad.message(topic,
+ * payload))}, {@code asyncSend} becomes {@code sendAsync} or {@code sendNowAsync}, and {@code sendAndReceive} becomes
+ * {@code request} of the {@code Producer} bean. A delay is set with {@code withDelayLevel}, {@code withDelay} or
+ * {@code withDeliverAt}, and a tag with {@code withTag} or {@code TriadHeaders.TAG}.
  */
 public class TriadTemplate {
     private static final Logger LOG = LoggerFactory.getLogger(TriadTemplate.class);

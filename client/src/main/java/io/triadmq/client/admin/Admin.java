@@ -49,8 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code putTopic} makes a change at once, even one that hides messages. {@code planTopic(TopicChange)} first
  * returns a {@code TopicPlan}, with the settings before and after, the keys that move, the messages that would be
  * hidden, and the {@code refusals()}. Its {@code apply(accepted)} makes the change in all broker groups or in none, and
- * refuses a problem that is not in {@code accepted}. {@code planTopicDeletion} says what {@code deleteTopic} would
- * delete.
+ * refuses a problem that is not in {@code accepted}. {@link #planTopicDeletion} previews a deletion.
  */
 public final class Admin implements AutoCloseable {
     private static final long POLL_NANOS = 100_000_000;

@@ -16,29 +16,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * The desired settings of a consumer group. Immutable.
  *
- * <p>Order for consumers that lease messages. By default, FIFO topics are delivered in order per key, and gRPC
+ * <p><b>Order for consumers that lease messages.</b> By default, FIFO topics are delivered in order per key, and gRPC
  * consumers also get the keyed messages of other topics in order. With {@code withOrderly(true)}, gRPC consumers get
  * order per queue, so one consumer reads a queue at a time and a failing message stops it; {@code SharedConsumer} and
- * RocketMQ's POP consumers get order per key. {@code withOrderPerKey(true)} gives all of them order per key, and {@code
- * withOrderly(false)} gives none of them any order. {@code mqadmin} sets order per key with the attribute {@code
- * order.per.key=true}.
+ * RocketMQ's POP consumers get order per key. {@code withOrderPerKey(true)} gives all of them order per key, and
+ * {@code withOrderly(false)} gives none of them any order. {@code mqadmin} sets order per key with the attribute
+ * {@code order.per.key=true}.
  *
- * <p>With order per key, the keys of a dead or frozen consumer go on when their leases end. A consumer that wakes up
- * may still process its copies; the broker refuses their acknowledgements. Messages without a key count as one key per
- * queue. With the default order in a topic that is not FIFO, they come in any order and keep the retry limit. Waiting
- * messages use no attempts, and count as backlog and not as in flight. A reset ends all leases, and every key starts
- * again at the new offset.
+ * <p><b>Order per key.</b> With order per key, the keys of a dead or frozen consumer go on when their leases end. A
+ * consumer that wakes up may still process its copies; the broker refuses their acknowledgements. Messages without a
+ * key count as one key per queue. With the default order in a topic that is not FIFO, they come in any order and keep
+ * the retry limit. Waiting messages use no attempts, and count as backlog and not as in flight. A reset ends all
+ * leases, and every key starts again at the new offset.
  *
- * <p>The broker reads past a key's backlog by up to 400,000 messages, or 68,000 with a heap of 256 MiB, and retention
- * keeps those messages. The queues share this limit. If a failing key exhausts it, {@code triad status} fails with
- * {@code lease-limit}. After a change of the topic's queues, new messages wait until all earlier ones are finished,
- * including those of a failing key. A key's next message takes 2 commits: the acknowledgement and the new lease. With
- * {@code --order-per-key}, a gRPC PushConsumer gets one message per receive, with 8 or more receives at a time.
+ * <p>To serve the other keys, the broker reads past a key's backlog by up to 400,000 messages, or 68,000 with a heap of
+ * 256 MiB, and retention keeps those messages. The queues share this limit. If a failing key exhausts it, {@code triad
+ * status} fails with {@code lease-limit}. After a change of the topic's queues, new messages wait until all earlier
+ * ones are finished, including those of a failing key. A key's next message takes 2 commits: the acknowledgement and
+ * the new lease. With order per key, a gRPC PushConsumer gets one message per receive, with 8 or more receives at a
+ * time.
  *
- * <p>You can change the setting while consumers run, and messages in flight stay with their consumers. {@code
- * --no-order-per-key} leaves {@code --orderly}. A gRPC PushConsumer learns only at its start whether its consumer group
- * is orderly. If you set {@code --orderly} later, the consumer gets single messages, which keeps the order. Restart it
- * soon: a node that it connects to afterwards does not know that, and gives it batches. Order per key needs no restart.
+ * <p><b>Changing the order.</b> You can change the order while consumers run, and messages in flight stay with their
+ * consumers. A gRPC PushConsumer learns only at its start whether its consumer group is orderly. If you make it orderly
+ * later, the consumer gets single messages, which keeps the order. Restart it soon: a node that it connects to
+ * afterwards does not know that, and gives it batches. Order per key needs no restart.
  *
  * @param name 1 to 255 characters of {@code A-Za-z0-9_-%|}
  * @param consumes whether it may consume

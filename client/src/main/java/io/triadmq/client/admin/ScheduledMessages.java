@@ -31,9 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The brokers scan their timers while messages come and go, so a result is not a snapshot. A message that is replaced during
  * the scan can appear twice or not at all.
  *
- * <p>A message of an open transaction appears after the commit. Listing needs {@code Sub} or {@code Get} on the topic;
- * for counting, {@code Get} on the cluster is enough. The brokers scan the timers of all topics, so the time grows with
- * their total number. For monitoring, use the metrics.
+ * <p>The scan covers the timers of all topics, so a call's time grows with their total number. For monitoring, use the
+ * metrics.
  */
 public final class ScheduledMessages {
     /** Bounds the time of a call: the timers of any topic that it examines in each broker group. */

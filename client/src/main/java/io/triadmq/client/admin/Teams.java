@@ -12,10 +12,9 @@ import java.util.TreeSet;
  * The teams of a cluster's topics and consumer groups at one moment; see {@link Admin#teams}. Immutable.
  *
  * <p>The team is the attribute {@code team} of a topic or consumer group, so {@code triad config export} lists it and
- * {@code triad config import} sets it. In Java, set it with {@code withTeam} of {@code TopicSpec} or {@code GroupSpec}.
- * An empty name removes it. A name has up to 63 characters of {@code A-Za-z0-9._-}, begins with a letter or digit, and
- * is case-sensitive. An update that names no team keeps the team, also if it comes from RocketMQ's {@code mqadmin}. The
- * trash and backups keep it too.
+ * {@code triad config import} sets it. {@link TopicSpec#withTeam} and {@link GroupSpec#withTeam} set it in Java. A name
+ * has up to 63 characters of {@code A-Za-z0-9._-}, begins with a letter or digit, and is case-sensitive. An update that
+ * names no team keeps the team, also if it comes from RocketMQ's {@code mqadmin}. The trash and backups keep it too.
  */
 public final class Teams {
     private final Map<String, String> byTopic;

@@ -31,15 +31,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>parked</i> message has run out of transaction checks and waits for an operator.
  *
- * <p>A commit makes a message wait if an earlier message of its key is still open. A message without a transaction can
- * wait too; it is listed under its message id and without a producer group, and no call here drops it. A committed
- * delayed message leaves the list, and is delivered when it is due. While a broker group is down, {@code triad
- * transaction list} shows the rest and exits with 1.
- *
  * <p>The broker parks a message only if {@code transactionCheckMax} is set. It never parks a message of a {@code
  * JdbcProducer}, or one that keeps the order of its sharding key. A parked message also appears in the topic {@code
  * TRANS_CHECK_MAX_TIME_TOPIC}, and RocketMQ's {@code resumeCheckHalfMessage} has it checked again. The broker refuses a
  * producer group's new transactions while it has too many messages that 15 checks have left open.
+ *
+ * <p>A commit makes a message wait if an earlier message of its key is still open. A message without a transaction can
+ * wait too; it is listed under its message id and without a producer group, and no call here drops it. A committed
+ * delayed message leaves the list, and is delivered when it is due. While a broker group is down, {@code triad
+ * transaction list} shows the rest and exits with 1.
  */
 public final class Transactions {
     private final AdminCalls calls;

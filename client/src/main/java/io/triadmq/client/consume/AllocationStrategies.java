@@ -14,9 +14,9 @@ import java.util.function.Function;
  * kinds of clients can be members of one consumer group.
  *
  * <p>All members need the same strategy. To switch, deploy the change by itself, and replace all members without a
- * pause, so use no canary. While both versions run, some queues have no member. Their messages wait until the last old
- * member stops, and none is lost. Other queues have two members: the queue's lock keeps an orderly listener in order,
- * but a concurrent listener can get a message twice.
+ * pause or a canary. While both versions run, some queues have no member. Their messages wait until the last old member
+ * stops, and none is lost. Other queues have two members: the queue's lock keeps an orderly listener in order, but a
+ * concurrent listener can get a message twice.
  */
 public final class AllocationStrategies {
     /** Separates machine room and broker in a broker's name, as in {@code room1@broker-a}. */
@@ -91,9 +91,10 @@ public final class AllocationStrategies {
     /** Assigns these queues, regardless of the other members. */
     public static AllocationStrategy byConfig(List<MessageQueue> mine) {
         List<MessageQueue> fixed = List.copyOf(mine);
-        return new Named("CONFIG", (self, queues, members) -> fixed.stream()
-                .filter(queues::contains)
-                .toList());
+        return new Named(
+                "CONFIG",
+                (self, queues, members) ->
+                        fixed.stream().filter(queues::contains).toList());
     }
 
     /** Shares only the queues of certain machine rooms. A room is the part of a broker's name before the {@code @}. */

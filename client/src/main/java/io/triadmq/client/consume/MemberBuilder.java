@@ -21,26 +21,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings shared by all kinds of consumers.
  *
- * <p>Memory. A consumer prefetches until it reaches {@code maxBufferedMessages} or {@code maxBufferedBytes} in a queue,
- * or until all consumers of the JVM reach {@code maxTotalBufferedBytes}. That total is an eighth of the maximum heap by
- * default; give every consumer the same value. The total shortens the read-ahead. A queue with an empty buffer always
- * fetches, and so does a concurrent consumer with a free thread. So a paused consumer does not stop another one. A
- * consumer that sets {@code maxBufferedBytes} is outside the total, unless it sets both.
+ * <p><b>Memory.</b> A consumer prefetches until it reaches {@code maxBufferedMessages} or {@code maxBufferedBytes} in a
+ * queue, or until all consumers of the JVM reach {@code maxTotalBufferedBytes}. That {@linkplain #maxTotalBufferedBytes
+ * total} only shortens the read-ahead: a queue with an empty buffer always fetches, and so does a concurrent consumer
+ * with a free thread. So a paused consumer does not stop another one. A consumer that sets {@code maxBufferedBytes} is
+ * outside the total, unless it sets both.
  *
- * <p>A batch holds only prefetched messages. So the queues of all batch listeners have equal parts of a reserve, which
- * a slow consumer cannot take. The reserve is a quarter of the total, and comes on top of it. With a heap of 512 MiB
- * and 32 such queues, each part is about 500 KiB. Beyond its part, a queue competes for the total. A concurrent
- * listener's batch comes from one pull, of at most 512 KiB by default. Such pulls shrink only if one pull for each
- * queue of all batch listeners exceeds the total: above about 120 queues with a heap of 512 MiB. Beside other
+ * <p><b>Batches.</b> A batch holds only prefetched messages. So the queues of all batch listeners have equal parts of a
+ * reserve, which a slow consumer cannot take. The reserve is a quarter of the total, and comes on top of it. With a
+ * heap of 512 MiB and 32 such queues, each part is about 500 KiB. Beyond its part, a queue competes for the total. A
+ * concurrent listener's batch comes from one pull, of at most 512 KiB by default. Such pulls shrink only if one pull
+ * for each queue of all batch listeners exceeds the total: above about 120 queues with a heap of 512 MiB. Beside other
  * consumers' backlogs, these pulls can double the prefetched bytes. If batches are too small, raise the total, or set
  * that consumer's {@code maxBufferedBytes}.
  *
- * <p>The limits count stored sizes, and a response has at least one message. With large messages, the heap must
- * therefore hold one stored message for each queue, and one decompressed body for each listener thread. For example, 32
- * queues of 4 MiB messages need 128 MiB for their buffers. With {@code keysInParallel}, each failing key keeps its
- * first message in memory. These messages may take twice the total on top, which is a quarter of the heap by default.
- * Beyond that, or at a queue's {@code maxBufferedBytes}, the other keys wait. One failing message alone never blocks
- * them.
+ * <p><b>Large messages.</b> The limits count stored sizes, and a response has at least one message. With large
+ * messages, the heap must therefore hold one stored message for each queue, and one decompressed body for each listener
+ * thread. For example, 32 queues of 4 MiB messages need 128 MiB for their buffers. With {@code keysInParallel}, each
+ * failing key keeps its first message in memory. These messages may take twice the total on top, which is a quarter of
+ * the heap by default. Beyond that, or at a queue's {@code maxBufferedBytes}, the other keys wait. One failing message
+ * alone never blocks them.
  *
  * @param <B> the concrete builder
  */

@@ -71,8 +71,10 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Threads that poll share the messages, and the application must then make sure that {@link #commit()}
  * covers only processed ones.
  *
- * <p>Among threads that wait in {@code poll}, the one that has waited longest wakes first. While members run without
- * {@code readRetries()}, {@code triad dlq resend} refuses to resend the consumer group's dead letters.
+ * <p>Among threads that wait in {@code poll}, the one that has waited longest wakes first.
+ *
+ * <p>While members run without {@code readRetries()}, {@code triad dlq resend} refuses to resend the consumer group's
+ * dead letters.
  */
 public final class PullConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PullConsumer.class);

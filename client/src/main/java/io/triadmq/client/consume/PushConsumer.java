@@ -88,33 +88,30 @@ import org.slf4j.LoggerFactory;
  * {@code saveInterval} before a crash, or if it is in flight when its queue moves to another member. After
  * {@link #close()}, no consumed message is delivered again.
  *
- * <p>It runs from its construction. Thread-safe.
+ * <p><b>Rebalancing.</b> When a queue moves, a concurrent member commits which later messages it has finished, and the
+ * next owner leaves them out. The next owner repeats the calls that still run, after a crash also those since the last
+ * commit, and after an offset reset the finished messages too. RocketMQ's consumers always repeat all messages from the
+ * oldest unfinished one.
  *
- * <p>A concurrent consumer hands a queue over with the offsets of its finished messages. The next owner repeats the
- * calls that still run, after a crash also those since the last commit, and after an offset reset the finished messages
- * too. RocketMQ's consumers always repeat everything from the oldest unfinished message. If a member is cut off from
- * one broker group while another still hears it, two concurrent members may consume some of its queues until the
- * network heals. That does not happen to orderly consumers.
+ * <p>Other members consume the queues of a frozen member about 2 s after its {@code memberTimeout}. No queue moves when
+ * a broker pauses. If a member is cut off from one broker group while another still hears it, two concurrent members
+ * may consume some of its queues until the network heals. That does not happen to orderly consumers. An orderly
+ * consumer that cannot renew its locks for 2/3 of the timeout waits until it can. While a concurrent call hangs, later
+ * messages go on, but the queue's offset waits until the call returns or {@code consumeTimeout} ends.
  *
- * <p>Refusals. A broker refuses a consumer whose consumer group is missing there or paused, whose permission is
+ * <p><b>Refusals.</b> A broker refuses a consumer whose consumer group is missing there or paused, whose permission is
  * missing, or whose topic is deleted. The consumer keeps running and retries every second. It logs the broker's reason
  * at WARN, at once and then at intervals that grow from 10 s to 10 minutes. Other failures, such as a failover, become
  * warnings after 30 s. A member without the right to one of its topics goes on with the others, and adds that topic
  * within seconds of the grant.
  *
- * <p>Subscriptions can change while the consumer runs. After {@code unsubscribe}, the consumer group keeps its offsets
- * in the topic, and a later {@code subscribe} continues there. With {@code retention.protectUnread}, its unread
+ * <p><b>Subscriptions</b> can change while the consumer runs. After {@code unsubscribe}, the consumer group keeps its
+ * offsets in the topic, and a later {@code subscribe} continues there. With {@code retention.protectUnread}, its unread
  * messages hold back the deletion of the log until you drop the topic from the consumer group.
  *
- * <p>Rebalancing. When a queue moves, a concurrent member commits which later messages it has finished, and the next
- * owner leaves them out. The next owner repeats the calls that still run. RocketMQ's consumers repeat all messages from
- * the oldest unfinished one. Other members consume the queues of a frozen member about 2 s after its {@code
- * memberTimeout}. No queue moves when a broker pauses or the leader changes. An orderly consumer that cannot renew its
- * locks for 2/3 of the timeout waits until it can. While a concurrent call hangs, later messages go on, but the queue's
- * offset waits until the call returns or {@code consumeTimeout} ends. If an orderly call outlasts {@code closeTimeout},
- * {@code close()} returns, but that call's queue moves only when the call returns or the process ends.
- *
  * <p>No broker can order a concurrent listener, so {@code triad status} names one that reads a FIFO topic.
+ *
+ * <p>The consumer runs from its construction. Thread-safe.
  */
 public final class PushConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PushConsumer.class);

@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With {@code keysInParallel()}, the committed offset stays at a failing message, and the backlog still counts the
  * later messages that are finished. An offset reset discards the list of those finished messages, and so does an
- * orderly owner without {@code keysInParallel}. A busy key does not hold up the others either. If a key has more than a
- * twentieth of the buffer and its messages wait there for 1.5 s, the consumer reads past its backlog. It keeps only
- * those offsets in memory, and reads the messages a second time when their turn comes. The whole queue waits once
- * blocked and busy keys have 10 times {@code maxBufferedMessages} messages in it, 10,000 by default. It also waits when
- * about 200 blocked keys, or 20 busy ones, fill the buffer. Large messages reach a limit in bytes sooner.
+ * orderly owner without {@code keysInParallel}.
+ *
+ * <p>A busy key, like a failing one, does not hold up the others. If a key has more than a twentieth of the buffer and
+ * its messages wait there for 1.5 s, the consumer reads past its backlog. It keeps only those offsets in memory, and
+ * reads the messages a second time when their turn comes. The whole queue waits once blocked and busy keys have 10
+ * times {@code maxBufferedMessages} messages in it, 10,000 by default. It also waits when about 200 blocked keys, or 20
+ * busy ones, fill the buffer. Large messages reach a limit in bytes sooner.
  */
 public final class PushConsumerBuilder extends ListenerBuilder<PushConsumerBuilder> {
     AllocationStrategy strategy = AllocationStrategies.averagely();

@@ -53,13 +53,11 @@ import org.slf4j.LoggerFactory;
  * lease expires.
  *
  * <p><b>Redelivery.</b> A message is delivered again if the listener did not consume it or its member died, and
- * occasionally if it was in flight from a broker that died. After {@link #close()}, no consumed message is delivered again.
+ * occasionally if it was in flight from a broker that died. After {@link #close()}, no consumed message is delivered
+ * again. A crash or a lost response also uses one of the message's attempts.
  *
  * <p>The consumer holds one message for each thread and one {@code takeBatch} more, and at most another batch for each
  * further topic and broker group. Of large messages it holds fewer, down to one for each thread. It runs from its construction. Thread-safe.
- *
- * <p>A crash or a lost response also uses one of a message's attempts. While a member is suspended, the other members
- * get all messages.
  */
 public final class SharedConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedConsumer.class);

@@ -58,34 +58,37 @@ import org.slf4j.LoggerFactory;
  * });
  * }</pre>
  *
- * <p>The producer keeps the outcomes in a table, answers the brokers' checks from it, and deletes old rows. Build it when the
- * application starts: it also resolves the messages that a crashed process left. Thread-safe; one per database is enough.
+ * <p>The producer keeps the outcomes in a table, answers the brokers' checks from it, and deletes old rows. Build it
+ * when the application starts: it also resolves the messages that a crashed process left. Thread-safe; one per database
+ * is enough. By default it reserves a pooled connection for the checks, and exchanges that connection every second.
  *
- * <p>By default a transaction waits for the brokers before it commits. In {@linkplain JdbcProducerBuilder#outbox outbox mode} it
- * does not.
+ * <p>By default a transaction waits for the brokers before it commits. In {@linkplain JdbcProducerBuilder#outbox outbox
+ * mode} it does not. The producer supports PostgreSQL, MySQL, MariaDB and H2, and refuses other products.
  *
- * <p>The producer supports PostgreSQL, MySQL, MariaDB and H2, and refuses other products. If the callback ignores a
- * deadlock, or any failed statement in PostgreSQL, {@code run} throws. It also throws if a rollback has undone a mark
- * of {@code markOnce}. Retry serialization failures as usual. After a failed commit, {@code run} waits up to 10 s for
- * the outcome before it throws {@code CommitUnknownException}.
+ * <p><b>Failures.</b> If the callback ignores a deadlock, or any failed statement in PostgreSQL, {@code run} throws. It
+ * also throws if a rollback has undone a mark of {@code markOnce}. Retry serialization failures as usual. After a
+ * failed commit, {@code run} waits up to 10 s for the outcome before it throws {@code CommitUnknownException}.
  *
- * <p>A job may build a producer, run one transaction and close it. If a run crashes, the next run resolves its
- * transaction, and needs only a producer's rights for that. {@code close} waits 3 s for a broker group that is down.
+ * <p><b>Short jobs.</b> A job may build a producer, run one transaction and close it. If a run crashes, the next run
+ * resolves its transaction, and needs only a producer's rights for that. {@code close} waits 3 s for a broker group
+ * that is down.
  *
- * <p>Your statements give the same results with and without the producer, at every isolation level. No statement of the
- * producer starts your transaction's snapshot before your last statement, and the producer changes no setting of a
- * session. It commits your work only in {@code run}, {@code once} and {@code tx.commit()}. The tests run through
- * HikariCP, Druid, DBCP2, Tomcat's pool and Spring's {@code LazyConnectionDataSourceProxy}. On PostgreSQL, the producer
- * turns {@code synchronous_commit} on for a transaction with messages or marks, because a crash could otherwise lose
- * the rows of a delivered message. At its start it warns of MySQL's flush settings, of {@code fsync = off} and of the
- * asynchronous replicas that it can see, because it cannot prevent those losses. It exchanges the connection that it
- * reserves for checks every second.
+ * <p><b>Effect on your statements.</b> Your statements give the same results with and without the producer, at every
+ * isolation level. No statement of the producer starts your transaction's snapshot before your last statement. The
+ * producer changes no setting of your session, apart from its own counter {@code triadmq.sent} on PostgreSQL. It
+ * commits your work only in {@code run}, {@code once} and {@code tx.commit()}. The tests run through HikariCP, Druid,
+ * DBCP2, Tomcat's pool and Spring's {@code LazyConnectionDataSourceProxy}.
  *
- * <p>Brokers and tools show the producer group with the database's id, such as {@code shop-db3f9a1c22e0b1}. Checks
- * therefore never reach a producer with another database or with its own check. Let the old processes close normally
- * before you rename a producer group or change {@code tablePrefix}. Databases that were made from one template have the
- * same id, and so the same producer group. The brokers tell them apart, and ask a producer of the transaction's own
- * database first.
+ * <p><b>Durability.</b> On PostgreSQL, the producer turns {@code synchronous_commit} on for a transaction with messages
+ * or marks, because a crash could otherwise lose the rows of a delivered message. At its start it warns of MySQL's
+ * flush settings, of {@code fsync = off} and of the asynchronous replicas that it can see, because it cannot prevent
+ * those losses.
+ *
+ * <p><b>Producer group.</b> Brokers and tools show the producer group with the database's id, such as
+ * {@code shop-db3f9a1c22e0b1}. Checks therefore never reach a producer with another database or with its own check. Let
+ * the old processes close normally before you rename a producer group or change {@code tablePrefix}. Databases that
+ * were made from one template have the same id, and so the same producer group. The brokers tell them apart, and ask a
+ * producer of the transaction's own database first.
  */
 public final class JdbcProducer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcProducer.class);

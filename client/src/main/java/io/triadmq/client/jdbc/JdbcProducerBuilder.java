@@ -35,7 +35,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Configures and starts a {@link JdbcProducer}. Not thread-safe.
  *
- * <p>ProxySQL. The producer identifies the server by reading variables such as {@code @@hostname}. By ProxySQL's
+ * <p><b>The cost of the outbox mode.</b> The default mode writes one small row per transaction and takes 1 connection
+ * from the pool. The outbox mode writes and deletes each whole message, and takes 1 more connection while it relays or
+ * polls, and a third while it retries held rows. An idle producer writes a heartbeat every 5 s in both modes. In outbox
+ * mode, one instance at a time sends per database and producer group, and delivery follows the commit after one more
+ * database transaction and two requests, under load up to 20 ms later.
+ *
+ * <p><b>Delays in outbox mode.</b> {@code withDelay} counts from the transaction's INSERT. {@code withDelayLevel}
+ * counts from the relay's send. Consumers see that send as the born time, and only the delay that remained then.
+ *
+ * <p><b>Failures in outbox mode.</b> If the connection breaks during the commit, {@code run} may throw
+ * {@code CommitUnknownException} at once. The rows share the outcome of your data. Threads that wait in
+ * {@code JdbcProducer.send} get a connection in arrival order, and all of them fail if the pool times out. A message
+ * that no broker would accept, such as one above {@code maxMessageBytes}, fails its transaction and never becomes a
+ * row.
+ *
+ * <p><b>ProxySQL.</b> The producer identifies the server by reading variables such as {@code @@hostname}. By ProxySQL's
  * manual, such a query ends multiplexing on its connection for good, so each pooled connection would soon hold a server
  * connection. The producer sets no variable, so a rule can exempt its queries: {@code INSERT INTO mysql_query_rules
  * (rule_id, active, match_digest, multiplex) VALUES (1, 1, '@@hostname|@@innodb_flush_log_at_trx_commit|@@sync_binlog',
@@ -43,19 +58,19 @@ import org.jspecify.annotations.Nullable;
  * {@code rule_id} below those of your routing rules. Route all of the producer's statements to the primary, also its
  * {@code SELECT}s. This rule has not been run against ProxySQL.
  *
- * <p>Druid. The library works behind Druid's {@code filters: stat,wall} with their default settings. Druid cannot parse
- * or does not allow a few of the library's statements, so the library runs those on the driver's own connection,
- * through JDBC's {@code unwrap}. Leave the filter's {@code wrapAllow} on. These statements include the count of sends
- * above READ COMMITTED, the repair of the outbox's sequence, the durability and replication checks, MySQL's {@code SET
- * TRANSACTION} and a check's shared lock, the search for an outbox table, and H2's heartbeat. Their text contains none
- * of your data. All your own statements pass through the filters.
+ * <p><b>Druid.</b> The library works behind Druid's {@code filters: stat,wall} with their default settings. Druid
+ * cannot parse or does not allow a few of the library's statements, so the library runs those on the driver's own
+ * connection, through JDBC's {@code unwrap}. Leave the filter's {@code wrapAllow} on. These statements include the
+ * count of sends above READ COMMITTED, the repair of the outbox's sequence, the durability and replication checks,
+ * MySQL's {@code SET TRANSACTION} and a check's shared lock, the search for an outbox table, and H2's heartbeat. Their
+ * text contains none of your data. All your own statements pass through the filters.
  *
- * <p>Driver options. The tests run with PostgreSQL's {@code preferQueryMode}, {@code prepareThreshold}, {@code
- * reWriteBatchedInserts}, {@code stringtype}, {@code autosave}, {@code cleanupSavepoints}, {@code currentSchema} and
- * {@code defaultRowFetchSize}. On MySQL and MariaDB they run with {@code rewriteBatchedStatements}, {@code
- * useServerPrepStmts}, {@code useAffectedRows}, {@code useLocalSessionState}, {@code allowMultiQueries} and time zones,
- * on MySQL also with {@code cachePrepStmts}, {@code cacheResultSetMetadata}, {@code useCursorFetch} and {@code
- * elideSetAutoCommits}, and on MariaDB with {@code useBulkStmts}.
+ * <p><b>Driver options.</b> The tests run with PostgreSQL's {@code preferQueryMode}, {@code prepareThreshold},
+ * {@code reWriteBatchedInserts}, {@code stringtype}, {@code autosave}, {@code cleanupSavepoints}, {@code currentSchema}
+ * and {@code defaultRowFetchSize}. On MySQL and MariaDB they run with {@code rewriteBatchedStatements},
+ * {@code useServerPrepStmts}, {@code useAffectedRows}, {@code useLocalSessionState}, {@code allowMultiQueries} and time
+ * zones, on MySQL also with {@code cachePrepStmts}, {@code cacheResultSetMetadata}, {@code useCursorFetch} and
+ * {@code elideSetAutoCommits}, and on MariaDB with {@code useBulkStmts}.
  *
  * <p>Do not set MySQL's {@code useLocalTransactionState}. With it, Connector/J 26.10 skips a {@code commit()} or {@code
  * rollback()} that follows {@code isValid()}, so a failed transaction can take effect. With {@code autosave=always},
@@ -63,19 +78,6 @@ import org.jspecify.annotations.Nullable;
  * messages. Above READ COMMITTED, that option needs a recent PostgreSQL driver, such as 42.7.15. Older drivers break
  * {@code SET TRANSACTION}. With {@code binlog_format=STATEMENT}, InnoDB refuses the producer's writes at READ
  * COMMITTED. Behind PgBouncer before version 1.21, add {@code prepareThreshold=0} to the URL.
- *
- * <p>The cost of the outbox mode. The default mode writes one small row per transaction and takes 1 connection from the
- * pool. The outbox mode writes and deletes each whole message, and takes 1 more connection while it relays or polls,
- * and a third while it retries held rows. An idle producer writes a heartbeat every 5 s in both modes. In outbox mode,
- * one instance at a time sends per database and producer group, and delivery follows the commit after one more database
- * transaction and two requests, under load up to 20 ms later.
- *
- * <p>Delays in outbox mode. {@code withDelay} counts from the transaction's INSERT. {@code withDelayLevel} counts from
- * the relay's send. Consumers see that send as the born time, and only the delay that remained then. If the connection
- * breaks during the commit, {@code run} may throw {@code CommitUnknownException} at once. The rows share the outcome of
- * your data. Threads that wait in {@code JdbcProducer.send} get a connection in arrival order, and all of them fail if
- * the pool times out. A message that no broker would accept, such as one above {@code maxMessageBytes}, fails its
- * transaction and never becomes a row.
  */
 public final class JdbcProducerBuilder {
     /** A producer group's name has at most 120 characters, and {@code Schema.qualify} appends 15. */

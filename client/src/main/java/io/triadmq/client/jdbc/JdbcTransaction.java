@@ -41,35 +41,39 @@ import org.slf4j.LoggerFactory;
  * {@link #commit}, or calls {@link #prepare} and then commits the connection. In both cases the caller finally calls
  * {@link #close}.
  *
- * <p>If the application forgets {@code close} as well as {@code prepare}, the thread's next {@code join} or the
- * producer's {@code close} closes a committed transaction, and throws. A crash before that loses the messages. {@code
- * close} waits up to 10 s for the outcome of a transaction without {@code prepare}. Join the connection again for each
- * transaction. Behind PgBouncer above READ COMMITTED, {@code prepare} fails with SQLSTATE 25000 if you have committed
- * or rolled back the connection since a send, and another session answers.
+ * <p><b>Joined transactions.</b> If the application forgets {@code close} as well as {@code prepare}, the thread's next
+ * {@code join} or the producer's {@code close} closes a committed transaction, and throws. A crash before that loses
+ * the messages. {@code close} waits up to 10 s for the outcome of a transaction without {@code prepare}. Join the
+ * connection again for each transaction. Behind PgBouncer above READ COMMITTED, {@code prepare} fails with SQLSTATE
+ * 25000 if you have committed or rolled back the connection since a send, and another session answers.
  *
- * <p>On PostgreSQL above READ COMMITTED, the producer counts sends in the setting {@code triadmq.sent}. If {@code RESET
- * ALL} or a second {@code join} of the same connection removes that count, the transaction fails with SQLSTATE 25000.
- * Each send in a joined transaction runs an SQL statement. On MySQL, therefore, read {@code ROW_COUNT()}, {@code
- * FOUND_ROWS()} and warnings before you send. In {@code run}, a send runs a statement only after a savepoint or a
- * procedure call.
+ * <p><b>Sends.</b> On PostgreSQL above READ COMMITTED, the producer counts sends in the setting {@code triadmq.sent}.
+ * If {@code RESET ALL} or a second {@code join} of the same connection removes that count, the transaction fails with
+ * SQLSTATE 25000. Each send in a joined transaction runs an SQL statement. On MySQL, therefore, read
+ * {@code ROW_COUNT()}, {@code FOUND_ROWS()} and warnings before you send. In {@code run}, a send runs a statement only
+ * after a savepoint or a procedure call.
  *
- * <p>Set the isolation level before the first mark. On MySQL, {@code markAll} uses a single statement only at the start
- * of {@code run}. On PostgreSQL, the mark's {@code INSERT} starts the transaction's snapshot. {@code run}, {@code once}
- * and {@code joinManaged} avoid that for marks that precede all statements and sends. These methods need a connection
- * that unwraps to PostgreSQL's driver, as those of the usual pools do.
+ * <p><b>Marks.</b> Set the isolation level before the first mark. On MySQL, {@code markAll} uses a single statement
+ * only at the start of {@code run}. On PostgreSQL, the mark's {@code INSERT} starts the transaction's snapshot.
+ * {@code run}, {@code once} and {@code joinManaged} avoid that for marks that precede all statements and sends. These
+ * methods need a connection that unwraps to PostgreSQL's driver, as those of the usual pools do.
  *
- * <p>Locks on MySQL and MariaDB. An open transaction locks only its own outcome row and its own marks, so unrelated
- * transactions do not wait for it. The producer's rows and locks count when InnoDB chooses the victim of a deadlock
- * among your own statements. At READ COMMITTED, InnoDB locks no gap in the producer's tables. Above it, InnoDB locks a
- * gap until the transaction ends in three cases.
+ * <p><b>Locks on MySQL and MariaDB.</b> An open transaction locks only its own outcome row and its own marks, so
+ * unrelated transactions do not wait for it. The producer's rows and locks count when InnoDB chooses the victim of a
+ * deadlock among your own statements. At READ COMMITTED, InnoDB locks no gap in the producer's tables. Above it, InnoDB
+ * locks a gap until the transaction ends in three cases:
  *
- * <p>First, on MySQL, a rollback to a savepoint undoes a mark, or undoes the first send and the producer has not seen
- * the savepoint. Transactions that mark a neighbouring key then wait, and after a send so do all newer senders of the
- * producer group. To avoid that, mark before the savepoint, and set savepoints on {@code connection()} or with Spring's
- * {@code NESTED}. Second, a mark finds a duplicate in a joined transaction or after the application's statements, and
- * that mark is the first row of its page. Transactions that mark a key in the gap before it then wait. To avoid that,
- * use {@code once}, mark first in {@code run}, or call {@code markAllFirst}. Third, a batch reaches its time limit and
- * deletes its unused marks, one of which is the first row of its page; only READ COMMITTED avoids that.
+ * <ul>
+ *   <li>On MySQL, a rollback to a savepoint undoes a mark, or undoes the first send and the producer has not seen the
+ *       savepoint. Transactions that mark a neighbouring key then wait, and after a send so do all newer senders of the
+ *       producer group. To avoid that, mark before the savepoint, and set savepoints on {@code connection()} or with
+ *       Spring's {@code NESTED}.
+ *   <li>A mark finds a duplicate in a joined transaction or after the application's statements, and that mark is the
+ *       first row of its page. Transactions that mark a key in the gap before it then wait. To avoid that, use
+ *       {@code once}, mark first in {@code run}, or call {@code markAllFirst}.
+ *   <li>A batch reaches its time limit and deletes its unused marks, one of which is the first row of its page; only
+ *       READ COMMITTED avoids that.
+ * </ul>
  */
 public final class JdbcTransaction implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcTransaction.class);

@@ -25,18 +25,29 @@ import org.jspecify.annotations.Nullable;
  * <p>Meter names start with {@code triadmq.producer} and {@code triadmq.consumer}, and every meter has the tags {@code
  * group} and {@code topic}. Thread-safe; one instance can serve all clients of an application.
  *
- * <p>The counter {@code triadmq.producer.messages} counts the messages whose send has ended, with the tag {@code
- * outcome}: {@code stored}, {@code refused}, {@code unknown} or {@code one_way}. A half message counts as stored,
- * however it is resolved. The timer {@code triadmq.producer.latency} has the same tag, and measures the time from the
- * choice of a queue to the outcome, with all retries. The summary {@code triadmq.producer.body.size} has the bytes
- * before compression of the messages that got a queue.
+ * <p>Producers have these meters:
  *
- * <p>The counter {@code triadmq.consumer.messages} counts the messages that a listener or a poll got, {@code
- * triadmq.consumer.retries} the deliveries of messages that failed before, and {@code triadmq.consumer.expired} the
- * messages that expired in the consumer before their turn. The timer {@code triadmq.consumer.message.age} measures the
- * time from the broker's store timestamp to the delivery, without retries, and so compares two machines' clocks. The
- * timer {@code triadmq.consumer.calls} measures listener calls, with the outcome {@code success} or {@code failure}; a
- * poll counts as one instant success per queue.
+ * <ul>
+ *   <li>The counter {@code triadmq.producer.messages} counts the messages whose send has ended, with the tag
+ *       {@code outcome}: {@code stored}, {@code refused}, {@code unknown} or {@code one_way}. A half message counts as
+ *       stored, however it is resolved.
+ *   <li>The timer {@code triadmq.producer.latency} has the same tag, and measures the time from the choice of a queue
+ *       to the outcome, with all retries.
+ *   <li>The summary {@code triadmq.producer.body.size} has the bytes before compression of the messages that got a
+ *       queue.
+ * </ul>
+ *
+ * <p>Consumers have these meters:
+ *
+ * <ul>
+ *   <li>The counter {@code triadmq.consumer.messages} counts the messages that a listener or a poll got,
+ *       {@code triadmq.consumer.retries} the deliveries of messages that failed before, and
+ *       {@code triadmq.consumer.expired} the messages that expired in the consumer before their turn.
+ *   <li>The timer {@code triadmq.consumer.message.age} measures the time from the broker's store timestamp to the
+ *       delivery, without retries, and so compares two machines' clocks.
+ *   <li>The timer {@code triadmq.consumer.calls} measures listener calls, with the outcome {@code success} or
+ *       {@code failure}; a poll counts as one instant success per queue.
+ * </ul>
  *
  * <p>A meter appears with the first message of its group and topic. The gauges of {@code watchOutbox} have only the tag
  * {@code group}.

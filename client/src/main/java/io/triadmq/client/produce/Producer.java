@@ -70,11 +70,11 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Closing.</b> {@link #close()} waits for the outcomes of all sends, and explicitly fails those that have none by
  * then. It does not wait for replies.
  *
- * <p>Choosing a queue. The producer spreads messages without a sharding key round-robin over the queues. Under load, it
- * sticks to one queue for 64 messages or 2 ms, so that each request carries more messages. It does so while about 256
- * or more messages are in flight to a topic with at least 16 queues.
+ * <p><b>Choosing a queue.</b> The producer spreads messages without a sharding key round-robin over the queues. Under
+ * load, it sticks to one queue for 64 messages or 2 ms, so that each request carries more messages. It does so while
+ * about 256 or more messages are in flight to a topic with at least 16 queues.
  *
- * <p>Sends behind a transaction. A send with a sharding key, or with a selector and a {@code String} key, never
+ * <p><b>Sends behind a transaction.</b> A send with a sharding key, or with a selector and a {@code String} key, never
  * overtakes a pending transaction of that key in its queue. This covers the transactions of a {@code JdbcProducer}, and
  * of a {@code TransactionProducer}. The broker stores the message at once, and puts it into the queue when the
  * transactions before it have ended, usually within milliseconds. A transaction can overtake an asynchronous send that
@@ -84,22 +84,22 @@ import org.jspecify.annotations.Nullable;
  * <p>A waiting message has no queue offset yet, so its send normally waits too. The send instead succeeds with the
  * queue offset -1 if its timeout is nearly over, the producer closes, or the topic's queues change. It does so at once
  * if the sending thread is inside a transaction that has stored its half messages, or if 512 sends to one queue or 16
- * MiB of messages already wait for their offsets. The message is stored, and will be delivered. The broker refuses a
- * send that would have to wait only while 100,000 messages of its key, or 300,000 in the broker group, are pending. A
- * small heap lowers both limits. The result of a waiting send can come after the results of later sends. A waiting
- * batch keeps its order, but other keys' messages can come in between.
+ * MiB of messages already wait for their offsets. The message is stored, and will be delivered.
  *
- * <p>Threads. Call the client from virtual threads as from any other, and share one producer between them. The producer
- * joins the waiting sends of a queue into one request. The client's own threads, including those that call listeners
- * and callbacks, are platform threads. Sends of different threads have no order. To keep a sharding key in order, start
- * its next send after the previous call has returned. Each send takes a copy of the message and its body, so the caller
- * may change both and send them again.
+ * <p>The broker refuses a send that would have to wait only while 100,000 messages of its key, or 300,000 in the broker
+ * group, are pending. A small heap lowers both limits. The result of a waiting send can come after the results of later
+ * sends. A waiting batch keeps its order, but other keys' messages can come in between.
  *
- * <p>Each waiting send holds its message's size, and about 300 bytes more, of {@code maxBufferBytes}; the default has
- * room for about 50,000 messages of 1 KiB. Threads get buffer space in arrival order. A send that has used half of its
- * timeout lets newer sends go first, so an overload does not make every send late. At the timeout or at an interrupt,
- * the send is refused with {@code BUFFER_FULL}. Any number of threads may wait in {@code request}, but {@code
- * requestAsync} is refused while 10,000 asynchronous requests wait.
+ * <p><b>Threads.</b> Call the client from virtual threads as from any other, and share one producer between them. The
+ * producer joins the waiting sends of a queue into one request. The client's own threads, including those that call
+ * listeners and callbacks, are platform threads. Sends of different threads have no order. To keep a sharding key in
+ * order, start its next send after the previous call has returned.
+ *
+ * <p><b>Memory.</b> Each waiting send holds the size of its body and properties, and 200 bytes more, of
+ * {@code maxBufferBytes}. The default has room for about 50,000 messages of 1 KiB. Threads get buffer space in arrival
+ * order. A send that has used half of its timeout lets newer sends go first, so an overload does not make every send
+ * late. At the timeout or at an interrupt, the send is refused with {@code BUFFER_FULL}. Any number of threads may wait
+ * in {@code request}, but {@code requestAsync} is refused while 10,000 asynchronous requests wait.
  */
 public final class Producer implements AutoCloseable {
     private final ProducerConfig config;

@@ -57,9 +57,9 @@ import org.slf4j.LoggerFactory;
  * transaction; otherwise a check resolves that transaction. At the end of {@code closeTimeout}, the futures that are
  * still open complete with the confirmation {@code UNKNOWN}.
  *
- * <p>A lambda may throw checked exceptions without a declaration. Declare a variable or a class that throws them as a
- * {@code ThrowingLocalTransaction} or a {@code ThrowingTransactionCheck}. With Spring Boot, build this producer in a
- * bean method, because the starter's own transactions need a JDBC database.
+ * <p>A local transaction or check that is a lambda may throw checked exceptions without a declaration. Declare a
+ * variable or a class that throws them as a {@code ThrowingLocalTransaction} or a {@code ThrowingTransactionCheck}.
+ * With Spring Boot, build this producer in a bean method, because the starter's own transactions need a JDBC database.
  */
 public final class TransactionProducer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionProducer.class);

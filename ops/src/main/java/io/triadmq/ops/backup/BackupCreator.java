@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * repairs older restore points. It checks the checksums of every log entry and SST file that it fetches, so it does not
  * copy a node's corruption. It deletes old restore points only after the new one is complete and fsynced.
  *
- * <p>The command makes 5 attempts in all; if retention overtakes each of them, {@code --rate} is too low. An
- * interruption or a full disk leaves the restore points as they were. The command creates its directory readable only
- * by its owner. It refuses a directory with other files or with another broker group's backup, and a wiped or restored
- * broker group counts as another one.
+ * <p>A run makes 5 attempts in all. If retention overtakes each of them, {@code --rate} is too low. An interruption or
+ * a full disk leaves the restore points as they were. The command creates its directory readable only by its owner. It
+ * refuses a directory with other files or with another broker group's backup, and a wiped or restored broker group
+ * counts as another one.
  */
 public final class BackupCreator {
     private static final int ATTEMPTS = 5;

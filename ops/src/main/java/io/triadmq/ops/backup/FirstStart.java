@@ -26,8 +26,8 @@ import java.util.Set;
  * that its leader writes) is not empty. The second test works even when no node answers.
  *
  * <p>An empty node whose broker group has run is left to the leader to refill. If no other node answers and the broker
- * group's own archive has data, the command fails until one does. An interrupted restore is repeated. If the source has
- * no broker group of this name, the broker group starts empty.
+ * group's own archive has data, the command fails until one does. If the source has no broker group of this name, the
+ * broker group starts empty. An interrupted restore is repeated.
  */
 public final class FirstStart {
 

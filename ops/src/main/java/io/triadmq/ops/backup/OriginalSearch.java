@@ -40,12 +40,18 @@ import java.util.stream.Stream;
  * the creation time of the first.
  *
  * <p>The search asks the configured NameServers whether the broker name is in use, and contacts the original nodes at
- * the addresses in the backup. The restore is refused if a broker group with data has the name, unless that is another
- * node of the same restore. It is also refused if the original runs and no NameServer answers. If the original runs and
- * the name is free, the result is a copy. If the original does not answer, the result is a new generation, which needs
- * {@code --replace} to take the name from an original that serves at the NameServers. The NameServers refuse a new
- * generation while an original node that started earlier is still running. The restored node then serves no clients
- * until it restarts.
+ * the addresses in the backup.
+ *
+ * <ul>
+ *   <li>The restore is refused if a broker group with data has the name, unless that is another node of the same
+ *       restore. It is also refused if the original runs and no NameServer answers.
+ *   <li>If the original runs and the name is free, the result is a copy.
+ *   <li>If the original does not answer, the result is a new generation, which needs {@code --replace} to take the name
+ *       from an original that serves at the NameServers.
+ * </ul>
+ *
+ * <p>The NameServers refuse a new generation while an original node that started earlier is still running. The restored
+ * node then serves no clients until it restarts.
  *
  * <p>With {@code --rename}, or under other NameServers without {@code --replace}, the result forms a cluster of its
  * own, and is a guest at the original's NameServers. A copy that was renamed, or restored while its original ran,

@@ -73,9 +73,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /**
  * The entry point of the {@code triad} CLI. It registers the subcommands, and maps their failures to exit codes.
  *
- * <p>In a checkout, {@code ./triad} first builds what has changed. The command also understands the names of {@code
- * mqadmin}, as in {@code triad consumerProgress -g billing}, and refuses an option that has no counterpart. {@code
- * topicList} prints one name per line, as the original does.
+ * <p>In a checkout, {@code ./triad} first builds what has changed. The CLI also understands the names of
+ * {@code mqadmin}, as in {@code triad consumerProgress -g billing}, and refuses an option that has no counterpart.
+ * {@code topicList} prints one name per line, as the original does.
  *
  * <p>A checkout's {@code ops/target/dist} is no place for a store, because {@code ./mvnw clean} deletes it. The release
  * runs from any directory and as any user, but chaos runs with RocketMQ's own client need a checkout.

@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * Sums up a list of problems.
  *
- * <p>The first verdict is {@code Healthy} if there are no errors and no consumer group is failing or stuck. It is
+ * <p>The verdict is {@code Healthy} if there are no errors and no consumer group is failing or stuck. It is
  * {@code FAILING} or {@code STUCK} if there are only warnings, but a consumer group fails on most deliveries or makes
  * no progress. It is {@code BLOCKED} if a consumer group is stuck at a message, crashes in a loop, or is paused with a
  * backlog. All these give exit code 0. {@code NOT HEALTHY} means an error, and gives 1. So does {@code UNKNOWN}: a

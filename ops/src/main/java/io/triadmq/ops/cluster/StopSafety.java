@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The check counts another node towards the majority if that node answers, votes, follows the current leader, has
  * applied all committed entries, has disk space and is not stalled. If the node that you want to stop is running, the
  * check also makes sure that it could rejoin. Its TLS files must be usable, and neither its certificates nor those of a
- * voter may have expired. The command needs one NameServer and no credentials. The leader is safe to stop too, because
+ * voter may have expired.
+ *
+ * <p>{@code triad node safe-to-stop} needs one NameServer and no credentials. The leader is safe to stop too, because
  * it transfers leadership. A broker group of 1 or 2 nodes is never safe. If the stop is not safe, or the command cannot
  * find out, the command exits with 1 and names the nodes that do not count.
  *

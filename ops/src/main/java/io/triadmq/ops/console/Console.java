@@ -67,18 +67,26 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>The console loads nothing from the internet, writes nothing to disk, and fits a phone. {@code /healthz} answers
- * 200 without a password. It follows the browser's language, but texts from a broker stay in English, and all times are
- * in the zone of the console's machine. Every page names the cluster and its NameServers. The pages Failovers,
- * Producers, Brokers, Users and rights, Quotas, and Audit need {@code Get} on the cluster, and the menu of other users
- * lacks them. Rules with source addresses see the console's address, not the browser's.
+ * 200 without a password. The console follows the browser's language, but texts from a broker stay in English, and all
+ * times are in the zone of the console's machine. Every page names the cluster and its NameServers. The pages
+ * Failovers, Producers, Brokers, Users and rights, Quotas, and Audit need {@code Get} on the cluster, and the menu of
+ * other users lacks them. Rules with source addresses see the console's address, not the browser's.
  *
- * <p>The page Cluster shows the verdicts, nodes, charts, problems and each Raft group, and moves the leader. Topics and
- * Consumer groups show their state, and create, edit, delete and undelete them. A consumer group's page shows each
- * queue's owner and lag, and each member's time per call, busy threads and longest running call; it can also pause,
- * make FIFO, reset offsets and skip a message. Transactions commits, rolls back and rechecks half messages. Messages
- * searches, tails and sends. Scheduled lists delayed messages and retries by due time. Dead letters resends and
- * discards. Brokers compares the nodes' settings, and changes those that can change at run time. Users and rights edits
- * users and rules, and never shows a password. Quotas shows each limit with the command that changes it.
+ * <p>The pages:
+ *
+ * <ul>
+ *   <li>Cluster shows the verdicts, nodes, charts, problems and each Raft group, and moves the leader.
+ *   <li>Topics and Consumer groups show their state, and create, edit, delete and undelete them. A consumer group's
+ *       page shows each queue's owner and lag, and each member's time per call, busy threads and longest running call;
+ *       it can also pause, make FIFO, reset offsets and skip a message.
+ *   <li>Transactions commits, rolls back and rechecks half messages.
+ *   <li>Messages searches, tails and sends.
+ *   <li>Scheduled lists delayed messages and retries by due time.
+ *   <li>Dead letters resends and discards.
+ *   <li>Brokers compares the nodes' settings, and changes those that can change at run time.
+ *   <li>Users and rights edits users and rules, and never shows a password.
+ *   <li>Quotas shows each limit with the command that changes it.
+ * </ul>
  *
  * <p>Lists have 100 rows a page, and a banner names each broker group whose rows are missing. At most 256 requests are
  * in progress; a further one waits up to 10 s, and then gets status 503.

@@ -24,12 +24,17 @@ import org.jspecify.annotations.Nullable;
  * backlog, retries and dead letters. Messages move from transactions and timers into queues, so the queues are read
  * last. One pass can still miss a message that a consumer sends back meanwhile.
  *
- * <p>The kinds are {@code not-moved} for a topic that producers may still write there; {@code unread} and {@code
- * retries} for unfinished messages; {@code delayed} for delayed messages, waiting retries and messages that POP
- * consumers hold; {@code unresolved} for half messages, of which a resolved one counts until RocketMQ's next check;
- * {@code no-consumer} and {@code dead-letters} for messages that no consumer group reads; {@code uncounted} if RocketMQ
- * keeps timers, transactions or POP state in RocksDB and does not report them; and {@code still-written} if a switched
- * topic has new messages.
+ * <p>The kinds of leftovers:
+ *
+ * <ul>
+ *   <li>{@code not-moved}: a topic that producers may still write there.
+ *   <li>{@code unread}, {@code retries}: unfinished messages.
+ *   <li>{@code delayed}: delayed messages, waiting retries, and messages that POP consumers hold.
+ *   <li>{@code unresolved}: half messages. A resolved one counts until RocketMQ's next check.
+ *   <li>{@code no-consumer}, {@code dead-letters}: messages that no consumer group reads.
+ *   <li>{@code uncounted}: RocketMQ keeps timers, transactions or POP state in RocksDB, and does not report them.
+ *   <li>{@code still-written}: a switched topic has new messages.
+ * </ul>
  */
 public final class Leftovers {
     /** The kind of a topic whose writes do not all go to the other side. */

@@ -29,12 +29,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For an ordered topic, the command first waits until the consumers have rebalanced and are less than 30 s behind,
  * and fails without a pause if that takes longer than {@code --wait}. A consumer group that is slower than its
- * producers needs {@code --ignore-backlog}. After closing the topic, it waits {@code --settle} seconds for the
- * producers' routes. It then waits until no message has arrived for 3 s, every consumer group has finished the source's
- * queues and any earlier writes to the target, and RocketMQ's slaves have copied the closed permission, which can take
- * a minute. If that exceeds {@code --wait}, it reopens the source, and sends have failed for 155 s with the defaults. A
- * producer without writable queues reads its route at each send, so it resumes at once. Topics of one command share the
- * pause. Neither cluster refuses a send to a closed topic.
+ * producers needs {@code --ignore-backlog}.
+ *
+ * <p>After closing the topic, it waits {@code --settle} seconds for the producers' routes. It then waits until no
+ * message has arrived for 3 s, every consumer group has finished the source's queues and any earlier writes to the
+ * target, and RocketMQ's slaves have copied the closed permission, which can take a minute. If that exceeds
+ * {@code --wait}, it reopens the source, and sends have failed for 155 s with the defaults. A producer without writable
+ * queues reads its route at each send, so it resumes at once. Topics of one command share the pause.
  */
 final class TopicMover {
     static final String NEEDS_ORDER_ENTRIES = "To stop its producers in one step, every NameServer of RocketMQ needs"

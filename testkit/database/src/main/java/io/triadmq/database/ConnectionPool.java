@@ -18,8 +18,6 @@ import org.springframework.transaction.annotation.Isolation;
 
 /**
  * The pools and proxies that applications put in front of a JDBC driver. Each caches, delays or swallows other calls.
- *
- * <p>MySQL's driver has the GPL, so only tests may depend on it.
  */
 public enum ConnectionPool {
     HIKARI,

@@ -1,4 +1,7 @@
-/** Real database servers for the tests and benchmarks of this project. */
+/**
+ * Real database servers for the tests and benchmarks of this project. MySQL's driver has the GPL, so only tests may
+ * depend on it.
+ */
 @NullMarked
 package io.triadmq.database;
 

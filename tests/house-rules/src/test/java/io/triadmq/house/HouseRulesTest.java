@@ -41,7 +41,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules of the house that a compiler does not know: who may import whom, and what stays behind which door.
+ * Checks the structural rules that a compiler does not know, such as which package may import which.
  *
  * <p>Modules and layers import one way, and the broker's {@code config} and {@code store} do not import each other.
  * There are no package cycles, no mutable statics, and no classes whose names end in Manager, Helper or Util. Every

@@ -4,19 +4,24 @@ package io.triadmq.sim;
  * A named exception to a guarantee. A judge calls {@link Oracle#allow} when it accepts something that it would otherwise report, and
  * {@link Coverage} fails a batch in which too many seeds have needed the same allowance.
  *
- * <p>A timeout that applies to every seed is part of its guarantee, and is no allowance. tests/README.md gives the measured
- * share behind each cap.
+ * <p>A timeout that applies to every seed is part of its guarantee, and is no allowance.
  *
  * <p>A cap limits the share of a batch's seeds that need the allowance, however often each seed does. Except for the
  * excuses, a cap is the share that was measured in 423 seeds plus 2 standard deviations of a batch of 100 seeds, and at
  * least 1 %. {@code .ci/sim 910001 500} prints the shares in other seeds.
  *
- * <p>The first three constants are the excuses. Two kinds of history are known to need one. In the first, a broker
- * group misses a deletion, and runs while every broker group that knows of the deletion is down. In the second, a
- * restore takes a {@code triad broker forget} back. {@code EARLY_BY_WRONG_CLOCKS} applies in these cases. A delayed
- * message is early, because its broker group was rebooted or restored with a majority of its clocks ahead, and so was a
- * clock of another broker group. Or it had started empty with a majority behind. Or its clocks were wrong, and the
- * message is early by less than a witness's round trip of 2.5 s.
+ * <p>{@link #REMEDY}, {@link #TRASH} and {@link #EARLY_BY_WRONG_CLOCKS} are the excuses. Two kinds of history are known
+ * to need one. In the first, a broker group misses a deletion, and runs while every broker group that knows of the
+ * deletion is down. In the second, a restore takes a {@code triad broker forget} back.
+ *
+ * <p>{@code EARLY_BY_WRONG_CLOCKS} applies to an early delayed message in these cases:
+ *
+ * <ul>
+ *   <li>Its broker group was rebooted or restored with a majority of its clocks ahead, and so was a clock of another
+ *       broker group.
+ *   <li>Its broker group had started empty with a majority behind.
+ *   <li>Its broker group's clocks were wrong, and the message is early by less than a witness's round trip of 2.5 s.
+ * </ul>
  */
 enum Allowance {
     /** Traffic stayed stuck until the run carried out a remedy from {@code triad status}. */

@@ -14,23 +14,35 @@ import java.util.Random;
  * three consumer groups, each of another style. Failovers and deployments of clients alternate with two other families:
  * resets, changes of rights, retention, changes of the queues, or the crash of one NameServer.
  *
- * <p>Failovers: the leader crashes, stops, freezes, is isolated, loses its connections or its disk, or hands over and
- * back. All nodes restart in turn, or crash together. Each fault strikes within 4 ms of a send or a listener's result,
- * and lasts until the next one. Listeners: they get 1 to 3 messages per call, some with keys in parallel or order per
- * key. One call in 8 takes up to 2.5 s. One consumer group in 3 filters by tags. Consumers' faults: a member crashes or
- * freezes while its listener runs, and fetched messages wait behind the call.
+ * <p>The faults and listeners:
  *
- * <p>Rollouts: half of the seeds without retention have one more application, whose deployments add and remove a tag
- * and a topic. Some meet a failover, or the restart of the only member with the wider subscription. {@code
- * -Dsim.families=ROLLOUTS} runs only these. Expiry: a quarter of the seeds without retention end with offers that
- * expire, while consumers freeze or leaders crash. {@code -Dsim.families=EXPIRY} runs only these. Sick members: a third
- * of the seeds without retention start a canary that is slow, frozen, failing, crashing, refused, or takes only one
- * queue. {@code -Dsim.families=SICK_MEMBERS} runs only these. Lanes: the seeds without retention, rollouts and sick
- * members end with the life of one lane, and a fault in one of its phases. {@code -Dsim.families=LANES} runs only
- * these. Retries: the limit is 0, 1 or 2, or the default. With a limit, one message in 40 always fails. Transactions:
- * {@code transactionCheckMax} is 2, 4 or not set. The application answers some checks with {@code UNKNOWN}, for seconds
- * or until the faults end. Retention: {@code fileReservedTime} is 1 or 2 hours, and a step stops all brokers for 70
- * minutes.
+ * <ul>
+ *   <li>Failovers: the leader crashes, stops, freezes, is isolated, loses its connections or its disk, or hands over
+ *       and back. All nodes restart in turn, or crash together. Each fault strikes within 4 ms of a send or a
+ *       listener's result, and lasts until the next one.
+ *   <li>Listeners: they get 1 to 3 messages per call, some with keys in parallel or order per key. One call in 8 takes
+ *       up to 2.5 s. One consumer group in 3 filters by tags.
+ *   <li>Consumers' faults: a member crashes or freezes while its listener runs, and fetched messages wait behind the
+ *       call.
+ * </ul>
+ *
+ * <p>Depending on the seed:
+ *
+ * <ul>
+ *   <li>Rollouts: half of the seeds without retention have one more application, whose deployments add and remove a tag
+ *       and a topic. Some meet a failover, or the restart of the only member with the wider subscription.
+ *       {@code -Dsim.families=ROLLOUTS} runs only these.
+ *   <li>Expiry: a quarter of the seeds without retention end with offers that expire, while consumers freeze or leaders
+ *       crash. {@code -Dsim.families=EXPIRY} runs only these.
+ *   <li>Sick members: a third of the seeds without retention start a canary that is slow, frozen, failing, crashing,
+ *       refused, or takes only one queue. {@code -Dsim.families=SICK_MEMBERS} runs only these.
+ *   <li>Lanes: the seeds without retention, rollouts and sick members end with the life of one lane, and a fault in one
+ *       of its phases. {@code -Dsim.families=LANES} runs only these.
+ *   <li>Retries: the limit is 0, 1 or 2, or the default. With a limit, one message in 40 always fails.
+ *   <li>Transactions: {@code transactionCheckMax} is 2, 4 or not set. The application answers some checks with
+ *       {@code UNKNOWN}, for seconds or until the faults end.
+ *   <li>Retention: {@code fileReservedTime} is 1 or 2 hours, and a step stops all brokers for 70 minutes.
+ * </ul>
  */
 final class Everyday {
     private static final List<Family> OCCASIONAL = List.of(

@@ -17,11 +17,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks that no listener gets a message after its time to live, and that no message expires early. An orderly, a concurrent and a
- * shared consumer read the same messages of one key. Their listeners are slow and sometimes fail, so messages expire at the broker, in
- * buffers and between attempts.
- *
- * <p>Both bounds allow for 250 ms.
+ * Checks that no listener gets a message after its time to live, and that no message expires early. An orderly, a
+ * concurrent and a shared consumer read the same messages of one key. Their listeners are slow and sometimes fail, so
+ * messages expire at the broker, in buffers and between attempts. Both checks have a tolerance of 250 ms.
  */
 final class ExpiryJudge implements StepMenu.Source {
     private static final String TOPIC = "Offers";

@@ -27,17 +27,24 @@ import org.jspecify.annotations.Nullable;
  * {@link MessageTruth} and {@link GroupTruth} compare each answer with what the clients really did between the question and the answer.
  *
  * <p>The judge asks about every 6 s, and 5 times at the end: by id, and one time in 12 by key or name. It favors the
- * messages that are new, undelivered, failed, given up or delivered to two members. The violation {@code FALSE_DONE} is
- * an answer that says {@code DONE}, and no listener of the consumer group has finished the message. The violation
- * {@code FALSE_LEFT_OUT} is an answer that says that a filter, a start, a reset or a rollout has left out a message
- * that a listener got, without {@code mayBeProcessed}. The violation {@code FALSE_GIVEN_UP} is an answer that says that
- * a message was given up that never was, or that a listener has handled since, without {@code mayBeProcessed}. The
- * violation {@code UNSAFE_ADVICE} is an answer that advises a resend or a rewind of a handled message, without {@code
- * mayRepeatEffects}. The violation {@code FALSE_STATE} is an answer that names a cause that does not exist, or a state
- * of the message that its producer or a delivery contradicts. The violation {@code NOT_FOUND} is an answer that misses
- * a stored message, and names no gap in the search. For {@code BLOCKED}, the consumer group must keep an order, and the
- * blocker must come earlier in the same queue. With order per key, it must have the same key. A listener must be
- * working on the blocker or its batch, or must have failed on it.
+ * messages that are new, undelivered, failed, given up or delivered to two members. An answer is a violation if it does
+ * one of these things:
+ *
+ * <ul>
+ *   <li>{@code FALSE_DONE}: says {@code DONE}, and no listener of the consumer group has finished the message.
+ *   <li>{@code FALSE_LEFT_OUT}: says that a filter, a start, a reset or a rollout has left out a message that a
+ *       listener got, without {@code mayBeProcessed}.
+ *   <li>{@code FALSE_GIVEN_UP}: says that a message was given up that never was, or that a listener has handled since,
+ *       without {@code mayBeProcessed}.
+ *   <li>{@code UNSAFE_ADVICE}: advises a resend or a rewind of a handled message, without {@code mayRepeatEffects}.
+ *   <li>{@code FALSE_STATE}: names a cause that does not exist, or a state of the message that its producer or a
+ *       delivery contradicts.
+ *   <li>{@code NOT_FOUND}: misses a stored message, and names no gap in the search.
+ * </ul>
+ *
+ * <p>For {@code BLOCKED}, the consumer group must keep an order, and the blocker must come earlier in the same queue.
+ * With order per key, it must have the same key. A listener must be working on the blocker or its batch, or must have
+ * failed on it.
  *
  * <p>The judge does not check the numbers and times in an answer, or the states {@code WAITING}, {@code NO_MEMBER},
  * {@code UNREADABLE}, {@code ROLLOUT}, {@code BARRIER} and {@code IN_PROGRESS}. {@code PASSED} and {@code UNKNOWN}
@@ -143,16 +150,14 @@ final class ExplainJudge implements Judge {
 
     /** Most messages are simply done, so the choice favors the others. */
     private Sent choose(List<Sent> known) {
-        List<Sent> favored =
-                switch (random.nextInt(6)) {
-                    case 0 -> known.subList(Math.max(0, known.size() - NEWEST), known.size());
-                    case 1 ->
-                        known.stream().filter(ExplainJudge::isOutsideQueue).toList();
-                    case 2 -> known.stream().filter(ExplainJudge::hasFailed).toList();
-                    case 3 -> known.stream().filter(ExplainJudge::wasDisturbed).toList();
-                    case 4 -> known.stream().filter(ExplainJudge::wasGivenUp).toList();
-                    default -> known;
-                };
+        List<Sent> favored = switch (random.nextInt(6)) {
+            case 0 -> known.subList(Math.max(0, known.size() - NEWEST), known.size());
+            case 1 -> known.stream().filter(ExplainJudge::isOutsideQueue).toList();
+            case 2 -> known.stream().filter(ExplainJudge::hasFailed).toList();
+            case 3 -> known.stream().filter(ExplainJudge::wasDisturbed).toList();
+            case 4 -> known.stream().filter(ExplainJudge::wasGivenUp).toList();
+            default -> known;
+        };
         List<Sent> choices = favored.isEmpty() ? known : favored;
         return choices.get(random.nextInt(choices.size()));
     }

@@ -23,13 +23,19 @@ import java.util.function.IntFunction;
  * rollback and a pause, a bug and its repair, or malformed messages beside a canary. Every good message must arrive, and about as soon
  * as in the consumer group without the incident. {@link SickMemberJudge} checks the opposite case.
  *
- * <p>An incident may cost at most 10 s. There are four incidents. A canary adds a topic, is rolled back, and is
- * repaired. The topic is old, empty or in another broker group. The canary may get no queue. The pause lasts 20 s, 6
- * minutes or 4 days. A canary adds a tag, is rolled back, and is repaired. The pause lasts 20 s or 6 minutes. The
- * operator runs the replay that {@code triad status} advises. A bug fails all messages, and is repaired. The messages
- * reach their last attempt, or fail for 2 minutes. Every version gives up some malformed messages. A healthy canary has
- * all queues meanwhile. The first incident also runs with {@code StockMember}. {@code HealthyConsumerIT} runs fixed
- * steps in the release gate.
+ * <p>An incident may cost at most 10 s. There are four incidents:
+ *
+ * <ul>
+ *   <li>A canary adds a topic, is rolled back, and is repaired. The topic is old, empty or in another broker group. The
+ *       canary may get no queue. The pause lasts 20 s, 6 minutes or 4 days.
+ *   <li>A canary adds a tag, is rolled back, and is repaired. The pause lasts 20 s or 6 minutes. The operator runs the
+ *       replay that {@code triad status} advises.
+ *   <li>A bug fails all messages, and is repaired. The messages reach their last attempt, or fail for 2 minutes.
+ *   <li>Every version gives up some malformed messages. A healthy canary has all queues meanwhile.
+ * </ul>
+ *
+ * <p>The first incident also runs with {@code StockMember}. {@code HealthyConsumerIT} runs fixed steps in the release
+ * gate.
  */
 final class HealthyConsumerJudge implements StepMenu.Source {
     private static final String PAID = "paid";

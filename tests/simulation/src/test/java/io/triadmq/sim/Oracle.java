@@ -33,12 +33,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A deletion, a reset to now, a wipe, a restore, {@code forget}, or stopping a drained broker group gives up
  * messages whose sends have begun. A command that says that it has changed nothing gives nothing up. Any other failed
  * command may have taken effect. Order and saved offsets are judged before each such step, so the step forgives no
- * earlier skip. A drained broker group may stop and be brought back. Later consumer groups are still owed its messages,
- * but in no order. The catalog must say that it is drained, and each of its nodes must be down, frozen or cut off from
- * a NameServer. A forgotten broker group that runs while all others are down owes none of its messages. A lost store
- * releases consumer groups only from the messages of its own broker group. After a deletion or a loss, offsets are used
- * again. The judges that compare offsets then leave the affected queues out. A revocation or a deletion ends only if
- * the operator gives up every store that had confirmed it.
+ * earlier skip.
+ *
+ * <p>A drained broker group may stop and be brought back. Later consumer groups are still owed its messages, but in no
+ * order. The catalog must say that it is drained, and each of its nodes must be down, frozen or cut off from a
+ * NameServer. A forgotten broker group that runs while all others are down owes none of its messages.
+ *
+ * <p>A lost store releases consumer groups only from the messages of its own broker group. After a deletion or a loss,
+ * offsets are used again. The judges that compare offsets then leave the affected queues out. A revocation or a
+ * deletion ends only if the operator gives up every store that had confirmed it.
  */
 final class Oracle {
     static final long NEVER = Long.MAX_VALUE;

@@ -14,21 +14,27 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * Runs seeds, and prints a shrunk history for each that fails. {@code .ci/sim} starts it; tests/README.md lists the system
- * properties.
+ * Runs seeds, and prints a shrunk history for each that fails. {@code .ci/sim} starts it.
  *
- * <p>These system properties control a run. {@code sim.families=A,B} selects the seeds that enable those families of
- * steps, {@code sim.trace=true} prints steps, elections and warnings, and {@code sim.replay=FILE} replays a printed
- * history.
+ * <p>These system properties control a run:
  *
- * <p>{@code sim.shrink=N} replays a failure at most N times to shrink it. Default: 80. {@code sim.show=true} also
- * prints the histories that pass only by an excuse. {@code sim.only=REGEX} runs only the seeds that match. {@code
- * sim.producer=STYLE} gives each topic's first producer this style, such as {@code named}. A seed then has another
- * history. {@code sim.archiveDamage=true} makes every seed a short history in which objects of an archive are damaged
- * twice. The leader checks every 15 s instead of 40 s, and no seed has exact timers. A replay needs the property too.
- * {@code sim.seconds=N} starts no seed after N seconds. {@code sim.failFast=true} stops a JVM after the step in which a
- * seed first fails. {@code sim.progress=true} prints a line for each seed, with its allowances. {@code
- * sim.verbose=true} adds every frame and the log at level INFO to the trace.
+ * <ul>
+ *   <li>{@code sim.families=A,B} selects the seeds that enable those families of steps.
+ *   <li>{@code sim.trace=true} prints steps, elections and warnings.
+ *   <li>{@code sim.replay=FILE} replays a printed history.
+ *   <li>{@code sim.shrink=N} replays a failure at most N times to shrink it. Default: 80.
+ *   <li>{@code sim.show=true} also prints the histories that pass only by an excuse.
+ *   <li>{@code sim.only=REGEX} runs only the seeds that match.
+ *   <li>{@code sim.producer=STYLE} gives each topic's first producer this style, such as {@code named}. A seed then has
+ *       another history.
+ *   <li>{@code sim.archiveDamage=true} makes every seed a short history in which objects of an archive are damaged
+ *       twice. The leader checks every 15 s instead of 40 s, and no seed has exact timers. A replay needs the property
+ *       too.
+ *   <li>{@code sim.seconds=N} starts no seed after N seconds.
+ *   <li>{@code sim.failFast=true} stops a JVM after the step in which a seed first fails.
+ *   <li>{@code sim.progress=true} prints a line for each seed, with its allowances.
+ *   <li>{@code sim.verbose=true} adds every frame and the log at level INFO to the trace.
+ * </ul>
  */
 public final class Simulate {
     private Simulate() {}

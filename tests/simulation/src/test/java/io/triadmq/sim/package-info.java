@@ -16,17 +16,24 @@
  * ms, which saves most idle polls. In everyday life, timers are also exact for 1.5 s when a concurrent member starts or
  * closes.
  *
- * <p>These classes offer the steps. {@code Producers}: keyed, plain, transactional and delayed sends, also mixed on one
- * key; batches, strict producers and recalls; named messages inside and outside transactions; crashes and replacements.
- * {@code Consumers}: orderly, concurrent, shared and broadcasting consumers; crashes, freezes and rolling replacements;
- * offset resets; delete, undelete and purge of consumer groups. {@code Faults}: crashes, stops and freezes; lost disks;
- * partitions; lost and late frames; failed requests; lagging followers; clocks that are off by up to a year, also at a
- * reboot, and their confirmation. {@code Failovers}: the server faults of everyday life. {@code Operator}, {@code
- * Trash}: topics and their queues, also while the producers' routes are stale; delete, undelete and purge; write bans,
- * drains and {@code forget}; backup, restore and wipe; a lab broker that gets production's NameServers. {@code
- * Archives}: errors, hangs and corrupt downloads of the bucket; late consumer groups; {@code backup verify}; the loss
- * of a broker group or of the site, and its restore, which owes what the reported lag promised. {@code Greed}: one host
- * exhausts a budget: connections, heartbeats or offsets. Each server has a heap of 8 MiB and 800 files for this.
+ * <p>These classes offer the steps:
+ *
+ * <ul>
+ *   <li>{@code Producers}: keyed, plain, transactional and delayed sends, also mixed on one key; batches, strict
+ *       producers and recalls; named messages inside and outside transactions; crashes and replacements.
+ *   <li>{@code Consumers}: orderly, concurrent, shared and broadcasting consumers; crashes, freezes and rolling
+ *       replacements; offset resets; delete, undelete and purge of consumer groups.
+ *   <li>{@code Faults}: crashes, stops and freezes; lost disks; partitions; lost and late frames; failed requests;
+ *       lagging followers; clocks that are off by up to a year, also at a reboot, and their confirmation.
+ *   <li>{@code Failovers}: the server faults of everyday life.
+ *   <li>{@code Operator}, {@code Trash}: topics and their queues, also while the producers' routes are stale; delete,
+ *       undelete and purge; write bans, drains and {@code forget}; backup, restore and wipe; a lab broker that gets
+ *       production's NameServers.
+ *   <li>{@code Archives}: errors, hangs and corrupt downloads of the bucket; late consumer groups; {@code backup
+ *       verify}; the loss of a broker group or of the site, and its restore, which owes what the reported lag promised.
+ *   <li>{@code Greed}: one host exhausts a budget: connections, heartbeats or offsets. Each server has a heap of 8 MiB
+ *       and 800 files for this.
+ * </ul>
  */
 @NullMarked
 package io.triadmq.sim;

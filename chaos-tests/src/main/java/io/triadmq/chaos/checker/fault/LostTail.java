@@ -20,8 +20,8 @@ import java.util.function.Consumer;
  * acked-is-delivered} still demands every message that is stored. {@code polls-go-on} lets a consumer go back once per
  * cut, and never skip.
  *
- * <p>Only the workloads {@code log} and {@code terms} can be judged after a loss. They are the default of {@code
- * blackout}. A run with any other workload skips these cuts under ASYNC_FLUSH.
+ * <p>Only the workloads {@code log} and {@code terms} can be judged after a loss. They are the default of the profile
+ * {@code blackout}. A run with any other workload skips these cuts under ASYNC_FLUSH.
  */
 public final class LostTail implements Consumer<Operation> {
     /** Operation of the nemesis; its value is the length of the allowed time before a cut, in milliseconds. */

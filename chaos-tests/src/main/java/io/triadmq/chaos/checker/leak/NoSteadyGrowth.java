@@ -24,12 +24,11 @@ import java.util.stream.Collectors;
  *   <li>The last floor is above the median of the first part. The floors of a sawtooth can creep up, but not that far.
  * </ul>
  *
- * <p>After each round, when no client is connected, the harness counts each process's threads and open files. {@code
- * jcmd} then measures the live heap with a full collection. The current files of the store do not count, but a deleted
- * file that is still open does. The check judges each process that has run for at least 40 minutes. The least step is 1
- * thread or 1 file. For the heap it is 1 MiB for each hour of a part, at least 512 KiB and at most 4 MiB, because new
- * names slowly fill a broker's bounded tables. An hour thus finds a leak of 3 MiB an hour, and a week one of 3 MiB a
- * day.
+ * <p>After each round, when no client is connected, the harness counts each process's threads and open files.
+ * {@code jcmd} then measures the live heap with a full collection. The current files of the store do not count, but a
+ * deleted file that is still open does. The check judges each process that has run for at least 40 minutes. The least
+ * step is 1 thread or 1 file. For the heap it is 1 MiB for each hour of a part, at least 512 KiB and at most 4 MiB. An
+ * hour thus finds a leak of 3 MiB an hour, and a week one of 3 MiB a day.
  */
 public final class NoSteadyGrowth implements Checker {
     /** In a shorter life, class loading and thread pools that start lazily look like a leak. */

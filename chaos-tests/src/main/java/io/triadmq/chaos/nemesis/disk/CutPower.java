@@ -12,11 +12,10 @@ import java.util.Optional;
  * Cuts the power of brokers: their processes die, and their unsynced writes are lost. Healing remounts the disks, which replays the
  * ext4 journal, and restarts the brokers. {@code power-all} simulates the failure of a whole site.
  *
- * <p>Each broker has an ext4 file system of its own. A power cut kills the broker and shuts that file system down
- * without a flush, so unsynced writes are gone. All nodes share one kernel, so each broker reads its boot id from a
- * file outside its store ({@code -Dtriad.bootIdFile}). The harness writes a new id at each power cut, and not at {@code
- * kill -9} or a disk error. Only a power cut of a majority under {@code ASYNC_FLUSH} may lose messages. The broker
- * group must always return without an operator.
+ * <p>Each broker has an ext4 file system of its own. A power cut shuts that file system down without a flush. All nodes
+ * share one kernel, so each broker reads its boot id from a file outside its store ({@code -Dtriad.bootIdFile}). The
+ * harness writes a new id at each power cut, and not at {@code kill -9} or a disk error. Only a power cut of a majority
+ * under {@code ASYNC_FLUSH} may lose messages. The broker group must always return without an operator.
  */
 public final class CutPower extends LostWritesNemesis {
 

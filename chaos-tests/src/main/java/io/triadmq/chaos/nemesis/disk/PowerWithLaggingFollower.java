@@ -33,9 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the paused leader has every acknowledged entry now, so A and B must not elect a leader. Healing resumes it.
  *
- * <p>This is the hardest case for {@code ASYNC_FLUSH}. Follower B is isolated or paused. The leader and follower A
- * acknowledge sends for 2.5 s. A loses power. The leader is paused. A and B come back and get at least 3 s to hold an
- * election. The leader resumes. It was the only node with every acknowledged message.
+ * <p>This is the hardest case for {@code ASYNC_FLUSH}. B lags for 2.5 s, and the election gets at least 3 s.
  */
 public final class PowerWithLaggingFollower extends RecordedNemesis {
     /** The names of both forms begin with this. */

@@ -24,11 +24,15 @@ import org.jspecify.annotations.Nullable;
  * in the middle. Healing completes the change, and adds every removed node again with an empty store.
  *
  * <p>The profile {@code membership} runs broker groups of five nodes. Each fault starts a change, and a kill, pause or
- * partition follows within 0.4 s. The harness repeats a change that fails. It then wipes every removed node and adds it
- * again. With {@code remove-leader}, {@code remove-follower}, {@code remove-dead}, five members become four; the
- * removed node keeps running, except with {@code remove-dead}. With {@code remove-two}, {@code add-two}, five members
- * become three, or three become five. With {@code replace-leader}, {@code replace-follower}, an empty node replaces one
- * of four members.
+ * partition follows within 0.4 s. The harness repeats a change that fails, and wipes a removed node before it adds it
+ * again.
+ *
+ * <ul>
+ *   <li>With {@code remove-leader}, {@code remove-follower}, {@code remove-dead}, five members become four; the removed
+ *       node keeps running, except with {@code remove-dead}.
+ *   <li>With {@code remove-two}, {@code add-two}, five members become three, or three become five.
+ *   <li>With {@code replace-leader}, {@code replace-follower}, an empty node replaces one of four members.
+ * </ul>
  */
 public final class ChangeMembers extends RecordedNemesis {
     /** The change that is in progress when {@link #inflict} returns. */
@@ -95,24 +99,23 @@ public final class ChangeMembers extends RecordedNemesis {
         LocalCluster cluster = context.cluster().nodes();
         GroupChanges group = new GroupChanges(cluster, victims.get(0).group());
         changes = group;
-        Callable<?> change =
-                switch (step) {
-                    case REMOVE_LEADER, REMOVE_FOLLOWER, REMOVE_TWO -> () -> group.remove(victims);
-                    case REMOVE_DEAD -> {
-                        cluster.kill(victims.get(0).name());
-                        yield () -> group.remove(victims);
-                    }
-                    case ADD_TWO -> {
-                        group.remove(victims);
-                        group.emptyRemoved();
-                        yield group::addRemoved;
-                    }
-                    case REPLACE_LEADER, REPLACE_FOLLOWER -> {
-                        group.remove(victims.subList(1, 2));
-                        group.emptyRemoved();
-                        yield () -> group.replace(victims.get(0), victims.get(1));
-                    }
-                };
+        Callable<?> change = switch (step) {
+            case REMOVE_LEADER, REMOVE_FOLLOWER, REMOVE_TWO -> () -> group.remove(victims);
+            case REMOVE_DEAD -> {
+                cluster.kill(victims.get(0).name());
+                yield () -> group.remove(victims);
+            }
+            case ADD_TWO -> {
+                group.remove(victims);
+                group.emptyRemoved();
+                yield group::addRemoved;
+            }
+            case REPLACE_LEADER, REPLACE_FOLLOWER -> {
+                group.remove(victims.subList(1, 2));
+                group.emptyRemoved();
+                yield () -> group.replace(victims.get(0), victims.get(1));
+            }
+        };
         FutureTask<?> task = new FutureTask<>(change);
         running = task;
         Thread thread = new Thread(task, "chaos-" + name());

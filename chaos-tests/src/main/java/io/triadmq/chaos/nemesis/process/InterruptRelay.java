@@ -23,16 +23,19 @@ import org.jspecify.annotations.Nullable;
  * Kills or pauses the application instance that is relaying the outbox. A round takes milliseconds, so a signal at a random time
  * would rarely hit one. The first relay that reaches the chosen step therefore waits there for the signal.
  *
- * <p>{@code kill-relay-STEP} and {@code pause-relay-STEP} hit the instance that is relaying the outbox. The first relay
- * that reaches the step waits there for the signal. Before the commit, the harness also checks in the database that the
- * relay's turn is locked, and records that in the history. At {@code before-send}, the relay has the turn, and has read
- * the rows. At {@code before-commit}, the brokers have the half messages, and the deletion of the rows is not
- * committed. At {@code after-commit}, the rows are deleted, and the brokers do not know the outcome.
+ * <p>The faults are {@code kill-relay-STEP} and {@code pause-relay-STEP}. Before the commit, the harness also checks in
+ * the database that the relay's turn is locked, and records that in the history.
  *
- * <p>The profile {@code pipeline} injects all six. It also kills all brokers for 2 minutes, and restarts an instance
- * meanwhile. A pause begins between two transactions of the application, whose own row locks would stop the other
- * instances. The harness injects no fault into the database. {@code .ci/long PipelineOutageIT} runs the profile in
- * outbox mode on PostgreSQL and on MariaDB.
+ * <ul>
+ *   <li>At {@code before-send}, the relay has the turn, and has read the rows.
+ *   <li>At {@code before-commit}, the brokers have the half messages, and the deletion of the rows is not committed.
+ *   <li>At {@code after-commit}, the rows are deleted, and the brokers do not know the outcome.
+ * </ul>
+ *
+ * <p>The profile {@code pipeline} injects all six faults. It also kills all brokers for 2 minutes, and restarts an
+ * instance meanwhile. A pause begins between two transactions of the application, whose own row locks would stop the
+ * other instances. The harness injects no fault into the database. {@code .ci/long PipelineOutageIT} runs the profile
+ * in outbox mode on PostgreSQL and on MariaDB.
  */
 public final class InterruptRelay extends RecordedNemesis {
     /** Includes the start of the brokers, for a fault that follows an outage. */

@@ -23,12 +23,18 @@ import java.util.stream.Stream;
  * Defines the built-in fault profiles of {@code triad chaos run}. Each call creates new nemeses (fault injectors),
  * because a nemesis remembers its targets.
  *
- * <p>The profile {@code gray} holds each of these faults of a leader or a follower for at least 12 s. {@code
- * throttle-NODE}: the node's links to the other members carry 10 Mbit/s. The workload {@code log} then sends one
- * message of almost 4 MiB. {@code choke-NODE}: the same with 1 Mbit/s. {@code state-hang-NODE}: the apply thread blocks
- * in its next write to the state database. The log and the heartbeats keep working. {@code starve-NODE}: the process
- * gets 1 ms of CPU time every 100 ms. After a gray failure of the leader, no queue may wait longer than 10 s ({@code
- * short-waits}).
+ * <p>The profile {@code gray} holds each of these faults of a leader or a follower for at least 12 s:
+ *
+ * <ul>
+ *   <li>{@code throttle-NODE}: the node's links to the other members carry 10 Mbit/s. The workload {@code log} then
+ *       sends one message of almost 4 MiB.
+ *   <li>{@code choke-NODE}: the same with 1 Mbit/s.
+ *   <li>{@code state-hang-NODE}: the apply thread blocks in its next write to the state database. The log and the
+ *       heartbeats keep working.
+ *   <li>{@code starve-NODE}: the process gets 1 ms of CPU time every 100 ms.
+ * </ul>
+ *
+ * <p>After a gray failure of the leader, no queue may wait longer than 10 s ({@code short-waits}).
  *
  * <p>One run of {@code full} reaches only a part of all faults. Every run has a heap of 128 MiB for each broker, and 0,
  * 1 or 2 slaves by seed; a slave that leads must hand the leadership back after each fault. Every run also has a

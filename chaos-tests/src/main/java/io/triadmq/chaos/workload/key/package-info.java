@@ -7,11 +7,16 @@
  * Each change meets a kill within about 0.4 s: of a leader, once of all the owner's nodes, and once of any whole broker
  * group. {@code growth-calm} makes the same changes without kills.
  *
- * <p>The promise {@code acked-is-consumed} is broken by an acknowledged message that a consumer group misses, or a
- * refused one that it gets. The promise {@code key-order-kept} is broken by a first delivery that overtakes an earlier
- * message of its key, in any queue. The promise {@code catalogs-agree} is broken by different digests at the end, or a
- * broker group that lacks an acknowledged change. The promise {@code sends-go-on} is broken, in a run without faults,
- * by a failed send, or one that waits more than 30 s. The summary gives the failed sends and the longest wait.
+ * <p>What breaks each promise:
+ *
+ * <ul>
+ *   <li>{@code acked-is-consumed}: an acknowledged message that a consumer group misses, or a refused one that it gets.
+ *   <li>{@code key-order-kept}: a first delivery that overtakes an earlier message of its key, in any queue.
+ *   <li>{@code catalogs-agree}: different digests at the end, or a broker group that lacks an acknowledged change.
+ *   <li>{@code sends-go-on}: a failed send, or one that waits more than 30 s, in a run without faults.
+ * </ul>
+ *
+ * <p>The summary gives the failed sends and the longest wait.
  */
 @NullMarked
 package io.triadmq.chaos.workload.key;

@@ -26,11 +26,12 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * Creates the missing topics that the application declares as {@link TopicSpec} beans, before the listeners start. It never changes an
  * existing topic: other queues would move its keys, and a restart would undo an operator's change.
  *
- * <p>No answer of the cluster fails the application's start. A background thread tries again until every topic exists.
+ * <p>No answer of the cluster fails the application's start. If the cluster is down or refuses a topic, the start waits
+ * up to {@code triadmq.producer.send-timeout}, and the starter logs the cause. A background thread tries again until
+ * every topic exists.
  *
- * <p>The topics are created before the listeners start, in the application's namespace and in every running broker
- * group. The starter warns if an existing topic differs from its bean. If the cluster is down or refuses a topic, the
- * starter waits up to {@code triadmq.producer.send-timeout}, starts the application, logs the cause, and keeps trying.
+ * <p>The starter creates the topics in the application's namespace and in every running broker group. It warns if an
+ * existing topic differs from its bean.
  */
 final class DeclaredTopics implements SmartInitializingSingleton, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredTopics.class);

@@ -21,15 +21,18 @@ import org.springframework.util.Assert;
 /**
  * Replaces the attributes of {@link TriadListener} methods with the properties of their consumer groups. Immutable.
  *
- * <p>As an environment variable, {@code triadmq.listener.groups.order-shipping.threads} is {@code
- * TRIADMQ_LISTENER_GROUPS_ORDER_SHIPPING_THREADS}. Case and punctuation in the consumer group's name count only in
- * brackets, as in {@code groups[order-shipping]}. The keys {@code topic}, {@code tags} and {@code sql} apply only to a
- * consumer group with a single method; several methods need placeholders in their annotations. {@code topic} and {@code
- * tags} take a YAML list. {@code *} means all tags only if it stands alone; otherwise the starter warns. In a single
- * value, commas separate topics, but only {@code ||} separates tags: {@code paid,refunded} is one tag, and the consumer
- * warns of it. Quote a tag that YAML would read as a boolean or a number, such as {@code "on"} or {@code "007"}. {@code
- * batch-millis} may have a unit, as in {@code 100ms}. An unknown key or a wrong value fails the start. An unknown
- * consumer group gives a warning, because another profile or version may have that listener.
+ * <p>As an environment variable, {@code triadmq.listener.groups.order-shipping.threads} is
+ * {@code TRIADMQ_LISTENER_GROUPS_ORDER_SHIPPING_THREADS}. Case and punctuation in the consumer group's name count only
+ * in brackets, as in {@code groups[order-shipping]}.
+ *
+ * <p>The keys {@code topic}, {@code tags} and {@code sql} apply only to a consumer group with a single method; several
+ * methods need placeholders in their annotations. {@code topic} and {@code tags} take a YAML list. {@code *} means all
+ * tags only if it stands alone; otherwise the starter warns. In a single value, commas separate topics, but only
+ * {@code ||} separates tags: {@code paid,refunded} is one tag, and the consumer warns of it. Quote a tag that YAML
+ * would read as a boolean or a number, such as {@code "on"} or {@code "007"}.
+ *
+ * <p>{@code batch-millis} may have a unit, as in {@code 100ms}. An unknown key or a wrong value fails the start. An
+ * unknown consumer group only gives a warning.
  */
 final class GroupOverrides {
     private static final Logger LOG = LoggerFactory.getLogger(GroupOverrides.class);
@@ -67,8 +70,9 @@ final class GroupOverrides {
     TriadListener applyTo(TriadListener declared, String group) {
         Map<String, Object> attributes = new HashMap<>(AnnotationUtils.getAnnotationAttributes(declared));
         settingsOf(group)
-                .forEach((key, setting) ->
-                        attributes.computeIfPresent(key, (name, old) -> DefaultConversionService.getSharedInstance()
+                .forEach((key, setting) -> attributes.computeIfPresent(
+                        key,
+                        (name, old) -> DefaultConversionService.getSharedInstance()
                                 .convert(setting.attributeValue(), old.getClass())));
         if (declared.batchSize() == 0) {
             attributes.put(BATCH_SIZE, 0); // The method takes one message, and a List parameter is its payload.

@@ -18,14 +18,15 @@ import org.springframework.util.ReflectionUtils;
  * and needs a second one for a {@code REQUIRES_NEW} method. If the calls held the whole pool, they would wait for each other until
  * the pool's timeout. Thread-safe.
  *
- * <p>Each call holds a connection, and a {@code REQUIRES_NEW} method needs a second one. So all {@code once} listeners
- * on a pool of N connections share (N − 2) / 2 calls at a time, for example 4 on a pool of 10. The starter reads N from
- * HikariCP, Druid, DBCP2, Tomcat's pool, c3p0 and Oracle UCP. If you set {@code threads} on a listener, or {@code
- * triadmq.listener.threads}, only your number applies. A consumer group without a running call may start one beyond
- * that limit, up to N − 3 calls in all. So on a pool of 10, three consumer groups go on beside one whose calls hang. A
- * pool of 4 or fewer has no such reserve. A call that waits for the pool does not begin after a stop, a pause or a
- * rebalance. Interceptors then see a {@code CancellationException}, and the message is delivered again without using an
- * attempt.
+ * <p>All {@code once} listeners on a pool of N connections share (N − 2) / 2 calls at a time, for example 4 on a pool
+ * of 10. The starter reads N from HikariCP, Druid, DBCP2, Tomcat's pool, c3p0 and Oracle UCP. If you set
+ * {@code threads} on a listener, or {@code triadmq.listener.threads}, only your number applies.
+ *
+ * <p>A consumer group without a running call may start one beyond that limit, up to N − 3 calls in all. So on a pool of
+ * 10, three consumer groups go on beside one whose calls hang. A pool of 4 or fewer has no such reserve.
+ *
+ * <p>A call that waits for the pool does not begin after a stop, a pause or a rebalance. Interceptors then see a
+ * {@code CancellationException}, and the message is delivered again without using an attempt.
  */
 final class PoolShares {
     private static final Logger LOG = LoggerFactory.getLogger(PoolShares.class);

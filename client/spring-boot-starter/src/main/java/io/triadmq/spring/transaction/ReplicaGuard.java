@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * Decides whether a producer may start on one database. On a replica, its relay would send the primary's rows a second time, and its
  * writes can stop the replication. One thread at a time calls {@link #allowsStart}; the other methods are thread-safe.
  *
- * <p>If the application has several databases, such as the targets of a read/write router, the starter leaves each
- * replica alone. It writes nothing there, and runs no relay. A PostgreSQL database counts as a replica if it is a
+ * <p>If the application has several databases, such as the targets of a read/write router, the starter therefore leaves
+ * each replica alone: it writes nothing there, and runs no relay. A PostgreSQL database counts as a replica if it is a
  * standby, or if a running subscription covers the starter's tables. A MySQL or MariaDB database counts as one if it
  * has {@code read_only} on, or its replication runs. On MariaDB, a writable default target that has replicas itself
  * counts as a primary, with a warning. On MySQL, the user needs {@code REPLICATION CLIENT}. Without that right, the

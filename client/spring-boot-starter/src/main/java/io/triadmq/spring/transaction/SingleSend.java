@@ -22,14 +22,17 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * down, and a key keeps its order only within one database.
  *
  * <p>If the router chooses a replica, the row goes to that replica's primary. If the starter does not know the primary,
- * the send goes straight to the brokers. The thread may already hold a connection, as it does with {@code
- * spring.jpa.open-in-view} and Hibernate. The send uses that connection if it leads to the row's database, is writable,
- * and has no open transaction. It takes a second connection if {@code NOT_SUPPORTED} has suspended a transaction, on
- * another thread for which the thread with the connection waits, in a callback at the end of a read-only transaction,
- * and if the pool has auto-commit off and a statement such as a lazy load has begun a transaction. If the pool is
- * exhausted, such sends take turns on the connection that the producer reserves for checks. A producer reserves none
- * with a pool of 1, with {@code check-data-source}, or for a tenant that has been idle for a minute. Then keep the pool
- * larger than the number of such threads, or use {@code sendNow} there.
+ * the send goes straight to the brokers.
+ *
+ * <p>The thread may already hold a connection, as it does with {@code spring.jpa.open-in-view} and Hibernate. The send
+ * uses that connection if it leads to the row's database, is writable, and has no open transaction. It takes a second
+ * connection if {@code NOT_SUPPORTED} has suspended a transaction, on another thread for which the thread with the
+ * connection waits, in a callback at the end of a read-only transaction, and if the pool has auto-commit off and a
+ * statement such as a lazy load has begun a transaction.
+ *
+ * <p>If the pool is exhausted, such sends take turns on the connection that the producer reserves for checks. A
+ * producer reserves none with a pool of 1, with {@code check-data-source}, or for a tenant that has been idle for a
+ * minute. Then keep the pool larger than the number of such threads, or use {@code sendNow} there.
  */
 final class SingleSend {
     private static final String READ_ONLY_TRANSACTION = "25006";

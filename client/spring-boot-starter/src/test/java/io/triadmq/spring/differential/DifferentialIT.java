@@ -45,11 +45,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.transaction.annotation.Isolation;
 
 /**
- * The application's SQL gives the same results with and without the library.
+ * Tests that the application's SQL gives the same results with and without the library.
  *
- * <p>It tests that 7 interleavings of two transactions give the same results with and without the library: at each
- * isolation level, through each API, on each server and behind PgBouncer. The pools take turns; the {@code long} cases
- * use every pool on PostgreSQL and MariaDB.
+ * <p>It runs 7 interleavings of two transactions at each isolation level, through each API, on each server and behind
+ * PgBouncer. The pools take turns; the {@code long} cases use every pool on PostgreSQL and MariaDB.
  */
 @Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

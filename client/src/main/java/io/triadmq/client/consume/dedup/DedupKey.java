@@ -22,21 +22,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code once}, {@code markOnce} and {@code markAll} compare the topic, the id and the content of a message, and
  * {@code OnceListener.byMessageId} the id and the content. {@code OnceListener.by}, and every method that takes a key
- * as a string, compare only that key. The consumer logs a warning at the first reused id. TriadMQ's producers give
- * every send a new id, also for an import or a copy of a received message. They say so in a system flag, and consumers
- * then compare no content. The same holds for the {@code message_id} of an outbox row. Retries and resent dead letters
- * keep the id, the content and the flag. Any other message costs a SHA-256 digest, and a second row in the table of
- * marks. A batch inserts these rows with one more statement. The clean-up keeps them an hour longer, and keeps the row
- * of an id as long as the id gets new contents.
+ * as a string, compare only that key. The consumer logs a warning at the first reused id.
+ *
+ * <p>TriadMQ's producers give every send a new id, also for an import or a copy of a received message. They say so in a
+ * system flag, and consumers then compare no content. The same holds for the {@code message_id} of an outbox row.
+ * Retries and resent dead letters keep the id, the content and the flag. Any other message costs a SHA-256 digest, and
+ * a second row in the table of marks. A batch inserts these rows with one more statement. The clean-up keeps them an
+ * hour longer, and keeps the row of an id as long as the id gets new contents.
  *
  * <p>One object that is sent twice without a change counts as one message, because a retry looks the same. A mark
  * without a content matches every message with its id. {@code compareContent(false)} writes such marks, and so does a
  * message of TriadMQ's producers. If a RocketMQ client forwards such a message with other bodies, let it use another
  * topic or a new {@code Message}. The consumer logs each message that it skips without a comparison, the first one as a
- * warning. A {@code DedupStore} of your own compares only ids, unless it overrides the methods that take a {@code
- * DedupKey}. The consumer logs these skips too. The database can refuse concurrent calls with one id: above READ
- * COMMITTED while the id is new, on PostgreSQL under SERIALIZABLE, and once an hour when a call updates the id's row.
- * The consumer retries these messages.
+ * warning.
+ *
+ * <p>A {@code DedupStore} of your own compares only ids, unless it overrides the methods that take a {@code DedupKey}.
+ * The consumer logs these skips too. The database can refuse concurrent calls with one id: above READ COMMITTED while
+ * the id is new, on PostgreSQL under SERIALIZABLE, and once an hour when a call updates the id's row. The consumer
+ * retries these messages.
  *
  * @param id the message's id, or a key of the application
  * @param content a digest of the message's content; null if the id alone identifies the message

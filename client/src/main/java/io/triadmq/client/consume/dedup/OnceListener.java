@@ -19,28 +19,31 @@ import org.jspecify.annotations.Nullable;
  * <p>An <i>effect</i> is the application's work for one message. The store <i>marks</i> the message's key when the
  * effect has succeeded.
  *
- * <p>Batches. With {@code keysInParallel()}, a batch takes the next messages of several keys. Only a message that fails
- * alone uses an attempt. A deadlock or a serialization failure of a single message, such as MariaDB's error 1020, is
- * repeated 4 times before it counts. Each effect has its own trace, which its sends continue. A {@code Tracing} of your
- * own must return true from {@code supportsBatches()}; otherwise each message commits alone. A paused or closing
- * consumer stops at the next commit.
+ * <p><b>Batches.</b> With {@code keysInParallel()}, a batch takes the next messages of several keys. A deadlock or a
+ * serialization failure of a single message, such as MariaDB's error 1020, is repeated 4 times before it counts. Each
+ * effect has its own trace, which its sends continue. A {@code Tracing} of your own must return true from
+ * {@code supportsBatches()}; otherwise each message commits alone. A paused or closing consumer stops at the next
+ * commit.
  *
- * <p>A row stays locked until its batch commits. Batches of different queues can deadlock on common rows, and the
- * listener then makes its batches smaller; use the row's id as the sharding key to avoid that. Above READ COMMITTED, a
- * later effect does not see what others have committed since the batch began. {@code SET LOCAL} and temporary tables
- * apply to the later effects too, and the transaction's id and PostgreSQL's {@code now()} are the same for all.
- * Deferred constraints and triggers run after the last effect. After a failure, a good message's effect can run twice,
- * with the first run rolled back and its trace marked as failed; its work outside the transaction then repeats.
+ * <p><b>Locks and snapshots.</b> A row stays locked until its batch commits. Batches of different queues can deadlock
+ * on common rows, and the listener then makes its batches smaller; use the row's id as the sharding key to avoid that.
+ * Above READ COMMITTED, a later effect does not see what others have committed since the batch began. {@code SET LOCAL}
+ * and temporary tables apply to the later effects too, and the transaction's id and PostgreSQL's {@code now()} are the
+ * same for all. Deferred constraints and triggers run after the last effect. After a failure, a good message's effect
+ * can run twice, with the first run rolled back and its trace marked as failed; its work outside the transaction then
+ * repeats.
  *
  * <p>Do not borrow a second connection in a batched effect. That connection can wait for a lock of an earlier effect,
  * and the database cannot detect this deadlock. The listener ends it as it ends any hung batch, so the second
- * connection's work happens twice. It recognizes a nested {@code billing.run} at once, and runs that message alone.
+ * connection's work happens twice. It recognizes a nested {@code JdbcProducer.run} at once, and runs that message
+ * alone.
  *
- * <p>If an effect still runs 5 s after the time limit, the listener rolls its batch back. With {@code keysInParallel()}
- * the other keys then go on, and without order all other messages do. The slow effect runs again alone once it has
- * returned. An effect that runs alone may take any time. The listener cancels a running statement with the drivers of
- * PostgreSQL and MariaDB. With other drivers, the rollback waits for that statement. After an operator has skipped the
- * hung message and restarted the consumers, they apply the batch's earlier messages and leave the skipped one out.
+ * <p><b>Hung batches.</b> The listener rolls a {@linkplain #batched(Duration) hung batch} back. With
+ * {@code keysInParallel()} the other keys then go on, and without order all other messages do. The slow effect runs
+ * again alone once it has returned. An effect that runs alone may take any time. The listener cancels a running
+ * statement with the drivers of PostgreSQL and MariaDB. With other drivers, the rollback waits for that statement.
+ * After an operator has skipped the hung message and restarted the consumers, they apply the batch's earlier messages
+ * and leave the skipped one out.
  *
  * @param <T> the handle that the store passes to effects
  */

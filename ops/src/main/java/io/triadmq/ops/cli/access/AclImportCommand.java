@@ -36,16 +36,23 @@ import picocli.CommandLine.Spec;
  * any change (exit code 1). {@code --replace} overwrites such users and their rules. Users that are not in the file
  * stay as they are.
  *
- * <p>An account's keys become a user and its password, exactly as written. {@code defaultTopicPerm} and {@code
- * defaultGroupPerm} become rules in the policy {@code Default}, and a missing key means {@code DENY}. An entry of
- * {@code topicPerms} or {@code groupPerms} replaces the default for its name, so {@code Orders=PUB} denies Sub even if
- * the default allows it. An unknown permission such as {@code pub} is an error, although RocketMQ 4 treats it as {@code
- * DENY}. {@code admin: true} gives a super user, unless the account has either list. It then gives a warning and a
- * normal user that keeps these limits, with Create, Delete and List on all topics and consumer groups, and Get and
- * Update on the cluster. {@code whiteRemoteAddress} gives a warning, and Pub and Sub on everything from those
- * addresses, but the client needs the right secret key and gets no admin rights. The import warns and makes no rule for
- * a name with a wildcard, {@code PUB} alone for a consumer group, an IPv6 range, an address like {@code 10.*.0.1}, and
- * {@code globalWhiteRemoteAddresses}.
+ * <p>Accounts map to users and rules as follows:
+ *
+ * <ul>
+ *   <li>An account's keys become a user and its password, exactly as written.
+ *   <li>{@code defaultTopicPerm} and {@code defaultGroupPerm} become rules in the policy {@code Default}, and a missing
+ *       key means {@code DENY}.
+ *   <li>An entry of {@code topicPerms} or {@code groupPerms} replaces the default for its name, so {@code Orders=PUB}
+ *       denies Sub even if the default allows it.
+ *   <li>An unknown permission such as {@code pub} is an error, although RocketMQ 4 treats it as {@code DENY}.
+ *   <li>{@code admin: true} gives a super user, unless the account has either list. It then gives a warning and a
+ *       normal user that keeps these limits, with Create, Delete and List on all topics and consumer groups, and Get
+ *       and Update on the cluster.
+ *   <li>{@code whiteRemoteAddress} gives a warning, and Pub and Sub on everything from those addresses, but the client
+ *       needs the right secret key and gets no admin rights.
+ *   <li>The import warns and makes no rule for a name with a wildcard, {@code PUB} alone for a consumer group, an IPv6
+ *       range, an address like {@code 10.*.0.1}, and {@code globalWhiteRemoteAddresses}.
+ * </ul>
  */
 @Command(
         name = "import",

@@ -35,12 +35,15 @@ import picocli.CommandLine.Spec;
  *
  * <p>A drain takes a broker group from {@code serving} to {@code closing}, in which it still accepts sends while
  * producers leave it. After the grace period it is {@code draining}, and a send gets {@code NO_PERMISSION}. It is
- * {@code drained} when no item blocks, and can fall back to {@code draining}, for example after an offset reset. {@code
- * triad status} warns while a drain lasts, and does not report a drained broker group as gone. {@code triad broker
- * writes} does not end a drain. {@code --undo} moves the sharding keys back, and clears the list of ignored topics.
- * {@code -o json} prints one object with {@code group}, {@code state}, {@code canSwitchOff}, {@code graceLeftSeconds}
- * and {@code items}. An item has {@code kind}, {@code topic}, {@code consumerGroup}, {@code count} and {@code blocks}.
- * With 100,000 or more delayed or half messages, the command shows one item with that count and no topic.
+ * {@code drained} when no item blocks, and can fall back to {@code draining}, for example after an offset reset.
+ * {@code triad status} warns while a drain lasts, and does not report a drained broker group as gone. {@code triad
+ * broker writes} does not end a drain. {@code --undo} moves the sharding keys back, and clears the list of ignored
+ * topics.
+ *
+ * <p>{@code -o json} prints one object with {@code group}, {@code state}, {@code canSwitchOff},
+ * {@code graceLeftSeconds} and {@code items}. An item has {@code kind}, {@code topic}, {@code consumerGroup},
+ * {@code count} and {@code blocks}. With 100,000 or more delayed or half messages, the command shows one item with that
+ * count and no topic.
  */
 @Command(
         name = "drain",

@@ -40,11 +40,6 @@ import picocli.CommandLine.Spec;
 /**
  * Implements {@code triad config check}, which validates broker configuration files without starting a broker.
  *
- * <p>The check of the Java covers every systemd unit and every running server of the broker's installation, also those
- * of the NameServer and of outbox relays, because a server whose Java is too old would stop and never start again. For
- * a unit it reads {@code Environment}, {@code EnvironmentFile} and the drop-ins, and ignores the shell. Only root can
- * read every unit's files, and the settings of another supervisor are not read.
- *
  * <p>The check is stricter than a start. A start only warns of an unknown key, of an unsupported key of RocketMQ, and
  * of a size, time or count of RocketMQ that is out of range, for which it uses the nearest value. The check exits with
  * 2 for each of those. Both fail for a malformed or ambiguous value, such as {@code yes}, which RocketMQ reads as
@@ -53,8 +48,12 @@ import picocli.CommandLine.Spec;
  * brokerClusterName} or segment size.
  *
  * <p>Both only warn of a comment, quotes or a variable in a value, and of an own host in {@code dLegerPeers} that is
- * not local, as in a container. Only a start finds a port that is in use, or a store that is locked or corrupt. This
- * command and {@code mqnamesrv -p} first check the Java of the installation's units and servers.
+ * not local, as in a container. Only a start finds a port that is in use, or a store that is locked or corrupt.
+ *
+ * <p>This command and {@code mqnamesrv -p} first check the Java of every systemd unit and every running server of the
+ * installation, also those of the NameServer and of outbox relays, because a server whose Java is too old would stop
+ * and never start again. For a unit the check reads {@code Environment}, {@code EnvironmentFile} and the drop-ins, and
+ * ignores the shell. Only root can read every unit's files, and the settings of another supervisor are not read.
  */
 @Command(
         name = "check",

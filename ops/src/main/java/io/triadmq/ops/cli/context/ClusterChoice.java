@@ -25,23 +25,21 @@ import picocli.CommandLine.ParseResult;
  *   <li>the local cluster.
  * </ol>
  *
- * <p>If the environment and the current context name different clusters, a command that deletes, purges or resets refuses to run.
+ * <p>With {@code -n} or {@code -c}, which exclude {@code --context}, the user and TLS come from the environment. The
+ * variables that make the environment win are {@code NAMESRV_ADDR}, {@code TRIAD_CLUSTER_DIR},
+ * {@code TRIAD_ACCESS_KEY}, {@code TRIAD_SECRET_KEY}, {@code TRIAD_TLS}, {@code TRIAD_TLS_CA}, {@code TRIAD_TLS_CERT}
+ * and {@code TRIAD_TLS_KEY}.
+ *
+ * <p>If the environment and the current context name different clusters, a command that deletes, purges or resets does
+ * nothing, and exits with 2, until {@code --context} or {@code -n} names the cluster. A {@code --dry-run} still runs.
  *
  * <p>Invariant: a context applies whole or not at all. A command without a {@link NameServerOption} uses no context.
- *
- * <p>A context applies whole or not at all. {@code --context} wins. With {@code -n} or {@code -c}, which exclude {@code
- * --context}, the user and TLS come from the environment. Next, the environment wins if it has any of {@code
- * NAMESRV_ADDR}, {@code TRIAD_CLUSTER_DIR}, {@code TRIAD_ACCESS_KEY}, {@code TRIAD_SECRET_KEY}, {@code TRIAD_TLS},
- * {@code TRIAD_TLS_CA}, {@code TRIAD_TLS_CERT} and {@code TRIAD_TLS_KEY}. Then comes the current context, and last the
- * local cluster.
  *
  * <p>A command that uses the current context first prints {@code Context: staging (10.0.1.1:9876)} to standard error.
  * If a variable overrides the current context, as after you have loaded another cluster's {@code client.env}, each
  * command warns and names the NameServers that it reaches. There is no warning if the variable names the context's own
  * NameServers, and the context has no other setting. A command that deletes or gives up something first names its
- * cluster; it omits that line only in a script that uses no context while none is current. If such a variable leads to
- * another cluster than the current context, a command that deletes, purges or resets does nothing, and exits with 2.
- * Name the cluster with {@code --context} or {@code -n}. A {@code --dry-run} still runs.
+ * cluster; it omits that line only in a script that uses no context while none is current.
  *
  * <p>With a context, a command such as {@code triad broker show HOST:PORT} accepts only an address that the context's
  * NameServers list. {@code triad cluster}, {@code triad dev}, {@code triad demo} and {@code triad chaos run} ignore

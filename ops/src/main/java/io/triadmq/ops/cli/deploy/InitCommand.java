@@ -33,12 +33,12 @@ import picocli.CommandLine.Option;
 /**
  * Writes the configuration files and systemd units of a production cluster.
  *
- * <p>It assigns brokers to the hosts in turn, so no host has two nodes of one broker group, and it needs at least as
- * many hosts as {@code --nodes}. It takes up to 26 broker groups of up to 9 nodes. A later run in the same directory
- * keeps the cluster open or secure, and keeps the names of the broker groups even with {@code --force}, because a store
- * cannot be renamed. Every broker gets metrics, and no automatic topics or consumer groups. The servers' paths must be
- * absolute, and may contain letters, digits, spaces and the characters . _ - + and the at sign. To try the files on one
- * Linux machine, use {@code --hosts 127.0.0.1,127.0.0.2,127.0.0.3}.
+ * <p>The command assigns brokers to the hosts in turn, so no host has two nodes of one broker group, and it needs at
+ * least as many hosts as {@code --nodes}. It takes up to 26 broker groups of up to 9 nodes. A later run in the same
+ * directory keeps the cluster open or secure, and keeps the names of the broker groups even with {@code --force},
+ * because a store cannot be renamed. Every broker gets metrics, and no automatic topics or consumer groups. The
+ * servers' paths must be absolute, and may contain letters, digits, spaces and the characters . _ - + and the at sign.
+ * To try the files on one Linux machine, use {@code --hosts 127.0.0.1,127.0.0.2,127.0.0.3}.
  *
  * <p>The directory {@code secrets} holds the two CAs with their keys, the cluster key, and the passwords of {@code
  * admin} and of the nodes. Each host's directory holds its configuration, its certificates and the cluster key. The

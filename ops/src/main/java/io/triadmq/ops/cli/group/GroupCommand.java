@@ -46,11 +46,11 @@ import picocli.CommandLine.Spec;
 /**
  * Implements {@code triad group}, which manages consumer groups and their offsets.
  *
- * <p>A reset to a time keeps the topic's waiting retries, including resent dead letters, so a message can arrive both
- * from its queue and as a retry. {@code --forward-only} drops the retries of the messages before the time, and leaves
- * alone the queues that have passed it. {@code --to now} and {@code triad group delete --topic} drop all of them.
- * {@code triad group clone} copies them over the target's. The command counts the messages that come again, those that
- * it skips, and the waiting retries. Every broker group must have a leader.
+ * <p>An offset reset to a time keeps the topic's waiting retries, including resent dead letters, so a message can
+ * arrive both from its queue and as a retry. {@code --forward-only} drops the retries of the messages before the time,
+ * and leaves alone the queues that have passed it. {@code --to now} and {@code triad group delete --topic} drop all of
+ * them. {@code triad group clone} copies them over the target's. A reset counts the messages that come again, those
+ * that it skips, and the waiting retries. Every broker group must have a leader.
  *
  * <p>The failed messages of POP and gRPC consumers stay in their queues, and hold the offset back. So a reset to a
  * later time also repeats the acknowledged messages after the oldest of them. Dead letters always stay. After a reset

@@ -38,14 +38,14 @@ import picocli.CommandLine.Parameters;
  * a fork, or a claim whose broker group has stopped, {@code triad status} names the {@code triad catalog own GROUP
  * --force} to run.
  *
- * <p>While another broker group is down, each command names it as one that lacks the change. It applies the change
- * before it serves, if it can reach another member. {@code triad group show} and {@code triad config export} warn
- * meanwhile, and an export to a file, JSON or YAML needs {@code --partial}. A new topic gets queues only in the running
- * broker groups. A change of the missing broker group's write queues, keys or {@code reserve.time} is refused. A topic
- * that lives only there stays listed, and nothing creates it elsewhere until that broker group is forgotten. A new
- * consumer group that starts at the end of a topic later gets what the missing broker group has stored since then, and
- * possibly some earlier messages. An orderly one waits for that broker group if the topic still has messages from
- * before a change of its queues.
+ * <p>While another broker group is down, each command that changes the catalog names it as one that lacks the change.
+ * That broker group applies the change before it serves, if it can reach another member. {@code triad group show} and
+ * {@code triad config export} warn meanwhile, and an export to a file, JSON or YAML needs {@code --partial}. A new
+ * topic gets queues only in the running broker groups. A change of the missing broker group's write queues, keys or
+ * {@code reserve.time} is refused. A topic that lives only there stays listed, and nothing creates it elsewhere until
+ * that broker group is forgotten. A new consumer group that starts at the end of a topic later gets what the missing
+ * broker group has stored since then, and possibly some earlier messages. An orderly one waits for that broker group if
+ * the topic still has messages from before a change of its queues.
  */
 @Command(
         name = "catalog",

@@ -40,17 +40,18 @@ import picocli.CommandLine.Option;
  * Implements {@code triad doctor}, which runs diagnostic checks on this machine or on a cluster and prints the
  * findings.
  *
- * <p>With {@code -c FILE}, {@code triad doctor} checks that this machine can run a broker with that file and any {@code
- * TRIAD_CONF_} variables. A port in use passes only if the process that has this store listens on it. With {@code -n
- * host:9876} or a context, it checks that cluster, and exits with 3 if a broker advertises an address that it cannot
- * reach. It also warns of an unreachable gRPC port, and of a broker group in which only some nodes serve gRPC. Without
- * options or a current context, it checks the default cluster, and each broker that runs from this installation, with
- * that process's settings. It finds a running broker only on Linux, as the broker's user or root. If it finds nothing,
- * it checks this machine with the built-in settings.
+ * <p>With {@code -c FILE}, {@code triad doctor} checks that this machine can run a broker with that file and any
+ * {@code TRIAD_CONF_} variables. A port in use passes only if the process that has this store listens on it.
  *
- * <p>With {@code -n}, it also checks the NameServers' certificates and its own client certificate, names copies of the
- * catalog that are behind, and warns of an open NameServer when the brokers require users. It needs {@code Get} on the
- * cluster.
+ * <p>With {@code -n host:9876} or a context, it checks that cluster, and exits with 3 if a broker advertises an address
+ * that it cannot reach. It also warns of an unreachable gRPC port, and of a broker group in which only some nodes serve
+ * gRPC. With {@code -n}, it also checks the NameServers' certificates and its own client certificate, names copies of
+ * the catalog that are behind, and warns of an open NameServer when the brokers require users. It needs {@code Get} on
+ * the cluster.
+ *
+ * <p>Without options or a current context, it checks the default cluster, and each broker that runs from this
+ * installation, with that process's settings. It finds a running broker only on Linux, as the broker's user or root. If
+ * it finds nothing, it checks this machine with the built-in settings.
  */
 @Command(
         name = "doctor",

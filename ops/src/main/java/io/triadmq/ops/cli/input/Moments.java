@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Parses and formats the times and durations of the command line. A time without a zone is in this machine's zone.
  *
  * <p>A {@code TIME} is {@code 2026-12-17T10:00}, {@code 2026-12-17}, an age such as {@code 90m} (units {@code ms},
- * {@code s}, {@code m}, {@code h}, {@code d}), milliseconds since 1970, {@code begin} or {@code now}. Times are read
- * and printed in the local zone ({@code TZ}), and printed with its offset.
+ * {@code s}, {@code m}, {@code h}, {@code d}), milliseconds since 1970, {@code begin} or {@code now}. {@code TZ}
+ * chooses the zone, and a printed time has its offset.
  */
 public final class Moments {
     private static final Pattern AGO = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");

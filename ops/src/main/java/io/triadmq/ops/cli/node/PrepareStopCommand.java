@@ -25,11 +25,12 @@ import picocli.CommandLine.Spec;
  * Runs a {@link PlannedStop} for an operator, a systemd unit or a preStop hook.
  *
  * <p>The node declines leadership, also from {@code triad broker lead}. For a follower, the command waits only if the
- * leader has changed recently. With a group address it does not wait, unless external clients have only {@code
- * externalAddress}. If the new leader fails and this node wins the election, because it has the only complete log, the
- * command transfers and waits again. It exits with 1 after 3 transfers, when it has run 90 s longer than {@code
- * --wait}, or when the stop has been unsafe for 10 s. A run that exits with 1 cancels itself. Without the node's own
- * credentials, it needs {@code Update} on the cluster.
+ * leader has changed recently. With a group address it does not wait, unless external clients have only
+ * {@code externalAddress}. If the new leader fails and this node wins the election, because it has the only complete
+ * log, the command transfers and waits again. It exits with 1 after 3 transfers, when it has run longer than
+ * {@code --wait} plus the time for two transfers with their waits (90 s by default), or when the stop has been unsafe
+ * for 10 s. A run that exits with 1 cancels itself. Without the node's own credentials, it needs {@code Update} on the
+ * cluster.
  *
  * <p>The systemd units and the Helm chart run it with {@code --wait 10}, and stop the node whatever its exit code, so
  * that a whole cluster can stop. A leader therefore takes about 40 s to stop, while {@code systemctl kill} stops a node

@@ -19,9 +19,9 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * Prints the warnings of {@link ZoneOutlook} for the node commands. They go to the standard error, and change no exit code.
  *
- * <p>{@code triad node list}, {@code add}, {@code remove} and {@code replace} print these warnings too, except for a
+ * <p>{@code triad node list}, {@code add}, {@code remove} and {@code replace} print all of them, except the one for a
  * site that has not returned. {@code safe-to-stop} and {@code prepare-stop} print those that would hold while the node
- * is stopped. No warning changes an exit code.
+ * is stopped.
  */
 final class ZoneWarnings {
     /** A node that was just added counts as silent until it has registered with the NameServers. */

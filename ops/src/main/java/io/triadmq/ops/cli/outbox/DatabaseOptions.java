@@ -29,18 +29,19 @@ import picocli.CommandLine.Spec;
 /**
  * The options that select a database and its tables. No error of this class holds the URL or a password.
  *
- * <p>The archive includes only PostgreSQL's driver, for reasons of licence. {@code TRIAD_JDBC_DRIVER} separates several
- * jars with a colon. For a connector's socket factory, such as Cloud SQL's, write {@code
- * jdbc:postgresql:///shop?socketFactory=CLASS}, and for a wrapper such as AWS's, {@code
- * jdbc:aws-wrapper:postgresql://db/shop}; pass its jar and dependencies as drivers. Those classes take precedence over
- * the archive's libraries, except SLF4J. Connectors and wrappers have run only as stand-ins. A password file has the
- * password on one line, and spaces count. The commands add {@code prepareThreshold=0} for PgBouncer by themselves.
+ * <p>The release archive includes only PostgreSQL's driver, for reasons of licence. {@code TRIAD_JDBC_DRIVER} separates
+ * several jars with a colon. For a connector's socket factory, such as Cloud SQL's, write
+ * {@code jdbc:postgresql:///shop?socketFactory=CLASS}, and for a wrapper such as AWS's,
+ * {@code jdbc:aws-wrapper:postgresql://db/shop}; pass its jar and dependencies as drivers. Those classes take
+ * precedence over the archive's libraries, except SLF4J. Connectors and wrappers have run only as stand-ins. A password
+ * file has the password on one line, and spaces count. The commands add {@code prepareThreshold=0} for PgBouncer by
+ * themselves.
  *
  * <p>MySQL 8.4's default login, {@code caching_sha2_password}, needs TLS or the server's public key. Version 3 of
  * MariaDB's driver uses no TLS by default, and version 4 refuses the server's self-signed certificate. Besides the
- * checked options of the manual, {@code sslMode=trust} works on a trusted network, and {@code
- * sslMode=disable&allowPublicKeyRetrieval=true} behind a local proxy. Without TLS and the key, a login still works
- * while the server has the password in its cache. It fails after a restart or a change of the password.
+ * options that verify the server, {@code sslMode=trust} works on a trusted network, and
+ * {@code sslMode=disable&allowPublicKeyRetrieval=true} behind a local proxy. Without TLS and the key, a login still
+ * works while the server has the password in its cache. It fails after a restart or a change of the password.
  */
 final class DatabaseOptions {
     private static final String URL_VARIABLE = "TRIAD_JDBC_URL";

@@ -46,10 +46,10 @@ import picocli.CommandLine.Spec;
  * {@code TRIAD_JDBC_PASSWORD} or the URL, it exits with 1 once the database has refused all its logins for 10 s, so
  * that systemd or Kubernetes restarts it with the current settings.
  *
- * <p>The exit code 1 also means that the start has failed: the database refuses the login, a table or right is missing,
- * or the metrics port is taken. With {@code --drain}, it means that work remains after {@code --wait}, or that the
- * producer group is unknown while others have rows; stop the writers first. The code 2 means a wrong option. At SIGTERM
- * or Ctrl-C, the relay sends the remaining rows for up to 10 s, and exits with 143 or 130.
+ * <p>Exit code 1 also means that the start has failed: the database refuses the login, a table or right is missing, or
+ * the metrics port is taken. With {@code --drain}, it means that work remains after {@code --wait}, or that the
+ * producer group is unknown while others have rows; stop the writers first. Exit code 2 means a wrong option. At
+ * SIGTERM or Ctrl-C, the relay sends the remaining rows for up to 10 s, and exits with 143 or 130.
  *
  * <p>The metrics port has no authentication. {@code /readyz} answers 503 with the cause if the relay has an error, has
  * never reached a broker, cannot read the table, or sees a row older than 60 s. {@code /healthz} answers 200 while the

@@ -28,14 +28,16 @@ import picocli.CommandLine.Spec.Target;
  * <p>With {@code -o json}, listings are arrays, while {@code message send}, {@code show} and {@code at}, {@code group
  * skip}, and {@code dlq show}, {@code resend} and {@code discard} print one object. Field names are in camel case, and
  * a body that is not text is in {@code bodyBase64}. Output is UTF-8 in every locale, and warnings go to standard error.
- * {@code message list} and {@code dlq list} print while they read, so a listing can be larger than the memory. If the
- * exit code is not 0, the output may be incomplete. In a table of more than about 10,000 rows, the columns can become
- * wider further down. If the reader of a pipe ends early, as in {@code triad status | head}, the command prints no
- * error and keeps its own exit code.
+ *
+ * <p>{@code message list} and {@code dlq list} print while they read, so a listing can be larger than the memory. If
+ * the exit code is not 0, the output may be incomplete. In a table of more than about 10,000 rows, the columns can
+ * become wider further down. If the reader of a pipe ends early, as in {@code triad status | head}, the command prints
+ * no error and keeps its own exit code.
  *
  * <p>{@code --file FILE} names a command's output. It replaces an existing file only if that is empty, or is earlier
  * output in the same format. Otherwise the command does nothing and exits with 2, because you may have meant the file
- * as its input. {@code triad config export} and {@code triad dlq export} replace any file. The file is private.
+ * as its input. {@code triad config export} and {@code triad dlq export} have no input, and replace any file. The file
+ * is private.
  */
 public final class OutputOption {
     private static final int SAMPLE_BYTES = 2048;

@@ -33,12 +33,13 @@ import picocli.CommandLine.Spec;
  *
  * <p>With {@code --rate}, latency counts from the moment when a send was due, so a stall shows as latency. The type
  * {@code ordered} uses a strict producer and an orderly consumer. With {@code transactional}, a send counts when the
- * brokers have confirmed its commit. A run warms up for 5 s, and then measures for 30 s or until it has written about 1
- * GiB of log. That log stays on disk until retention deletes it. The command deletes its {@code triad-perf-…} topic and
- * consumer group, also after Ctrl-C. If it cannot, it prints the command that does. With {@code --topic}, the run uses
- * an existing topic, and that topic's consumers receive the random messages of {@code send} and {@code latency}. A
- * transactional run on such a topic must roll back its own pending half messages, so it also needs the rights of {@code
- * triad transaction}.
+ * brokers have confirmed its commit.
+ *
+ * <p>A run warms up for 5 s, and then measures for 30 s or until it has written about 1 GiB of log. That log stays on
+ * disk until retention deletes it. The command deletes its {@code triad-perf-…} topic and consumer group, also after
+ * Ctrl-C. If it cannot, it prints the command that does. With {@code --topic}, the run uses an existing topic, and that
+ * topic's consumers receive the random messages of {@code send} and {@code latency}. A transactional run on such a
+ * topic must roll back its own pending half messages, so it also needs the rights of {@code triad transaction}.
  *
  * <p>The result goes to the standard output, and progress to the standard error. Rates and latencies cover the
  * acknowledged or delivered messages after the warm-up, and a run that ends during its warm-up reports the warm-up.

@@ -22,12 +22,13 @@ import picocli.CommandLine.Spec;
  *
  * <p>Write bans and order entries are set with {@code triad broker writes}, {@code triad topic writes}, {@code triad
  * topic create --ordered} and {@code triad kv}, or with {@code wipeWritePerm}, {@code addWritePerm}, {@code updateTopic
- * -o true}, {@code updateOrderConf}, {@code updateKvConfig} and {@code deleteKvConfig} of {@code mqadmin}. A NameServer
- * passes them to the catalog's owner, so they fail while the owner has no leader, and a restarted NameServer gets them
- * from the brokers. An order entry overrides the ban of a broker group that it names, so that topic's keys do not move.
- * A topic's ban survives its deletion and creation, until {@code triad topic writes TOPIC on}. The NameServers keep
- * namespaces other than {@code ORDER_TOPIC_CONFIG} in memory only. A cluster holds up to 20,000 topic bans and order
- * entries, with 2 Mi characters in all.
+ * -o true}, {@code updateOrderConf}, {@code updateKvConfig} and {@code deleteKvConfig} of {@code mqadmin}.
+ *
+ * <p>A NameServer passes them to the catalog's owner, so they fail while the owner has no leader, and a restarted
+ * NameServer gets them from the brokers. An order entry overrides the ban of a broker group that it names, so that
+ * topic's keys do not move. A topic's ban survives its deletion and creation, until {@code triad topic writes TOPIC
+ * on}. The NameServers keep namespaces other than {@code ORDER_TOPIC_CONFIG} in memory only. A cluster holds up to
+ * 20,000 topic bans and order entries, with 2 Mi characters in all.
  */
 @Command(
         name = "kv",
@@ -111,8 +112,9 @@ public final class KeyValueCommand {
             @Parameters(index = "0", paramLabel = "NAMESPACE", description = NAMESPACE) String namespace,
             @Parameters(index = "1", paramLabel = "KEY", description = "Key of the entry.") String key) {
         try (Admin admin = nameServers.admin()) {
-            dryRun.run("deleted " + key + " in " + namespace, () -> admin.keyValues()
-                    .delete(namespace, key));
+            dryRun.run(
+                    "deleted " + key + " in " + namespace,
+                    () -> admin.keyValues().delete(namespace, key));
         }
         return ExitCode.OK;
     }

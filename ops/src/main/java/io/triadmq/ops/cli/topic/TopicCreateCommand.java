@@ -42,13 +42,13 @@ import picocli.CommandLine.Spec;
 /**
  * Implements {@code triad topic create}, which creates a topic or updates its queues, permission and attributes.
  *
- * <p>{@code triad topic create Orders --group broker-b --queues 8}, {@code triad config import} and {@code
- * Admin.putTopic} also extend a topic. They copy its ordered mark and attributes, unless you name others, and rewrite
- * its order entry. The default is 8 queues, readable and writable. A {@code reserve.time} must fit the {@code
- * fileReservedTime} of each broker group that gets it, or the command changes nothing. The new broker group has the
- * consumer groups, users and quotas from the catalog. Consumer groups with offsets elsewhere start with its first
- * message, even if no member runs, and also after {@code mqadmin updateTopic}. Retry topics come with a member's next
- * heartbeat.
+ * <p>The command also extends a topic to another broker group, as in {@code triad topic create Orders --group broker-b
+ * --queues 8}. So do {@code triad config import} and {@code Admin.putTopic}. They copy its ordered mark and attributes,
+ * unless you name others, and rewrite its order entry. The default is 8 queues, readable and writable. A
+ * {@code reserve.time} must fit the {@code fileReservedTime} of each broker group that gets it, or the command changes
+ * nothing. The new broker group has the consumer groups, users and quotas from the catalog. Consumer groups with
+ * offsets elsewhere start with its first message, even if no member runs, and also after {@code mqadmin updateTopic}.
+ * Retry topics come with a member's next heartbeat.
  */
 @Command(
         name = "create",

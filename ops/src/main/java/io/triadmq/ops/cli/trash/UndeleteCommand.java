@@ -23,20 +23,22 @@ import picocli.CommandLine.Parameters;
  * committed. A consumer group comes back with its settings, offsets and leases, and with the retry and dead-letter
  * topics that were deleted with it. Running consumers go back to their saved offsets.
  *
- * <p>With {@code --as OldOrders}, all clients see the new name, also in old messages. Rights, quotas, write bans and
- * POP modes belong to the name {@code Orders}: they stay after the deletion, and do not move to {@code OldOrders}. Dead
- * letters that stayed behind after {@code triad group delete} keep their old name too. If a name was deleted several
- * times, the undelete takes the last deletion. To choose another, give {@code --id} the ID from {@code triad trash
- * list}.
+ * <p>If {@code Orders} comes back with {@code --as OldOrders}, all clients see the new name, also in old messages.
+ * Rights, quotas, write bans and POP modes belong to the name {@code Orders}: they stay after the deletion, and do not
+ * move to {@code OldOrders}. Dead letters that stayed behind after {@code triad group delete} keep their old name too.
+ * If a name was deleted several times, the undelete takes the last deletion. To choose another, give {@code --id} the
+ * ID from {@code triad trash list}.
  *
  * <p>Each broker group keeps its own part of a deletion. The catalog's owner restores all parts in one change, so keys
  * keep their order. Suppose that {@code Orders} was on {@code broker-a} and {@code broker-b}, and {@code broker-b} is
  * down. The undelete then refuses. With {@code --force}, it restores the part on {@code broker-a} now, and keys can
- * lose their order. The other part returns when {@code broker-b} does. A consumer group's undelete needs no {@code
- * --force} for that. If {@code broker-b} returns while it cannot learn of the undelete, consumers continue at the
- * offsets in its trash, and get those messages again when the undelete arrives. A consumer group that was meant to
- * start anew then gets the former backlog too. If {@code broker-b} runs but is cut off from the other broker groups,
- * start the consumers only after it has got the undelete. Otherwise they get their backlog there after newer messages.
+ * lose their order. The other part returns when {@code broker-b} does. A consumer group's undelete needs no
+ * {@code --force} for that.
+ *
+ * <p>If {@code broker-b} returns while it cannot learn of the undelete, consumers continue at the offsets in its trash,
+ * and get those messages again when the undelete arrives. A consumer group that was meant to start anew then gets the
+ * former backlog too. If {@code broker-b} runs but is cut off from the other broker groups, start the consumers only
+ * after it has got the undelete. Otherwise they get their backlog there after newer messages.
  *
  * <p>A deletion can end a drain, because messages in the trash count as read. If {@code broker-b} was drained after the
  * deletion, the undelete refuses too. Start {@code broker-b}, run {@code triad broker drain broker-b --undo}, and

@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * Takes each {@link Action} through its form, a confirmation page with a preview, and its execution. Only {@link
  * #confirm} changes the cluster. It requires a session, that session's CSRF token, and a {@link Ticket}.
  *
- * <p>A confirmation plans the change again, and refuses it if its {@link Basis} differs from the review's. A change of the
- * catalog then carries the values of that plan, and the catalog's owner compares them once more when it decides.
+ * <p>A confirmation plans the change again, and refuses it if its {@link Basis} differs from the review's. A change of
+ * a topic, consumer group, user or rule then carries the values of that plan, and the catalog's owner compares them
+ * once more when it decides. A password is not compared, because no page shows it: the last one holds.
  *
  * <p>Deleting a topic, a consumer group or a user, or removing queues, needs the name typed in. A form changes only the
  * edited fields, so it keeps what somebody else has changed in other fields. A confirmation is refused if the object
@@ -36,11 +37,10 @@ import org.slf4j.LoggerFactory;
  * the brokers do not answer the check, nothing changes; if they stop answering during the change, the page says that
  * the outcome is unknown.
  *
- * <p>For topics, consumer groups, users and rules, the catalog's owner compares the values once more when it decides. A
- * password is not compared, because no page shows it: the last one holds. A review expires after 10 minutes. A CSRF
- * token and an {@code Origin} check keep other sites from submitting a form. Bodies, keys, properties, names and
- * listeners' errors are always shown as text, under a content security policy. The audit trail names the console's user
- * and the browser's address, and the console also writes each change to standard error.
+ * <p>A review expires after 10 minutes. Besides the CSRF token, an {@code Origin} check keeps other sites from
+ * submitting a form. Bodies, keys, properties, names and listeners' errors are always shown as text, under a content
+ * security policy. The audit trail names the console's user and the browser's address, and the console also writes each
+ * change to standard error.
  */
 public final class ChangePages implements Page {
     /** Logging configurations select the audit log by this name, so it does not follow the package. */

@@ -24,13 +24,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads rates, lag, disk use and election steps from a cluster every 5 s, on its own thread. It asks only for what its
- * user may see, because each refusal would go to the audit trail. Thread-safe. *
- * <p>Charts keep 1 hour, sampled every 5 s since the console started. A broker user's history starts at the sign-in,
- * unless the user has {@code Get} on the cluster, and the console needs no sign-in and has a {@code TRIAD_ACCESS_KEY}.
- * The console samples 30 topics and 30 consumer groups, preferring those whose pages were opened last, and the first
- * page's lag covers only these. A chart shows the 6 lines with the highest peaks. Lag comes from saved offsets, so a
- * busy consumer group never shows 0.
+/**
+ * Reads rates, lag, disk use and election steps from a cluster every 5 s, on its own thread. It asks only for what its
+ * user may see, because each refusal would go to the audit trail. Thread-safe.
+ *
+ * <p>Charts keep the last hour since the console started. A broker user's history starts at the sign-in, unless the
+ * user has {@code Get} on the cluster, and the console needs no sign-in and has a {@code TRIAD_ACCESS_KEY}. The console
+ * samples 30 topics and 30 consumer groups, preferring those whose pages were opened last, and the first page's lag
+ * covers only these. A chart shows the 6 lines with the highest peaks. Lag comes from saved offsets, so a busy consumer
+ * group never shows 0.
  */
 public final class Sampler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Sampler.class);

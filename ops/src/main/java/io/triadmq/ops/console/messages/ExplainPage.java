@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The address is {@code /explain?q=KEY}, with an optional {@code topic}. Before a message enters its queue, its
  * state names the transaction or timer that holds it, or says that it was rolled back, replaced or cancelled. In its
- * queue it has a state in each consumer group, with a button for the next step. The page offers to skip a failing
- * message, resend a dead letter, resume a paused consumer group, or reset the offsets to a message that was purged or
- * never delivered; such a reset moves no queue forward. "Committed, no failure" allows for earlier retries. For a pull
- * consumer or RocketMQ's POP consumer, only the application knows the outcome, and for a broadcast the brokers do not
- * know it either.
+ * queue it has a state in each consumer group, with a button for the next step.
+ *
+ * <p>The page offers to skip a failing message, resend a dead letter, resume a paused consumer group, or reset the
+ * offsets to a message that was purged or never delivered; such a reset moves no queue forward. "Committed, no failure"
+ * allows for earlier retries. For a pull consumer or RocketMQ's POP consumer, only the application knows the outcome,
+ * and for a broadcast the brokers do not know it either. The page shows the start of the newest 20 bodies.
  */
 public final class ExplainPage implements Page {
     /** Each preview of a body takes a request, so only the newest messages get one. */

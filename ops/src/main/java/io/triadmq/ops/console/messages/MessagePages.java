@@ -37,8 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The page Messages shows a topic's newest 100 messages, or the first 100 from a time on, in the order of their
  * store times. Next page continues without a gap, also while messages arrive. A banner names each broker group whose
- * messages are missing. You can also search by key or ID. The filter Tag takes one exact tag. The filter Body takes
- * text and ignores case.
+ * messages are missing. The filter Tag takes one exact tag. The filter Body takes text and ignores case.
  *
  * <p>The brokers have no index of tags or bodies for this search, so the console reads the messages and filters them
  * itself. It stops after 100 matches or about 5 s, and says how many messages it has read. Next page continues the
@@ -47,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * refreshes.
  *
  * <p>A page shows 262,144 characters of a text or JSON body, or 16 KiB of hex, and the download has all of it. A
- * timeline shows the start of the newest 20 bodies. A message sent from the console has up to 256 KiB.
+ * message sent from the console has up to 256 KiB.
  */
 public final class MessagePages implements Page {
     private static final Logger LOG = LoggerFactory.getLogger(MessagePages.class);

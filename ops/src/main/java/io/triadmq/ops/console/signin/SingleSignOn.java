@@ -29,28 +29,30 @@ import org.slf4j.LoggerFactory;
  * <p>The console uses the authorization code flow with PKCE. It refuses to start with {@code TRIAD_CONSOLE_PASSWORD},
  * which would let visitors read without a mapping. The next sign-in uses changed signing keys, a changed CA file and a
  * changed client secret. A mapped user's password changes with {@code --keep-previous}, after which the operator
- * replaces its file; open sessions use the previous password until it is dropped. A change of a person's groups, or a
- * sign-out at the provider, has no effect before the next sign-in, because there is no back-channel logout. "Sign out"
- * ends the console's session. If the provider has an {@code end_session_endpoint}, the next page offers to end the
- * provider's session too. That link carries the ID token, unless the link would exceed 8,000 characters, or reach 2,000
- * with Entra ID. Okta refuses a link without the token.
+ * replaces its file; open sessions use the previous password until it is dropped.
  *
- * <p>The brokers verify the user, and always record it. The console states the person, in {@code actor.onBehalfOf}. So
- * any client with that user's password could state a person too: give the password only to the console. Behind a proxy,
- * the address is the proxy's. A sign-in leaves a {@code reported.sign-in} record. A person without a mapping leaves one
- * only if the console has a {@code TRIAD_ACCESS_KEY}. The console's standard error also names the person for each
- * sign-in and each confirmed change.
+ * <p>A change of a person's groups, or a sign-out at the provider, has no effect before the next sign-in, because there
+ * is no back-channel logout. "Sign out" ends the console's session. If the provider has an
+ * {@code end_session_endpoint}, the next page offers to end the provider's session too. That link carries the ID token,
+ * unless the link would exceed 8,000 characters, or reach 2,000 with Entra ID. Okta refuses a link without the token.
  *
- * <p>There are at most 1,000 sessions, and 8 for one person; then the oldest ends. A person has 10 minutes to sign in
- * at the provider, in the same browser. A call to the provider may take 5 s and 1 MiB, 32 run at a time, and a further
- * one waits up to 2 s. The client authenticates with {@code client_secret_basic}, or with {@code client_secret_post} if
- * the provider excludes that. Clocks may differ by 60 s. ID tokens must be signed with RSA or ECDSA, and not encrypted.
+ * <p><b>Audit.</b> The brokers verify the user, and always record it. The console states the person, in
+ * {@code actor.onBehalfOf}. So any client with that user's password could state a person too: give the password only to
+ * the console. Behind a proxy, the address is the proxy's. A sign-in leaves a {@code reported.sign-in} record. A person
+ * without a mapping leaves one only if the console has a {@code TRIAD_ACCESS_KEY}. The console's standard error also
+ * names the person for each sign-in and each confirmed change.
  *
- * <p>"Single sign-on is unavailable" stands for an unreachable provider, an unknown CA, a different issuer or an
- * unreadable secret. For a person in no group, the log line lists the groups to compare with the mappings. The
- * provider's {@code invalid_client} and {@code unauthorized_client} point to the client secret. A sign-in that keeps
- * expiring, which is not logged, points to blocked cookies or to two consoles behind one {@code publicUrl}. While a
- * registered broker group does not answer, only {@code admin} can sign in.
+ * <p><b>Limits.</b> There are at most 1,000 sessions, and 8 for one person; then the oldest ends. A person has 10
+ * minutes to sign in at the provider, in the same browser. A call to the provider may take 5 s and 1 MiB, 32 run at a
+ * time, and a further one waits up to 2 s. The client authenticates with {@code client_secret_basic}, or with
+ * {@code client_secret_post} if the provider excludes that. Clocks may differ by 60 s. ID tokens must be signed with
+ * RSA or ECDSA, and not encrypted.
+ *
+ * <p><b>Troubleshooting.</b> "Single sign-on is unavailable" stands for an unreachable provider, an unknown CA, a
+ * different issuer or an unreadable secret. For a person in no group, the log line lists the groups to compare with the
+ * mappings. The provider's {@code invalid_client} and {@code unauthorized_client} point to the client secret. A sign-in
+ * that keeps expiring, which is not logged, points to blocked cookies or to two consoles behind one {@code publicUrl}.
+ * While a registered broker group does not answer, only {@code admin} can sign in.
  */
 public final class SingleSignOn {
     /** {@code logback-cli.xml} prints this logger. */

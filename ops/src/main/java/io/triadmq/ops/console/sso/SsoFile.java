@@ -24,25 +24,34 @@ import org.yaml.snakeyaml.nodes.Node;
 /**
  * Reads and validates the YAML file of {@code triad console --sso}. It does not contact the provider.
  *
- * <p>The console reads the file when it starts, and a relative path starts at the file's directory. {@code issuer} must
- * be exactly as the provider's metadata states it, including any final slash. Without {@code clientSecretFile}, the
- * console is a public client. {@code publicUrl} is the address in the browser, without a path. {@code caFile} replaces
- * the JDK's trust store. {@code scopes} defaults to {@code profile} and {@code email}, besides {@code openid}. {@code
- * groupsClaim} defaults to {@code groups}, and {@code nameClaim} to {@code preferred_username}, or else {@code sub}.
- * {@code hostedDomain} is the value that the claim {@code hd} must have. {@code idleTimeoutMinutes} defaults to 60 and
- * {@code sessionLifetimeMinutes} to 480, both at most 10080; a page that only refreshes itself does not count as use.
- * URLs need {@code https://}, except on the loopback address. A file with a secret has one line; the console ignores
+ * <p>The console reads the file when it starts, and a relative path starts at the file's directory.
+ *
+ * <ul>
+ *   <li>{@code issuer} must be exactly as the provider's metadata states it, including any final slash.
+ *   <li>Without {@code clientSecretFile}, the console is a public client.
+ *   <li>{@code publicUrl} is the address in the browser, without a path.
+ *   <li>{@code caFile} replaces the JDK's trust store.
+ *   <li>{@code scopes} defaults to {@code profile} and {@code email}, besides {@code openid}.
+ *   <li>{@code groupsClaim} defaults to {@code groups}, and {@code nameClaim} to {@code preferred_username}, or else
+ *       {@code sub}.
+ *   <li>{@code hostedDomain} is the value that the claim {@code hd} must have.
+ *   <li>{@code idleTimeoutMinutes} defaults to 60 and {@code sessionLifetimeMinutes} to 480, both at most 10080; a page
+ *       that only refreshes itself does not count as use.
+ * </ul>
+ *
+ * <p>URLs need {@code https://}, except on the loopback address. A file with a secret has one line; the console ignores
  * white space around it.
  *
  * <p>The console reads the ID token. If that token has no value for {@code groupsClaim} or {@code nameClaim}, the
  * console asks the UserInfo endpoint for that claim. A claim is a string, an array of strings, or Zitadel's object of
  * roles. A mapping's {@code group} must equal a value exactly: {@code /orders} matches neither {@code orders} nor
- * {@code /orders/guests}. Keycloak's roles are in {@code realm_access.roles} or {@code
- * resource_access.triadmq-console.roles}, once their mapper adds them to the ID token. Zitadel's are in {@code
- * urn:zitadel:iam:org:project:roles}, and count whichever organization has granted them. Single people can be mapped by
- * {@code sub} or {@code email}, and {@code email} counts only if {@code email_verified} is true. A private Google
- * account can keep a company address after its mailbox is closed, so even without {@code hostedDomain} only the address
- * of an organization's account or of Gmail counts.
+ * {@code /orders/guests}.
+ *
+ * <p>Keycloak's roles are in {@code realm_access.roles} or {@code resource_access.triadmq-console.roles}, once their
+ * mapper adds them to the ID token. Zitadel's are in {@code urn:zitadel:iam:org:project:roles}, and count whichever
+ * organization has granted them. Single people can be mapped by {@code sub} or {@code email}, and {@code email} counts
+ * only if {@code email_verified} is true. A private Google account can keep a company address after its mailbox is
+ * closed, so even without {@code hostedDomain} only the address of an organization's account or of Gmail counts.
  */
 public final class SsoFile {
     private static final Set<String> KEYS = Set.of(

@@ -15,12 +15,17 @@ import java.util.regex.Pattern;
 /**
  * Runs a named set of one module's tests until one fails. That test must then pass without the bug.
  *
- * <p>Each such judge is a file {@code .ci/judges/NAME.judge} with these lines. {@code module DIRECTORY}: the tests
- * belong to {@code raft-log}, {@code broker} or {@code tests/simulation}. {@code test CLASS} or {@code test
- * CLASS#METHOD}: runs these JUnit tests, whatever their tags. Several lines run in their order. {@code test PACKAGE.*}:
- * runs the default and system tiers of this package and those below it. {@code with -Dname=value}: sets a property for
- * the tests. {@code first for PATH}: a bug that edits a file below this path tries this judge early. The longest path
- * comes first.
+ * <p>Each such judge is a file {@code .ci/judges/NAME.judge} with these lines:
+ *
+ * <ul>
+ *   <li>{@code module DIRECTORY}: the tests belong to {@code raft-log}, {@code broker} or {@code tests/simulation}.
+ *   <li>{@code test CLASS} or {@code test CLASS#METHOD}: runs these JUnit tests, whatever their tags. Several lines run
+ *       in their order.
+ *   <li>{@code test PACKAGE.*}: runs the default and system tiers of this package and those below it.
+ *   <li>{@code with -Dname=value}: sets a property for the tests.
+ *   <li>{@code first for PATH}: a bug that edits a file below this path tries this judge early. The longest path comes
+ *       first.
+ * </ul>
  */
 final class JUnitJudge implements BugJudge {
     private static final String SUFFIX = ".judge";

@@ -21,8 +21,8 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 /**
  * The services that {@code docker compose config} renders form a monitored group.
  *
- * <p>It runs {@code docker compose config}; the rendered services with relayed ports, their health checks, the console
- * and Debian's Prometheus; the manual's commands for TLS, and a client without credentials on each published port.
+ * <p>The test runs the rendered services with relayed ports, their health checks, the console and Debian's Prometheus.
+ * It also runs the manual's commands for TLS, and a client without credentials on each published port.
  */
 @Tag("long")
 final class ComposeIT {

@@ -28,8 +28,9 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 /**
  * The chart renders, and its pods form a group. No Kubernetes runs, so the test starts and probes the pods itself.
  *
- * <p>It runs {@code helm lint} and {@code helm template}; the rendered broker and NameServer pods, their HTTP probes, a
- * pod that returns with a new address, and the restore's init container on a directory.
+ * <p>The test runs {@code helm lint} and {@code helm template}, and then the rendered broker and NameServer pods with
+ * their HTTP probes. It also covers a pod that returns with a new address, and the restore's init container on a
+ * directory.
  */
 @Tag("long")
 final class HelmIT {

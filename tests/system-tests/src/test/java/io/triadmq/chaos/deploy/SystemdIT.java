@@ -18,9 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The files of {@code triad init} install and boot unchanged. No systemd runs, so the test starts the units itself.
  *
- * <p>It runs {@code triad init}, {@code install.sh}, {@code systemd-analyze verify}, and the units' commands on three
- * hosts; a first client of both kinds, and a client without credentials on each port; {@code /readyz} without a
- * majority.
+ * <p>The test runs {@code triad init}, {@code install.sh}, {@code systemd-analyze verify}, and the units' commands on
+ * three hosts. It then checks a first client of both kinds, a client without credentials on each port, and
+ * {@code /readyz} without a majority.
  */
 @Tag("long")
 final class SystemdIT {

@@ -52,40 +52,40 @@ import org.junit.jupiter.params.provider.ValueSource;
  * runs with {@code pgx}, {@code lib/pq} and {@code go-sql-driver/mysql}, the Node recipe with {@code pg}, {@code
  * mysql2} and {@code mariadb}, and the Java recipe with pgJDBC and both Connector/J drivers.
  *
- * <p>All recipes follow these rules. A key has 1 to 255 bytes, and consumer groups and topics can share the table. If
- * the effect hides an error that has ended the transaction, the recipe's savepoint is gone too, and the message fails.
- * On PostgreSQL, a recipe turns {@code synchronous_commit} on for its transaction if it is off. An effect that rolls
- * back removes its key. If it goes on and then commits, that work repeats at each retry, and each retry logs an error.
- * With Node and Go on PostgreSQL, each statement after a {@code ROLLBACK} commits by itself.
+ * <p>Each recipe runs unchanged inside a consumer of {@code chaos-tests/clients/inbox}, which asks the judge before
+ * each step. Each recipe gets 2,000 messages on PostgreSQL and on MariaDB, and each further driver gets 200. Other runs
+ * put a failing message inside a full batch, and count the transactions. A queue lock of RocketMQ's client lasts for 60
+ * s, so the Java consumer gives its locks up during a call instead of being killed. The test also removes each recipe's
+ * duplicate check, and expects the judge to fail.
+ *
+ * <p><b>Rules.</b> In all recipes, a key has 1 to 255 bytes, and consumer groups and topics can share the table. If the
+ * effect hides an error that has ended the transaction, the recipe's savepoint is gone too, and the message fails. On
+ * PostgreSQL, a recipe turns {@code synchronous_commit} on for its transaction if it is off. An effect that rolls back
+ * removes its key. If it goes on and then commits, that work repeats at each retry, and each retry logs an error. With
+ * Node and Go on PostgreSQL, each statement after a {@code ROLLBACK} commits by itself.
  *
  * <p>The Python recipe fails a message if the application's {@code transaction} does not commit or hides an error, and
  * with autocommit, the wrong dialect or an {@code async} effect. Its confirmation rolls back an outer transaction. The
  * {@code transaction} may begin with a {@code SET}, such as a tenant's {@code search_path}, and must then do so in both
  * transactions.
  *
- * <p>A gRPC recipe's batch has at most 32 messages, and holds the locks of all its effects until the commit. If two
- * consumers deadlock, the database fails one batch, which then runs one by one. The gRPC recipes start with 1 message
- * and double that number. They return to 1 after a failure, and after a batch that has taken a quarter of its lease.
- * After a failure, they go on with the batch's other message groups, and the later messages of the failed one's message
- * group are delivered again with its retry. Messages without a message group count as one group, because a recipe
- * cannot tell whether its consumer group is orderly. In a consumer group without order, each message that waits this
- * way uses one attempt, once. The later messages of a key overtake a dead letter, and a resent dead letter takes effect
- * once.
+ * <p><b>Batches.</b> A gRPC recipe's batch has at most 32 messages, and holds the locks of all its effects until the
+ * commit. If two consumers deadlock, the database fails one batch, which then runs one by one. The gRPC recipes start
+ * with 1 message and double that number. They return to 1 after a failure, and after a batch that has taken a quarter
+ * of its lease. After a failure, they go on with the batch's other message groups, and the later messages of the failed
+ * one's message group are delivered again with its retry. Messages without a message group count as one group, because
+ * a recipe cannot tell whether its consumer group is orderly. In a consumer group without order, each message that
+ * waits this way uses one attempt, once. The later messages of a key overtake a dead letter, and a resent dead letter
+ * takes effect once.
  *
  * <p>The Java recipe takes 1 message per call, retries after 1 s, and makes no dead letter unless the application calls
  * {@code setMaxReconsumeTimes}. {@code setConsumeMessageBatchMaxSize(32)} turns batches on, but must not be combined
  * with that limit, because RocketMQ's client would make the whole batch dead letters.
  *
- * <p>The manual keeps keys for 30 days. By default, the brokers keep a consumed message for 3 days, and a closed dead
- * letter for 3 more. A restore from the archive goes back another 7 days. Some messages last longer: backlogs, open
- * dead letters, those of a cluster that writes little, and those in your backups and exports. {@code triad dlq resend}
- * warns of a message that is older than 6 days.
- *
- * <p>Each recipe runs unchanged inside a consumer of {@code chaos-tests/clients/inbox}, which asks the judge before
- * each step. Each recipe gets 2,000 messages on PostgreSQL and on MariaDB, and each further driver gets 200. Other runs
- * put a failing message inside a full batch, and count the transactions. A queue lock of RocketMQ's client lasts for 60
- * s, so the Java consumer gives its locks up during a call instead of being killed. The test also removes each recipe's
- * duplicate check, and expects the judge to fail.
+ * <p><b>Retention of keys.</b> The recipes' clean-up keeps keys for 30 days. By default, the brokers keep a consumed
+ * message for 3 days, and a closed dead letter for 3 more. A restore from the archive goes back another 7 days. Some
+ * messages last longer: backlogs, open dead letters, those of a cluster that writes little, and those in your backups
+ * and exports. {@code triad dlq resend} warns of a message that is older than 6 days.
  */
 @Tag("long")
 final class InboxRecipesIT {

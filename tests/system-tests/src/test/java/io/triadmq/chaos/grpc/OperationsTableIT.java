@@ -37,10 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Runs each operation of the {@code triad} command against each {@link ConsumerKind}, and asserts what arrives. All cells run
- * at once on one broker group of three nodes. {@code -Dcells=REGEX} selects cells by names such as {@code resend-GRPC_PUSH}.
- *
- * <p>Add each new operation or kind of consumer here.
+ * Runs each operation of the {@code triad} command against each {@link ConsumerKind}, and asserts what arrives. All
+ * cells run at once on one broker group of three nodes. {@code -Dcells=REGEX} selects cells by names such as
+ * {@code resend-GRPC_PUSH}. Add each new operation or kind of consumer here.
  */
 @Tag("interop")
 @Tag("long")

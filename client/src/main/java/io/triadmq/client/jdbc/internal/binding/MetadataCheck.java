@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * {@code createTables(false)} refills that table only for a transaction of the application, or in a Spring test. Other
  * producers refill it at once, unless it lacks its primary key on PostgreSQL.
  *
- * <p>If an application was running on a copy after the restore, the outbox table also has its rows, and no row says
- * where it was committed. To keep those, an operator deletes only the rows whose {@code created_at} is before the start
- * of the restore. Several rows of one name in {@code triad_metadata} mean that the restore has failed to add the
- * primary key.
+ * <p><b>Restores.</b> If an application was running on a copy after the restore, the outbox table also has its rows,
+ * and no row says where it was committed. To keep those, an operator deletes only the rows whose {@code created_at} is
+ * before the start of the restore. Several rows of one name in {@code triad_metadata} mean that the restore has failed
+ * to add the primary key.
  */
 record MetadataCheck(Schema schema, HeartbeatRows heartbeats, OutcomeReader reader) {
     /** The wait is short, because the heartbeat may need the connection that the relay holds meanwhile. */

@@ -7,9 +7,9 @@
  * for ever. The clean-up deletes nothing while a broker group does not answer. If a restored broker checks a
  * transaction whose row is deleted, the producer logs an error and leaves the message to an operator.
  *
- * <p>If a group has not cleaned up for as long as its {@code retention}, the other producers of the database delete its
- * rows by the same rules. They do so only with the same list of NameServers and the same namespace. The marks of a
- * retired consumer group go when its messages have expired, or when you delete the group.
+ * <p>If a producer group has not cleaned up for as long as its {@code retention}, the other producers of the database
+ * delete its rows by the same rules. They do so only with the same list of NameServers and the same namespace. The
+ * marks of a retired consumer group go when its messages have expired, or when you delete the consumer group.
  */
 @NullMarked
 package io.triadmq.client.jdbc.internal.cleanup;

@@ -12,9 +12,9 @@ import org.slf4j.LoggerFactory;
  * Adds the commit-order trigger to a PostgreSQL outbox table that an older release has created. The trigger gives each row a new id at
  * its commit, so a key keeps its order even if a program inserts the row before it takes its locks.
  *
- * <p>MySQL and MariaDB have no deferred triggers. A producer or relay adds a missing trigger at its start, if it owns
- * the table and may create tables. It waits at most 1 s for the table's lock. Otherwise it logs a warning; run the
- * output of {@code triad outbox schema postgresql} as the table's owner. A partitioned table gets no trigger.
+ * <p>A producer or relay adds a missing trigger at its start, if it owns the table and may create tables. It waits at
+ * most 1 s for the table's lock. Otherwise it logs a warning; run the output of {@code triad outbox schema postgresql}
+ * as the table's owner. A partitioned table gets no trigger, and MySQL and MariaDB have no deferred triggers.
  *
  * <p>The transactions of a key must still lock a common row, at any time before their commit. Each row is written
  * twice, and {@code RETURNING id} returns its first id. {@code message_id} does not change. A row keeps an early id if

@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the relaying instance crashes, another one goes on at once, and the keys of the interrupted round wait for a
  * check. If it freezes or loses its network, the database ends its session after {@code sendTimeout} plus 5 s. If MySQL
- * or MariaDB was writing a large result, its {@code net_write_timeout} applies. H2 has no such timeout. That timeout
- * works behind PgBouncer, also in transaction mode. ProxySQL 2 ignores the relay's {@code SET SESSION wait_timeout}.
- * RDS Proxy pins a session that changes a setting, as each round does, so allow one database connection for each pooled
- * connection there. The status reports a lock that has kept the same row waiting for 15 s.
+ * or MariaDB was writing a large result, its {@code net_write_timeout} applies. H2 has no such timeout. The session's
+ * timeout works behind PgBouncer, also in transaction mode. ProxySQL 2 ignores the relay's {@code SET SESSION
+ * wait_timeout}. RDS Proxy pins a session that changes a setting, as each round does, so allow one database connection
+ * for each pooled connection there. The status reports a lock that has kept the same row waiting for more than 12 s.
  *
  * <p>When one instance loses some brokers, its next round can delay all rows by one {@code sendTimeout}. It then lets
  * the others send first, for 1 s. If the brokers are down when the producer closes, the rows wait for the next

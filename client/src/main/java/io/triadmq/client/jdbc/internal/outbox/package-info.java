@@ -37,6 +37,13 @@
  *   <tr><td>{@code prepare}<td>INSERT into the outbox table<td>The message gets its id under the row locks.
  * </table>
  *
+ * <p>The relay sends a key's rows in the order of their ids. On MySQL and MariaDB, those follow the commit order only
+ * if each transaction locks a common row before its INSERT, as an {@code AFTER} trigger on that row does. Like any
+ * INSERT, a row changes the session's {@code LAST_INSERT_ID()} or {@code lastval()}.
+ *
+ * <p>A {@code Tracing} sees a message when its transaction writes the row, so the message continues the application's
+ * trace. {@code MicrometerMetrics} and {@code TraceTopic} record the relay's attempts instead.
+ *
  * <h2>A round</h2>
  *
  * <p>A round is one transaction at READ COMMITTED ({@code Relay}):
@@ -93,6 +100,12 @@
  *       <td>holds the row without an attempt
  * </table>
  *
+ * <p>The relay retries held rows every 1 to 5 s. It also holds the rows of a topic whose broker group is down or
+ * outside the bound cluster. After a timeout, as from a quota or a full disk, it holds new rows of that topic too until
+ * a retry has sent them. {@code last_error} is NULL for a row that only waits for an earlier one. If an operator
+ * corrects a held row without resetting {@code held_key}, the relay resets it, but notices the change in time for newer
+ * rows only among the first 500 held rows.
+ *
  * <h2>Partial partitions</h2>
  *
  * <p>Any instance sends the rows of all, so one that reaches only some servers would delay them all. A relay is
@@ -115,6 +128,25 @@
  *           the proof.
  * </table>
  *
+ * <p>When PostgreSQL's sequence restarts below waiting rows, as after a logical replication, the relay inserts the
+ * older rows again with negative ids, and so keeps the order. It can tell them apart only until the sequence reaches
+ * their ids. INSERTs then fail with a duplicate key.
+ *
+ * <h2>Restores and failovers of the database</h2>
+ *
+ * <p>If a restore or a failover of the database brings sent rows back, they are sent again with the same message ids,
+ * so {@code once} skips them. If relays write to both of two servers that replicate to each other, or move to one that
+ * lacks the other's writes, rows can be sent twice. Both servers then delete the same rows, or insert the same binding,
+ * which stops their replication. Make the old server read-only, and let the new one catch up before it takes writes. A
+ * transaction fails if its connection leads to another schema or database that has these tables too.
+ *
+ * <h2>Row-level security</h2>
+ *
+ * <p>Rows that PostgreSQL's row-level security hides from the relay's user stay in the table. The status has unknown
+ * counts, a growing age and the cause. Give that user a policy with {@code USING (true)} on the table and no
+ * restrictive one, or {@code BYPASSRLS}. Any other policy counts as hiding rows. For the user of {@code triad outbox
+ * status}, a policy {@code FOR SELECT} is enough.
+ *
  * <h2>Rejected designs</h2>
  *
  * <table>
@@ -129,34 +161,6 @@
  *   <tr><td>Run several relays in parallel.
  *       <td>They would have to divide the keys, and to agree on each change of that division.
  * </table>
- *
- * <p>The relay sends a key's rows in the order of their ids. On MySQL and MariaDB, those follow the commit order only
- * if each transaction locks a common row before its INSERT, as an {@code AFTER} trigger on that row does. Like any
- * INSERT, a row changes the session's {@code LAST_INSERT_ID()} or {@code lastval()}.
- *
- * <p>The relay retries held rows every 1 to 5 s. It also holds the rows of a topic whose broker group is down or
- * outside the bound cluster. After a timeout, as from a quota or a full disk, it holds new rows of that topic too until
- * a retry has sent them. {@code last_error} is NULL for a row that only waits for an earlier one. If an operator
- * corrects a held row without resetting {@code held_key}, the relay resets it, but notices the change in time for newer
- * rows only among the first 500 held rows.
- *
- * <p>If a restore or a failover of the database brings sent rows back, they are sent again with the same message ids,
- * so {@code once} skips them. If relays write to both of two servers that replicate to each other, or move to one that
- * lacks the other's writes, rows can be sent twice. Both servers then delete the same rows, or insert the same binding,
- * which stops their replication. Make the old server read-only, and let the new one catch up before it takes writes. A
- * transaction fails if its connection leads to another schema or database that has these tables too.
- *
- * <p>When PostgreSQL's sequence restarts below waiting rows, as after a logical replication, the relay inserts the
- * older rows again with negative ids, and so keeps the order. It can tell them apart only until the sequence reaches
- * their ids. INSERTs then fail with a duplicate key.
- *
- * <p>Rows that PostgreSQL's row-level security hides from the relay's user stay in the table. The status has unknown
- * counts, a growing age and the cause. Give that user a policy with {@code USING (true)} on the table and no
- * restrictive one, or {@code BYPASSRLS}. Any other policy counts as hiding rows. For the user of {@code triad outbox
- * status}, a policy {@code FOR SELECT} is enough.
- *
- * <p>A {@code Tracing} sees a message when its transaction writes the row, so the message continues the application's
- * trace. {@code MicrometerMetrics} and {@code TraceTopic} record the relay's attempts instead.
  */
 @NullMarked
 package io.triadmq.client.jdbc.internal.outbox;

@@ -8,6 +8,10 @@
  * lagging replica or a copy of the database may lack the row of a committed transaction, and its ROLLBACK would lose
  * messages. {@code RollbackRules} decides which servers qualify.
  *
+ * <p>The outcome row commits or rolls back with the application's data, so the database alone decides, and any server
+ * that has the row can answer. A check inserts the outcome {@code ROLLBACK} unless a row exists. The primary key makes
+ * that insert wait for a transaction that is still open. The broker repeats a check until a producer answers.
+ *
  * <h2>The origin</h2>
  *
  * <p>A transaction's <em>origin</em> describes the database server that ran it, so that a check can compare its own
@@ -76,6 +80,25 @@
  * therefore marks a check with {@code __TRIAD_TX_UP} while the sender is connected, and sends every second check to the
  * sender. The sender answers once the application has ended the transaction or lost its connection.
  *
+ * <p>In practice, these servers roll back a transaction without a row:
+ *
+ * <ul>
+ *   <li>The same running server at any URL, even a MySQL primary that has become read-only, and the same server after a
+ *       restart.
+ *   <li>A promoted PostgreSQL replica, if it had received the transaction's start, as it always has after a switchover.
+ *   <li>A promoted MySQL or MariaDB replica, if it has the GTIDs from before the transaction, and no replication source
+ *       any more.
+ *   <li>A primary of MySQL Group Replication, once it has applied the earlier transactions.
+ * </ul>
+ *
+ * <p>One of two servers that replicate to each other leaves the transaction to the server that ran it. A dump, an older
+ * snapshot or a copy at another URL leaves it to the original.
+ *
+ * <p>A clone with the original's URL looks like the restarted original. Unless its {@code triad_metadata} is emptied,
+ * its producers roll back a crashed sender's transaction that began before the clone was taken, or before the next
+ * commit after that. On MySQL and MariaDB, this window extends to 5 s after the cloning if the clone commits before its
+ * first producer starts.
+ *
  * <h2>The sentinel</h2>
  *
  * <p>{@code SentinelRows} explains the sentinel, which proves that nobody has emptied the outcome table. Each heartbeat
@@ -107,11 +130,34 @@
  *           only the rows of a producer group, and a sentinel belongs to none.
  * </table>
  *
+ * <p>The rows of {@code triad_outcomes} are the only record of the commits, and the sentinel is the row with the
+ * producer group {@code !sentinel}. After a {@code TRUNCATE}, a {@code DELETE} of all rows or a {@code DROP}, a
+ * transaction or relay round that was unresolved stays open, and later messages of its keys wait until an operator
+ * resolves it. Later transactions resolve as usual. Under PostgreSQL's SERIALIZABLE, a rollback after {@code prepare}
+ * can stay open if only {@code triad_outcomes} was emptied, less than 5 s before.
+ *
+ * <p>The producer cannot detect three kinds of loss. It takes the transactions concerned for rolled back, so their
+ * messages are lost:
+ *
+ * <ul>
+ *   <li>Someone deletes single rows and leaves the sentinel, or restores only {@code triad_outcomes} from a backup.
+ *   <li>The table is emptied twice, and the transaction ran after the first time, before a producer had inserted a new
+ *       sentinel.
+ *   <li>The table is emptied before the first producer of 0.8.0 or later has started, or an older producer answers the
+ *       check.
+ * </ul>
+ *
+ * <p>Older releases do not name a sentinel in their transactions. For an hour after an emptying, a newer producer
+ * leaves their missing rows to an older producer or to an operator. The other tables have no sentinel. If you empty
+ * {@code triad_consumed}, {@code once} applies a redelivered message again. If you empty {@code triad_outbox}, its
+ * unsent messages are gone.
+ *
  * <h2>The keys of a transaction's rows</h2>
  *
  * <p>On InnoDB, a transaction that searches for its own row could lock the gap before that row, and block other
  * transactions. {@code OutcomeWriter} explains the fence row that keeps this gap private. A plain {@code INSERT} does
- * not search, while {@code UPDATE}, {@code DELETE} and {@code ON DUPLICATE KEY UPDATE} do. The keys sort in this order:
+ * not search, while {@code UPDATE}, {@code DELETE} and {@code ON DUPLICATE KEY UPDATE} do. With the fence row, most
+ * transactions on MySQL and MariaDB write two rows. The keys sort in this order:
  *
  * <table>
  *   <caption>The keys of a transaction's rows</caption>
@@ -127,40 +173,6 @@
  * row before the first savepoint that {@code GuardedConnection} sees. The starter has the row written before the
  * savepoint of {@code NESTED} ({@code ReservedRow}). A savepoint that precedes all work needs no row, because a
  * rollback to it releases every lock.
- *
- * <p>The outcome row commits or rolls back with your data, so the database alone decides. Its primary key makes a check
- * wait for a transaction that is still open. The broker repeats a check until a producer answers. A check inserts the
- * outcome {@code ROLLBACK} unless a row exists. On MySQL and MariaDB, most transactions write a second row.
- *
- * <p>Any server that has the transaction's row can answer. A missing row means {@code ROLLBACK} only on the server that
- * ran the transaction, or on its proven successor. A transaction without a row is therefore rolled back by the same
- * running server at any URL, even a MySQL primary that has become read-only, and by the same server after a restart. A
- * promoted PostgreSQL replica rolls it back if it had received the transaction's start, as it always has after a
- * switchover. A promoted MySQL or MariaDB replica does so if it has the GTIDs from before the transaction, and no
- * replication source any more. In MySQL Group Replication, a primary does so once it has applied the earlier
- * transactions, and a read-only member never does. One of two servers that replicate to each other leaves the
- * transaction to the server that ran it. A dump, an older snapshot or a copy at another URL leaves it to the original.
- *
- * <p>A clone with the original's URL looks like the restarted original. Unless its {@code triad_metadata} is emptied,
- * its producers roll back a crashed sender's transaction that began before the clone was taken, or before the next
- * commit after that. On MySQL and MariaDB, this window extends to 5 s after the cloning if the clone commits before its
- * first producer starts.
- *
- * <p>The rows of {@code triad_outcomes} are the only record of the commits. The table therefore has a sentinel row,
- * with the producer group {@code !sentinel}, which shows that the table has kept its rows. After a {@code TRUNCATE}, a
- * {@code DELETE} of all rows or a {@code DROP}, a transaction or relay round that was unresolved stays open, and later
- * messages of its keys wait until an operator resolves it. Later transactions resolve as usual. Under PostgreSQL's
- * SERIALIZABLE, a rollback after {@code prepare} can stay open if only {@code triad_outcomes} was emptied, less than 5
- * s before.
- *
- * <p>The producer cannot detect three kinds of loss. It takes the transactions concerned for rolled back, so their
- * messages are lost. Someone deletes single rows and leaves the sentinel, or restores only {@code triad_outcomes} from
- * a backup. The table is emptied twice, and the transaction ran after the first time, before a producer had inserted a
- * new sentinel. The table is emptied before the first producer of 0.8.0 or later has started, or an older producer
- * answers the check. Older releases do not name a sentinel in their transactions. For an hour after an emptying, a
- * newer producer leaves their missing rows to an older producer or to an operator. The other tables have no sentinel.
- * If you empty {@code triad_consumed}, {@code once} applies a redelivered message again. If you empty {@code
- * triad_outbox}, its unsent messages are gone.
  */
 @NullMarked
 package io.triadmq.client.jdbc.internal.outcome;
