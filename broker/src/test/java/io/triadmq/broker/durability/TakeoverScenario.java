@@ -91,8 +91,11 @@ final class TakeoverScenario {
                 node,
                 () -> log(node).voidBefore(cancelId),
                 () -> log(node).report().state().highestId() == cancelId);
-        interrupt("unseal", node, () -> log(node).unseal(cancelId), () -> !log(node)
-                .isSealed());
+        interrupt(
+                "unseal",
+                node,
+                () -> log(node).unseal(cancelId),
+                () -> !log(node).isSealed());
         runId++;
         awaitFullMembers();
     }

@@ -162,12 +162,11 @@ public final class PemFiles {
     /** The structure tells the format, because labels are often edited by hand. */
     private static PrivateKey key(byte[] encoded) throws IOException {
         Der key = Der.read(encoded);
-        byte[] pkcs8 =
-                switch (key.child(1).tag()) {
-                    case Der.INTEGER -> asPkcs8(RSA_OID, Der.encode(NULL), encoded);
-                    case Der.OCTET_STRING -> asPkcs8(EC_OID, curve(key), encoded);
-                    default -> encoded;
-                };
+        byte[] pkcs8 = switch (key.child(1).tag()) {
+            case Der.INTEGER -> asPkcs8(RSA_OID, Der.encode(NULL), encoded);
+            case Der.OCTET_STRING -> asPkcs8(EC_OID, curve(key), encoded);
+            default -> encoded;
+        };
         Der identifier = Der.read(pkcs8).child(1);
         if (identifier.child(0).hex().equals(EC_OID)) {
             Curves.requireSupported(identifier.child(1));

@@ -91,8 +91,9 @@ public final class DeadLetterTable implements DeadLetterRows {
 
     private static byte[] encode(DeadLetterStates states) {
         ByteSink value = new ByteSink(64);
-        states.runs().forEach(run -> value.putVarint(run.from())
-                .putByte(ConsumerCommand.MarkDeadLetters.numberOf(run.state())));
+        states.runs()
+                .forEach(run ->
+                        value.putVarint(run.from()).putByte(ConsumerCommand.MarkDeadLetters.numberOf(run.state())));
         return value.toArray();
     }
 

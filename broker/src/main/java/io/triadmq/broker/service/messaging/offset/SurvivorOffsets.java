@@ -56,8 +56,8 @@ public final class SurvivorOffsets {
 
     /** See {@link QueueOffsets#searchOffset}. The result is certain when this node has a message from after the time. */
     private Outcome<Long> searchOffset(String topic, int queueId, long timeMillis, boolean upper) {
-        return unlessRefused(
-                queues.searchOffset(topic, queueId, timeMillis, upper).then(found -> queues.maxOffset(topic, queueId)
+        return unlessRefused(queues.searchOffset(topic, queueId, timeMillis, upper)
+                .then(found -> queues.maxOffset(topic, queueId)
                         .then(end -> found + (upper ? 1 : 0) < end
                                 ? Outcome.done(found)
                                 : new Outcome.NotLeader<Long>(null))));
@@ -68,8 +68,9 @@ public final class SurvivorOffsets {
      * queue's first offset is given.
      */
     public Outcome<Long> searchStart(String topic, int queueId, long timeMillis, boolean upper) {
-        return searchOffset(topic, queueId, timeMillis, upper).then(found -> minOffset(topic, queueId)
-                .then(min -> found <= min ? Outcome.done(found) : new Outcome.NotLeader<Long>(null)));
+        return searchOffset(topic, queueId, timeMillis, upper)
+                .then(found -> minOffset(topic, queueId)
+                        .then(min -> found <= min ? Outcome.done(found) : new Outcome.NotLeader<Long>(null)));
     }
 
     private static <T> Outcome<T> unlessRefused(Outcome<T> outcome) {
