@@ -76,21 +76,30 @@
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>
                     <execution><id>licences</id><phase>prepare-package</phase></execution>
-                    <!-- The archive has ops/deploy as deploy, the SQL scripts in sql, and no sources: links to those become text. ArchiveIT checks the rest. -->
+                    <!--
+                        The archive has ops/deploy as deploy, the SQL scripts in sql, and no sources: links to those become text. It has the
+                        pages that lie beside the sources, if the manual's index lists them. ArchiveIT checks the remaining links.
+                    -->
                     <execution>
                         <id>manual</id>
                         <phase>prepare-package</phase>
                         <goals><goal>run</goal></goals>
                         <configuration>
                             <target>
+                                <delete dir="${project.build.directory}/manual"/>
                                 <copy todir="${project.build.directory}/manual" encoding="UTF-8" overwrite="true">
                                     <fileset dir="${project.basedir}/../.."
                                              includes="README*.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs/**/*.md"/>
+                                    <fileset dir="${project.basedir}/../.."
+                                             includes="protocol/PROTOCOL.md raft-log/FORMAT.md broker/BACKUP-FORMAT.md tests/README.md chaos-tests/README.md ops/release/README.md"/>
                                     <filterchain>
                                         <replaceregex flags="g" replace="\1deploy/" pattern="(\]\([./]*)ops/deploy/"/>
                                         <replaceregex flags="g" replace="\1sql/\2" pattern="(\]\([./]*)(?:client|ops)/src/main/resources/[^)]*/([\w-]+\.sql)"/>
                                         <replaceregex flags="g" replace="\1"
-                                                      pattern="\[([^\[\]]+)\]\([./]*(bench|broker|chaos-tests|client|nameserver|ops|protocol|raft-log|testkit|tests)/[^)]*\)"/>
+                                                      pattern="\[([^\[\]]+)\]\([./]*(?![\w-]+/(release/)?[A-Z-]+\.md)(broker|chaos-tests|client|nameserver|ops|protocol|raft-log|testkit|tests)/[^)]*\)"/>
+                                        <!-- The rest that the archive lacks: the benchmarks, and what those pages link to in their own directory. -->
+                                        <replaceregex flags="g" replace="\1"
+                                                      pattern="\[([^\[\]]+)\]\(([./]*bench/|([\w-]+/)?src/(?&lt;!examples/src/)|jepsen/|features\.txt)[^)]*\)"/>
                                     </filterchain>
                                 </copy>
                             </target>
