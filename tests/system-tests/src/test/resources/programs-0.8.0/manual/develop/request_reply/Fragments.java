@@ -25,7 +25,7 @@ import org.springframework.test.context.DynamicPropertyRegistrar;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.backoff.*;
 
-/** The fragments of docs/develop/sending.md. */
+/** The fragments of docs/develop/request-reply.md. */
 abstract class Fragments extends manual.SnippetContext {
     abstract static class Line42 extends Fragments {
         JdbcTemplate database;

@@ -25,7 +25,7 @@ import org.springframework.test.context.DynamicPropertyRegistrar;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.backoff.*;
 
-/** The fragments of docs/develop/consuming.md. */
+/** The fragments of docs/develop/shared-consumers.md. */
 abstract class Fragments extends manual.SnippetContext {
     abstract static class Line72 extends Fragments {
         JdbcTemplate database;

@@ -25,7 +25,7 @@ import org.springframework.test.context.DynamicPropertyRegistrar;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.backoff.*;
 
-/** The fragments of docs/develop/spring.md. */
+/** The fragments of docs/develop/spring-tenants.md. */
 abstract class Fragments extends manual.SnippetContext {
     abstract static class Line9 extends Fragments {
         JdbcTemplate database;

@@ -25,7 +25,7 @@ import org.springframework.test.context.DynamicPropertyRegistrar;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.backoff.*;
 
-/** The fragments of docs/develop/java-client.md. */
+/** The fragments of docs/develop/tracing.md. */
 abstract class Fragments extends manual.SnippetContext {
     void line6() throws Exception {
         Tracing tracing = new MicrometerMetrics(registry).and(new OpenTelemetryTracing(openTelemetry)); // one for all clients

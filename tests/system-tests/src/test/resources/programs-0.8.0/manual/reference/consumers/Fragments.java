@@ -15,7 +15,7 @@ import io.triadmq.client.produce.*;
 import io.triadmq.client.trace.*;
 import io.triadmq.testkit.*;
 
-/** The fragments of docs/develop/consuming.md. */
+/** The fragments of docs/reference/consumers.md. */
 abstract class Fragments extends manual.SnippetContext {
     void line46() throws Exception {
         ConcurrentListener booking = messages -> ConcurrentListener.Result.each(messages, message -> {

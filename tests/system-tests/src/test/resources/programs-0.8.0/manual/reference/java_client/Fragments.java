@@ -15,7 +15,7 @@ import io.triadmq.client.produce.*;
 import io.triadmq.client.trace.*;
 import io.triadmq.testkit.*;
 
-/** The fragments of docs/develop/java-client.md. */
+/** The fragments of docs/reference/java-client.md. */
 abstract class Fragments extends manual.SnippetContext {
     void line21() throws Exception {
         Tls tls = Tls.trusting(Path.of("ca.crt")).withCertificate(Path.of("billing.pem"), Path.of("billing.pem"));

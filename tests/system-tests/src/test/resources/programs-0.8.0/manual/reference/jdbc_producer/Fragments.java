@@ -15,7 +15,7 @@ import io.triadmq.client.produce.*;
 import io.triadmq.client.trace.*;
 import io.triadmq.testkit.*;
 
-/** The fragments of docs/develop/transactions.md. */
+/** The fragments of docs/reference/jdbc-producer.md. */
 abstract class Fragments extends manual.SnippetContext {
     void line107() throws Exception {
         JdbcProducer shop = JdbcProducer.builder("shop", dataSource).build();

@@ -15,7 +15,7 @@ import io.triadmq.client.produce.*;
 import io.triadmq.client.trace.*;
 import io.triadmq.testkit.*;
 
-/** The fragments of docs/develop/sending.md. */
+/** The fragments of docs/reference/producer.md. */
 abstract class Fragments extends manual.SnippetContext {
     void line8() throws Exception {
         producer.send(List.of(first, second));

@@ -25,7 +25,7 @@ import org.springframework.test.context.DynamicPropertyRegistrar;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.backoff.*;
 
-/** The fragments of docs/develop/spring.md. */
+/** The fragments of docs/reference/spring-boot.md. */
 abstract class Fragments extends manual.SnippetContext {
     abstract static class Line36 extends Fragments {
         JdbcTemplate database;
