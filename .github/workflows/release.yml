@@ -1,5 +1,5 @@
 # For a tag such as v1.2.3: runs the release gate, builds the release and the image, and publishes them.
-# "Releasing" in CONTRIBUTING.md lists the secrets and variables.
+# ops/release/README.md lists the secrets and variables.
 name: Release
 
 on:

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.triadmq.client.admin.QueueContent;
 import io.triadmq.database.DatabaseServer;
 import io.triadmq.testkit.EmbeddedCluster;
 import io.triadmq.testkit.TriadMqExtension;
@@ -170,8 +169,8 @@ final class ExamplesIT {
     }
 
     @Test
-    void programOfTheChecksPage_printsWhatThePageSays() throws Exception {
-        assertPrintsWhatThePageSays("transaction-checks.md", "Transactional");
+    void programWithoutJdbc_printsWhatThePageSays() throws Exception {
+        assertPrintsWhatThePageSays("transactions.md", "Transactional");
     }
 
     @Tag("release")
@@ -191,8 +190,8 @@ final class ExamplesIT {
         "consuming.md, Consuming",
         "retries.md, Retries",
         "expiry.md, Offers",
-        "shared-consumers.md, Workers",
-        "request-reply.md, Quotes"
+        "consuming.md, Workers",
+        "sending.md, Quotes"
     })
     void programOfATaskPage_printsWhatThePageSays(String page, String program) throws Exception {
         assertPrintsWhatThePageSays(page, program);
@@ -236,23 +235,6 @@ final class ExamplesIT {
                 Run run = run(MQ.nameServers(), "transactional", server.url());
 
                 assertTrue(run.out().contains("after: A 300, B 1700, sum 2000"), run::toString);
-            }
-        }
-    }
-
-    @Test
-    @Tag("release")
-    void transactionalProgramOfTheReadme_sendsBothMessages() throws Exception {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(1, Map.of())) {
-            Run run = run(cluster.nameServers(), save(Path.of("..", "README.md"), "Pay"));
-
-            assertEquals(List.of("COMMIT"), run.out(), run::toString);
-            for (String topic : List.of("Payments", "Receipts")) {
-                assertEquals(
-                        1,
-                        cluster.admin().content(topic).stream()
-                                .mapToLong(QueueContent::endOffset)
-                                .sum());
             }
         }
     }

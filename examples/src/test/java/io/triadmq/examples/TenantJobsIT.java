@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -50,7 +51,11 @@ final class TenantJobsIT {
         String source = Files.readString(Path.of("src/test/java/io/triadmq/examples/TenantJobs.java"));
         assertEquals(
                 source.substring(source.indexOf("import ")).strip(),
-                JavaBlock.allOf(Path.of("../docs/develop/consuming.md")).get(0).code());
+                JavaBlock.allOf(Path.of("../docs/develop/consuming.md")).stream()
+                        .filter(block -> block.className().equals(Optional.of("TenantJobs")))
+                        .findFirst()
+                        .orElseThrow()
+                        .code());
     }
 
     @Test

@@ -183,7 +183,7 @@ final class BrokerKeys {
                         entries](../operate/sizing.md#compression-between-nodes) between them."""),
                 used(Section.GROUP, SHARED, "electionTimeout", "1000", false, """
                         Milliseconds of silence after which the followers replace the leader. Above 1000 it also
-                        scales the [limits for a stalled leader](../../raft-log/src/main/java/io/triadmq/raftlog/jraft/leadership/package-info.java)."""),
+                        scales the limits for a stalled leader."""),
                 used(Section.SENDS, PER_NODE, "maxInFlightBytes", "", false, """
                         Bytes of sends that are not stored yet. Above this, the broker answers "busy". It must
                         [fit the heap](../operate/sizing.md#the-minimum-heap).
@@ -202,7 +202,7 @@ final class BrokerKeys {
                         With `false`, no message is deleted before `fileReservedTime`, and a full disk refuses
                         sends."""),
                 used(Section.RETENTION, RETENTION, RetentionConfig.PROTECT_UNREAD, "true", false, """
-                        Keep [unfinished work](guarantee-details.md#retention), such as backlogs and open dead
+                        Keep [unfinished work](../start/guarantees.md#retention), such as backlogs and open dead
                         letters, even if a full disk then refuses sends. With `false`, deletion ignores consumers."""),
                 used(Section.RETENTION, PER_NODE, "diskSpaceWarningLevelRatio", "0.90", false, """
                         Above this, the node refuses sends and transfers leadership."""),
@@ -362,8 +362,8 @@ final class BrokerKeys {
                         The file with the key that [encrypts stored
                         passwords](../operate/rotation.md#the-cluster-key), the same on all nodes."""),
                 used(Section.ACCESS, SHARED, "loginsWaitForCatalog", "false", false, """
-                        After a start or an outage, a node refuses users until it has reached the [catalog's
-                        owner](../../broker/src/main/java/io/triadmq/broker/cluster/catalog/package-info.java). Their sends then depend on the owner."""),
+                        After a start or an outage, a node refuses users until it has reached the catalog's
+                        owner. Their sends then depend on the owner."""),
                 accepted("timerWheelEnable", TIMERS),
                 accepted("timerPrecisionMs", TIMERS),
                 accepted("enableConsumeQueueExt", ROCKSDB),

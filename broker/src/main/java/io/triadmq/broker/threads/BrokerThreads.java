@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Owns all schedulers and pools above the store. Other classes borrow them and never shut them down. Each scheduler has one
- * thread, which starts with its first task. broker/src/main/java/io/triadmq/broker/threads/package-info.java says why they are separate.
+ * thread, which starts with its first task. The package comment says why they are separate.
  */
 public final class BrokerThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerThreads.class);

@@ -15,7 +15,7 @@ public final class GroupAttributes {
                     SubscriptionGroupConfig.ORDER_PER_KEY,
                     AttributeType.BOOLEAN,
                     false,
-                    "Shared and gRPC consumers get [each key's messages in order](consumers.md#order-per-key),"
+                    "Shared and gRPC consumers get [each key's messages in order](../develop/consuming.md#order-per-key),"
                             + " and a failing key blocks no other. Implies `--orderly`.")
             .flag("--order-per-key")
             .build();

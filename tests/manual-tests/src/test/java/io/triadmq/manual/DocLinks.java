@@ -18,12 +18,16 @@ import java.util.stream.Stream;
 
 /** Finds references to missing files and headings, in a checkout or an unpacked release. */
 public final class DocLinks {
+    /** Besides build output, the frozen programs of a release are skipped, because they name the pages of its manual. */
     private static final Pattern SKIPPED =
-            Pattern.compile("target|chaos-runs|node_modules|data|logs|licenses|\\.(?!ci$|github$).*");
+            Pattern.compile("target|chaos-runs|node_modules|data|logs|licenses|programs-[\\d.]+|\\.(?!ci$|github$).*");
     /** Larger files are libraries or test data. */
     private static final long MAX_SOURCE_BYTES = 1 << 20;
 
-    private static final Pattern NAMED_PAGE = Pattern.compile("(?<![\\w/])docs/[\\w/.-]+\\.md(#[\\w-]+)?");
+    /** A page in the manual's directory, or one that lies beside the sources. */
+    private static final Pattern NAMED_PAGE = Pattern.compile(
+            "(?<![\\w/-])(docs/[\\w/.-]+|(protocol|raft-log|broker|tests|chaos-tests|ops/release)/[A-Z-]+)\\.md(#[\\w-]+)?");
+
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern CODE_SPAN = Pattern.compile("`[^`\\n]*`");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)[^)]*\\)");

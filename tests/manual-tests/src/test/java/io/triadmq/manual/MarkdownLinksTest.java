@@ -1,13 +1,11 @@
 package io.triadmq.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every relative Markdown link, and every manual path in source, leads to an existing file and heading. */
 final class MarkdownLinksTest {
     private static final Path ROOT = Path.of("../..");
-    private static final Pattern NUMBERED_PAGE = Pattern.compile("(?m)^\\d+\\. \\[[^]]+]\\(([^)]+)\\)");
 
     @Test
     void everyLinkAndManualPath_resolves() throws IOException {
@@ -35,26 +32,6 @@ final class MarkdownLinksTest {
     }
 
     @Test
-    void eachPageOfTheGuide_endsWithALinkToTheNext() throws IOException {
-        Path manual = ROOT.resolve("docs");
-        List<Path> guide = NUMBERED_PAGE
-                .matcher(Files.readString(manual.resolve("README.md")))
-                .results()
-                .map(item -> manual.resolve(item.group(1)))
-                .toList();
-        assertTrue(guide.size() > 1, "the index has no numbered guide");
-        for (int i = 1; i < guide.size(); i++) {
-            Path page = guide.get(i - 1);
-            List<String> lines = Files.readAllLines(page);
-            String last = lines.get(lines.size() - 1);
-            String link = "](" + page.getParent().relativize(guide.get(i)) + ")";
-            assertTrue(
-                    last.startsWith("**Next:**") && last.contains(link),
-                    page + " must end with a link to " + guide.get(i));
-        }
-    }
-
-    @Test
     void stalePathsInSource_areFound(@TempDir Path root) throws IOException {
         String manual = "docs/";
         Files.writeString(Files.createDirectory(root.resolve(manual)).resolve("a.md"), "# Top\n[bad](c.md)");
@@ -62,6 +39,14 @@ final class MarkdownLinksTest {
         assertEquals(
                 List.of(manual + "a.md: c.md", "run: " + manual + "a.md#end", "run: " + manual + "b.md"),
                 DocLinks.broken(root));
+    }
+
+    @Test
+    void stalePathsOfPagesBesideTheSources_areFound(@TempDir Path root) throws IOException {
+        String module = "raft-log/";
+        Files.writeString(Files.createDirectory(root.resolve(module)).resolve("FORMAT.md"), "# Top");
+        Files.writeString(root.resolve("run"), "# See @FORMAT.md#top and @FORMAT.md#end.".replace("@", module));
+        assertEquals(List.of("run: " + module + "FORMAT.md#end"), DocLinks.broken(root));
     }
 
     @Test

@@ -236,7 +236,7 @@ final class AdviceIT extends AdviceFixture {
             succeed("triad topic create Single --queues 1 -g broker-b");
             sendTo("Single", "elsewhere");
             succeed("triad topic create Single --queues 1 -g broker-a --force");
-            String advice = page("operate/archive-health.md")
+            String advice = page("operate/backup.md")
                     .replace(EXAMPLE_TIME, Long.toString(sim.millis()))
                     .replace("Orders", "Single");
             sim.sleep(Duration.ofSeconds(5));
@@ -434,7 +434,7 @@ final class AdviceIT extends AdviceFixture {
         run(1, () -> {
             succeed("triad group reset billing --topic Orders --to begin");
             send("backlog");
-            String advice = page("operate/backlog.md");
+            String advice = page("operate/consumer-states.md");
             follow(advice, "topic create Relief");
 
             follow(advice, "topic copy");

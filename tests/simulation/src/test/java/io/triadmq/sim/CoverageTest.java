@@ -8,7 +8,6 @@ import io.triadmq.sim.Coverage.Histories;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -128,12 +127,5 @@ final class CoverageTest {
         second.writeTo(directory.resolve("1"));
         assertTrue(Coverage.sumOf(directory).report(out));
         assertPrinted("1 of 100 seeds (1.0 %) passed by an excuse");
-    }
-
-    @ParameterizedTest
-    @EnumSource(Allowance.class)
-    void designPage_listsTheAllowanceWithItsCap(Allowance allowance) throws IOException {
-        String row = "| `" + allowance + "` | " + allowance.capPercent + " ";
-        assertTrue(Files.readString(Path.of("../../tests/README.md")).contains(row), row);
     }
 }

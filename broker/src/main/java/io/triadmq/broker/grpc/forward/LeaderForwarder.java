@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a gRPC call locally if this node leads the target broker group, and forwards it otherwise. During an
- * election it holds the call and retries. broker/src/main/java/io/triadmq/broker/grpc/package-info.java has the rules. Thread-safe; never blocks.
+ * election it holds the call and retries. The package comment of {@code io.triadmq.broker.grpc} has the rules.
+ * Thread-safe; never blocks.
  */
 public final class LeaderForwarder implements Forwarder {
     /** A held call gives up this long before its deadline, so that the client learns the reason. */

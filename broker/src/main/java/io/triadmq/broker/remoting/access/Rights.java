@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Derives from a request the rights that its sender needs. The rules follow RocketMQ 5; see docs/operate/security.md#passwords. */
+/** Derives from a request the rights that its sender needs. The rules follow RocketMQ 5; see docs/operate/users.md#rules. */
 @FunctionalInterface
 public interface Rights {
     /** Every authenticated user may send the request. */

@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It runs on {@link ElapsedTime}, and follows the machine's clock only while that is within 500 ms. A follower
  * copies the leader's time. The leader's time moves by more than 5 s only through a {@code StepTime} command, which
- * {@code ClockService} proposes. {@code broker/src/main/java/io/triadmq/broker/service/upkeep/time/package-info.java} has the rules. Thread-safe.
+ * {@code ClockService} proposes. The package comment of {@code io.triadmq.broker.service.upkeep.time} has the rules.
+ * Thread-safe.
  */
 public final class GroupClock extends Clock implements ClockExchange {
     private static final Logger LOG = LoggerFactory.getLogger(GroupClock.class);

@@ -48,7 +48,8 @@ final class NextCommands {
     static String caveat(GroupStory group) {
         return switch (group.next()) {
             case SKIP -> "repair the listener, or run ";
-            case RESEND -> "repair the listener, then run once, which repeats any effect that a delivery has had: ";
+            case RESEND ->
+                "fix the listener, then resend the message once. That repeats any effect of its earlier deliveries: ";
             case DISCARD -> "a resend would process it twice, so run: ";
             case REWIND ->
                 "to deliver it" + (group.wanted() == null ? " if the subscription takes it" : "")

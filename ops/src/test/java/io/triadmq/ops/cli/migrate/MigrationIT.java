@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Migrates real RocketMQ clusters under the load of RocketMQ's own client. Some of RocketMQ's ports listen on every address, so each
- * {@link MigrationScenario} runs in a network namespace that has only loopback. tests/README.md says how to fetch the jars.
+ * {@link MigrationScenario} runs in a network namespace that has only loopback.
  *
  * <p>The test skips itself without root, or without RocketMQ's jars in {@code target/rocketmq-VERSION}, which {@code
  * .ci/long} fetches. Two cases need 4.9.7, and the others 5.5.1. Each case prints a line {@code result:} with the

@@ -152,6 +152,9 @@ final class CommandHintsTest {
                     .filter(Files::exists)
                     .forEach(roots::add);
         }
+        Stream.of("protocol/PROTOCOL.md", "raft-log/FORMAT.md", "broker/BACKUP-FORMAT.md", "ops/release/README.md")
+                .map(ROOT::resolve)
+                .forEach(files::add);
         for (Path root : roots) {
             try (Stream<Path> below = Files.walk(root)) {
                 below.filter(Files::isRegularFile)

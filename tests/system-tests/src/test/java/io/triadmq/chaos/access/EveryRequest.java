@@ -74,7 +74,10 @@ final class EveryRequest {
         return request;
     }
 
-    /** A request without content, in the frame of raft-log/src/main/java/io/triadmq/raftlog/jraft/transport/package-info.java. A member gets at least an error for it. */
+    /**
+     * A request without content, in the frame that the package comment of {@code io.triadmq.raftlog.jraft.transport} describes. A member
+     * gets at least an error for it.
+     */
     static byte[] raftRequest(String type) {
         byte[] name = ("com.alipay.sofa.jraft.rpc.RpcRequests$" + type + "Request").getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(22 + name.length)

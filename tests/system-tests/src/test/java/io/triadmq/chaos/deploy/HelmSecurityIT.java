@@ -123,7 +123,7 @@ final class HelmSecurityIT {
 
         String refusal = kubernetes.helm("upgrade", "mq", chart, SMALL).endWith(1);
         assertTrue(refusal.contains("--set allowAnonymous=true"), refusal);
-        assertTrue(install("cluster", SMALL).endWith(2).contains("secure-running-cluster.md"));
+        assertTrue(install("cluster", SMALL).endWith(2).contains("security.md#secure-a-running-cluster"));
         assertEquals(before, kubernetes.get(BROKERS).get("spec"));
 
         Program upgrade = kubernetes.helm("upgrade", "mq", chart, "--reuse-values", "--set=allowAnonymous=true");

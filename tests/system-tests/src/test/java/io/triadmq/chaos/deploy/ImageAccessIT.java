@@ -65,7 +65,7 @@ final class ImageAccessIT {
     void withoutCredentialsOrConsent_noServerStarts(String variableAndCommand) throws Exception {
         String refusal = run(variableAndCommand).endWith(2);
 
-        assertTrue(refusal.contains("deploy-docker.md") && refusal.contains("TRIAD_ALLOW_ANONYMOUS=true"), refusal);
+        assertTrue(refusal.contains("containers.md#docker") && refusal.contains("TRIAD_ALLOW_ANONYMOUS=true"), refusal);
     }
 
     @Test

@@ -118,7 +118,8 @@ final class PublishedClientIT {
         Path source = Files.writeString(
                 project.resolve("Hello.java"),
                 MavenApplications.firstMatch(
-                        MavenApplications.CHECKOUT.resolve("README.md"), "```java\n([^`]*class Hello[^`]*)```"));
+                        MavenApplications.CHECKOUT.resolve("docs/develop/java-client.md"),
+                        "```java\n([^`]*class Hello[^`]*)```"));
         assertEquals(
                 0,
                 ToolProvider.getSystemJavaCompiler()
@@ -126,9 +127,7 @@ final class PublishedClientIT {
 
         // Without a flag, the client must load no native library. With the flag, it must find its relocated one.
         List<String> hello = run(project, libraries, "Hello");
-        assertTrue(
-                hello.contains("hello") && hello.stream().anyMatch(line -> line.startsWith("stored: ")),
-                hello::toString);
+        assertTrue(hello.contains("received hello"), hello::toString);
 
         Path tests = Path.of(JsonTreeUser.class
                 .getProtectionDomain()

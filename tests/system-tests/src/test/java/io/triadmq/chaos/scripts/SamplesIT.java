@@ -100,7 +100,7 @@ final class SamplesIT {
         new Chapter("Master and slave files")
                 .requireSaying(
                         "Two broker groups of two nodes, with the keys of RocketMQ's samples and with ports and paths"
-                                + " for one machine.\nSee [Deploying](../operate/deploy-master-slave.md).\n\n"
+                                + " for one machine.\nSee [Migrating](../start/migrating.md#master-and-slave-files).\n\n"
                                 + table);
     }
 

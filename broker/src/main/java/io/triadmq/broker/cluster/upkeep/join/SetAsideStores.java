@@ -150,6 +150,6 @@ public final class SetAsideStores {
                         + " lacks, and no consumer gets their messages; they are in " + store + " and "
                         + state.resolve(log.relativize(store)),
                 "export them with triad store export -c FILE --file lost.jsonl --set-aside " + store.getFileName()
-                        + ", import them as docs/operate/replace-disk.md#a-store-is-refused describes, and then delete both directories");
+                        + ", import them as docs/operate/replace-disk.md#exporting-the-messages-of-an-old-store describes, and then delete both directories");
     }
 }

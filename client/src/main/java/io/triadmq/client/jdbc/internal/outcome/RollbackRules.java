@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The caller must apply these rules first, and look for the row afterwards. In the other order, replication could
- * deliver the row between the two steps. "The proof of a rollback" in {@code broker/src/main/java/io/triadmq/broker/service/messaging/transaction/package-info.java} has the rules
- * as a table.
+ * deliver the row between the two steps. "The proof of a rollback" in the package comment has the rules.
  *
  * @param urlHash the hash of this producer's JDBC URL
  */
