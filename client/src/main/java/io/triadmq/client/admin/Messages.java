@@ -20,13 +20,13 @@ import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.message.TagExpression;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -181,26 +181,39 @@ public final class Messages {
      * @param toMillis stored at or before
      */
     public List<ReceivedMessage> byKey(String topic, String key, long fromMillis, long toMillis, int max) {
-        String what = "the search for key " + key + " in " + topic;
         List<ReceivedMessage> found = new ArrayList<>();
-        for (GroupMembers brokers : calls.groups()) {
-            found.addAll(byKeyAt(brokers.brokerName(), () -> query(topic, key, fromMillis, toMillis, max), max, what));
-        }
-        found.sort(Comparator.comparingLong(ReceivedMessage::storeTimestamp).reversed());
-        return found.subList(0, Math.min(max, found.size()));
+        byKey(topic, key, fromMillis, toMillis, max, found::add);
+        found.sort(KeyMatches.NEWEST_FIRST);
+        return found;
     }
 
-    /** A broker limits the messages, bytes and time of one search, so this method continues the search until it has {@code max} messages. */
-    private Collection<ReceivedMessage> byKeyAt(String brokerName, Supplier<Command> query, int max, String what) {
-        Map<String, ReceivedMessage> byPosition = new LinkedHashMap<>();
-        String next = null;
-        do {
-            String skip = next;
-            Command answer = calls.ask(brokerName, () -> query.get().with(KeySearchField.SKIP, skip));
-            found(answer, what, brokerName).forEach(message -> byPosition.putIfAbsent(message.offsetMsgId(), message));
-            next = answer.fields().get(KeySearchField.SKIP);
-        } while (next != null && byPosition.size() < max);
-        return byPosition.values();
+    /**
+     * As {@link #byKey(String, String, long, long, int)}, but passes each message to the visitor. About 4 MiB of each broker group's
+     * messages are in memory at a time. Across those pages the order is that of the brokers' index, so a delayed or transactional message
+     * can come before a newer one.
+     */
+    public void byKey(
+            String topic, String key, long fromMillis, long toMillis, int max, Consumer<ReceivedMessage> visitor) {
+        String what = "the search for key " + key + " in " + topic;
+        List<KeyMatches> sources = new ArrayList<>();
+        for (GroupMembers brokers : calls.groups()) {
+            sources.add(new KeyMatches(skip -> {
+                Command answer = calls.ask(
+                        brokers.brokerName(),
+                        () -> query(topic, key, fromMillis, toMillis, max).with(KeySearchField.SKIP, skip));
+                return new KeyMatches.Page(
+                        found(answer, what, brokers.brokerName()),
+                        answer.fields().get(KeySearchField.SKIP));
+            }));
+        }
+        for (int passed = 0; passed < max; passed++) {
+            sources.removeIf(source -> !source.hasNext());
+            if (sources.isEmpty()) {
+                return;
+            }
+            visitor.accept(Collections.min(sources, Comparator.comparing(KeyMatches::peek, KeyMatches.NEWEST_FIRST))
+                    .take());
+        }
     }
 
     /**
@@ -303,7 +316,7 @@ public final class Messages {
     /** The message at an offset of a queue; empty when there is none (any more). */
     public Optional<ReceivedMessage> at(MessageQueue queue, long offset) {
         calls.requireKnown(List.of(queue.brokerName()));
-        return messages(pull(queue, offset, ALL_TAGS), queue.brokerName()).stream()
+        return messages(pull(queue, offset, ALL_TAGS, 1), queue.brokerName()).stream()
                 .filter(message -> message.queueOffset() == offset)
                 .findFirst();
     }
@@ -354,7 +367,7 @@ public final class Messages {
         TagExpression wanted = TagExpression.parse(tags); // the broker compares only hashes
         long offset = begin;
         while (offset < end) {
-            Command answer = pull(queue, offset, tags);
+            Command answer = pull(queue, offset, tags, PER_PULL);
             for (ReceivedMessage message : messages(answer, queue.brokerName())) {
                 if (message.queueOffset() < end && wanted.matches(message.tag()) && !visitor.test(message)) {
                     return;
@@ -420,8 +433,8 @@ public final class Messages {
     }
 
     /** Returns a response with messages, or with the next offset to read. */
-    private Command pull(MessageQueue queue, long offset, String tags) {
-        Command answer = calls.ask(queue.brokerName(), () -> request(queue, offset, tags));
+    private Command pull(MessageQueue queue, long offset, String tags, int max) {
+        Command answer = calls.ask(queue.brokerName(), () -> request(queue, offset, tags, max));
         if (!PULL_CODES.contains(answer.code())) {
             throw failure(answer, queue, offset);
         }
@@ -433,13 +446,13 @@ public final class Messages {
                 answer.code(), "cannot read " + queue.describe() + " at " + offset + ": " + ResponseText.of(answer));
     }
 
-    private static Command request(MessageQueue queue, long offset, String tags) {
+    private static Command request(MessageQueue queue, long offset, String tags, int max) {
         return Command.request(RequestCode.PULL_MESSAGE)
                 .with("consumerGroup", SystemTopic.ADMIN_GROUP)
                 .with("topic", queue.topic())
                 .with("queueId", queue.queueId())
                 .with("queueOffset", offset)
-                .with("maxMsgNums", PER_PULL)
+                .with("maxMsgNums", max)
                 .with("sysFlag", WITH_SUBSCRIPTION)
                 .with("commitOffset", 0)
                 .with("suspendTimeoutMillis", 0)

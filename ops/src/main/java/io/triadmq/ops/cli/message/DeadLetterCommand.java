@@ -19,7 +19,6 @@ import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.ListingStream;
 import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cli.output.Terminal;
-import io.triadmq.ops.cli.output.WaitProgress;
 import io.triadmq.ops.cluster.DeadLetterReaders;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.deadletter.DeadLetterState;
@@ -140,9 +139,9 @@ public final class DeadLetterCommand {
     }
 
     /** Reads a consumer group's dead letters, also from a broker group without a majority. */
-    private static TopicScan scan(Admin admin, String group, Predicate<ReceivedMessage> visitor) {
+    private TopicScan scan(Admin admin, String group, Predicate<ReceivedMessage> visitor) {
         String topic = SystemTopic.deadLetterTopic(group);
-        TopicScan scan = new TopicScan(admin, topic, visitor);
+        TopicScan scan = new TopicScan(command, admin, topic, visitor);
         if (admin.route(topic).isPresent()) {
             scan.run(0, Long.MAX_VALUE, null);
         }
@@ -355,8 +354,7 @@ public final class DeadLetterCommand {
             @Parameters(index = "1", paramLabel = "FILE", description = "Output file. An existing file is overwritten.")
                     Path file) {
         int letters;
-        try (Admin admin = nameServers.admin();
-                WaitProgress unused = WaitProgress.start(command, "exporting dead letters")) {
+        try (Admin admin = nameServers.admin()) {
             KnownGroup.require(admin, group); // before the file is overwritten
             letters = write(admin, group, file);
         } catch (IOException e) {

@@ -16,6 +16,7 @@ import io.triadmq.ops.cli.input.Moments;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.input.OnlyClusterOption;
 import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.Details;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.FileErrors;
@@ -147,20 +148,25 @@ public final class MessageCommand {
                 ListingStream listing = messages(output)) {
             // One more than the limit shows whether the limit has cut the list.
             int max = Math.max(0, Math.min(window.max, Integer.MAX_VALUE - 1));
-            List<ReceivedMessage> found = admin.messages().byKey(topic, key, window.from(), window.to(), max + 1);
-            found.stream().limit(max).forEach(message -> add(message, listing, output));
-            if (found.isEmpty() && admin.topic(topic).isEmpty()) {
+            long[] found = {0};
+            long[] lastStored = {0};
+            CountProgress progress = new CountProgress(command, "finding", max, "messages at most");
+            admin.messages().byKey(topic, key, window.from(), window.to(), max + 1, message -> {
+                lastStored[0] = message.storeTimestamp();
+                if (++found[0] <= max) {
+                    add(message, listing, output);
+                    progress.update(found[0]);
+                }
+            });
+            if (found[0] == 0 && admin.topic(topic).isEmpty()) {
                 throw new CommandFailure(admin.catalog().whyNoRoute(topic));
             }
             listing.finish();
             nameServers.warnOfMissingRows(admin.messages().unroutedGroups(topic));
-            if (found.size() > max) {
-                Terminal.inform(
-                        command,
-                        "Older messages have this key too. Raise --max, or add --to "
-                                + found.get(max).storeTimestamp());
+            if (found[0] > max) {
+                Terminal.inform(command, "Older messages have this key too. Raise --max, or add --to " + lastStored[0]);
             }
-            if (found.isEmpty() && output.isTable()) {
+            if (found[0] == 0 && output.isTable()) {
                 Terminal.inform(
                         command,
                         "No message with key " + key
@@ -197,7 +203,7 @@ public final class MessageCommand {
         try (Admin admin = nameServers.admin();
                 ListingStream listing = messages(output)) {
             int[] left = {window.max}; // below 0: there are more
-            TopicScan scan = new TopicScan(admin, topic, tags, message -> {
+            TopicScan scan = new TopicScan(command, admin, topic, tags, message -> {
                 if (--left[0] >= 0) {
                     add(message, listing, output);
                 }

@@ -5,19 +5,24 @@ import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.QueueSpan;
 import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.protocol.body.BrokerData;
 import io.triadmq.protocol.internal.ShellWords;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Reads a topic's messages from all reachable broker groups for a CLI listing. It records stale and unreadable queues,
  * so that the command can warn that the listing is incomplete.
  */
 final class TopicScan {
+    private final CommandSpec command;
     private final Admin admin;
     private final String topic;
     private final String tags;
@@ -28,15 +33,20 @@ final class TopicScan {
     private @Nullable RequestFailedException failure;
     private boolean foundQueue;
     private long count;
+
+    /** The number of messages in the spans whose reading has started. */
+    private long passed;
+
     private boolean wantsMore = true;
 
     /** @param visitor gets each message and says whether to go on */
-    TopicScan(Admin admin, String topic, Predicate<ReceivedMessage> visitor) {
-        this(admin, topic, "*", visitor);
+    TopicScan(CommandSpec command, Admin admin, String topic, Predicate<ReceivedMessage> visitor) {
+        this(command, admin, topic, "*", visitor);
     }
 
     /** @param tags the visitor gets only the messages with one of these tags */
-    TopicScan(Admin admin, String topic, String tags, Predicate<ReceivedMessage> visitor) {
+    TopicScan(CommandSpec command, Admin admin, String topic, String tags, Predicate<ReceivedMessage> visitor) {
+        this.command = command;
         this.tags = tags;
         this.admin = admin;
         this.topic = topic;
@@ -54,13 +64,24 @@ final class TopicScan {
                 .filter(group -> only == null || only.startsWith(group + ":"))
                 .sorted()
                 .toList();
+        Map<String, List<QueueSpan>> spans = new LinkedHashMap<>();
         for (String group : groups) {
             try {
-                read(group, admin.messages().availableSpans(topic, group, fromMillis, untilMillis), only);
+                spans.put(
+                        group,
+                        select(group, admin.messages().availableSpans(topic, group, fromMillis, untilMillis), only));
             } catch (RequestFailedException e) {
                 failed("broker group " + group, e);
             }
         }
+        CountProgress progress = new CountProgress(command, "reading", count);
+        spans.forEach((group, ofGroup) -> {
+            try {
+                ofGroup.forEach(span -> read(span, progress));
+            } catch (RequestFailedException e) {
+                failed("broker group " + group, e);
+            }
+        });
         for (String group : admin.messages().unroutedGroups(topic)) {
             if (only == null) {
                 unread.add("broker group " + group);
@@ -76,29 +97,37 @@ final class TopicScan {
         }
     }
 
-    private void read(String group, List<QueueSpan> spans, @Nullable String only) {
+    /** Returns the spans to read, and counts their messages. */
+    private List<QueueSpan> select(String group, List<QueueSpan> spans, @Nullable String only) {
         if (spans.stream().anyMatch(QueueSpan::stale)) {
             staleGroups.add(group);
         }
-        for (QueueSpan span : spans) {
-            String name = group + ":" + span.queue().queueId();
-            if (only == null || only.equals(name)) {
-                foundQueue = true;
-                read(name, span);
+        List<QueueSpan> selected = spans.stream()
+                .filter(span -> only == null || only.equals(nameOf(span)))
+                .toList();
+        for (QueueSpan span : selected) {
+            foundQueue = true;
+            count += span.endOffset() - span.beginOffset();
+            if (!span.consumable() && span.beginOffset() < span.endOffset()) {
+                notConsumable.add(nameOf(span));
             }
         }
+        return selected;
     }
 
-    private void read(String name, QueueSpan span) {
-        count += span.endOffset() - span.beginOffset();
-        if (!span.consumable() && span.beginOffset() < span.endOffset()) {
-            notConsumable.add(name);
-        }
+    private static String nameOf(QueueSpan span) {
+        return span.queue().brokerName() + ":" + span.queue().queueId();
+    }
+
+    private void read(QueueSpan span, CountProgress progress) {
+        long before = passed;
+        passed += span.endOffset() - span.beginOffset();
         if (!wantsMore) {
             return;
         }
         try {
             admin.messages().browse(span.queue(), span.beginOffset(), span.endOffset(), tags, message -> {
+                progress.update(before + message.queueOffset() - span.beginOffset());
                 wantsMore = visitor.test(message);
                 return wantsMore;
             });
@@ -106,7 +135,7 @@ final class TopicScan {
             if (e.code() == RequestFailedException.NO_ANSWER) {
                 throw e; // Each further queue of this broker group would wait for the timeout too.
             }
-            failed("queue " + name, e);
+            failed("queue " + nameOf(span), e);
         }
     }
 
