@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
@@ -196,8 +197,17 @@ final class AdminCalls implements AutoCloseable {
         return runtime.calls().callAndWait(reachable(brokerName), named(request), timeout);
     }
 
-    /** The arguments of {@link #call}. */
-    record Call(String brokerName, Supplier<Command> request, String what) {}
+    /**
+     * The arguments of {@link #call}.
+     *
+     * @param check gets the answer of any code, and throws {@link RequestFailedException} unless it accepts it
+     */
+    record Call(String brokerName, Supplier<Command> request, Consumer<Command> check) {
+        /** A call that must succeed. */
+        Call(String brokerName, Supplier<Command> request, String what) {
+            this(brokerName, request, answer -> require(answer, what + " in group " + brokerName));
+        }
+    }
 
     /**
      * Makes calls that do not depend on each other, 64 at a time, so that they share fsyncs. After a failure it starts no further
@@ -218,10 +228,7 @@ final class AdminCalls implements AutoCloseable {
             RequestFailedException first = null;
             for (int i = 0; i < window.size(); i++) {
                 try {
-                    Call call = window.get(i);
-                    require(
-                            RetryingCalls.await(answers.get(i), timeout.plusSeconds(2)),
-                            call.what() + " in group " + call.brokerName());
+                    window.get(i).check().accept(RetryingCalls.await(answers.get(i), timeout.plusSeconds(2)));
                 } catch (RequestFailedException e) {
                     first = first == null ? e : first;
                 }

@@ -325,6 +325,17 @@ final class CatalogCalls {
         }
     }
 
+    /** Sends a request for several objects. Returns false if it was refused, and throws as {@link #requireRefusal} does. */
+    static boolean isAccepted(Runnable request, String objects) {
+        try {
+            request.run();
+            return true;
+        } catch (RequestFailedException e) {
+            requireRefusal(e, objects);
+            return false;
+        }
+    }
+
     private static boolean isUnavailable(RequestFailedException failure) {
         return UNAVAILABLE.contains(failure.code()) && !Thread.currentThread().isInterrupted();
     }

@@ -14,9 +14,9 @@ import io.triadmq.protocol.body.RequestModeRequest;
 import io.triadmq.protocol.body.ResetOffsetTable;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.SubscriptionGroupTable;
+import io.triadmq.protocol.catalog.DroppedTopics;
 import io.triadmq.protocol.catalog.FieldChange;
 import io.triadmq.protocol.catalog.ObjectFields;
-import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -24,9 +24,7 @@ import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.deadletter.BlockingMessage;
 import io.triadmq.protocol.deadletter.DeadLetterCode;
 import io.triadmq.protocol.deadletter.SkipResult;
-import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.PermittedField;
-import io.triadmq.protocol.message.SystemTopic;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -216,24 +214,28 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Creates consumer groups in order, up to the first failure. They share one request if the brokers accept that.
+     * The arguments of {@link #update} for one consumer group.
      *
-     * @param created gets each consumer group once it is stored
+     * @param known the settings that the caller has read; null for a new consumer group
      */
-    public void createAll(
-            List<SubscriptionGroupConfig> groups,
-            Collection<String> brokerNames,
-            Consumer<SubscriptionGroupConfig> created) {
+    public record Update(@Nullable SubscriptionGroupConfig known, SubscriptionGroupConfig wanted) {}
+
+    /**
+     * Creates or changes different consumer groups in order, up to the first failure. They share one request if the brokers accept that.
+     *
+     * @param stored gets each update once it is stored
+     */
+    public void updateAll(List<Update> updates, Collection<String> brokerNames, Consumer<Update> stored) {
         calls.requireKnown(brokerNames);
-        boolean together = groups.size() > 1
+        boolean together = updates.size() > 1
                 && calls.answersUnknownRequests()
-                && groups.stream().noneMatch(ConsumerGroups::declaresLanes)
-                && putTogether(groups, brokerNames);
-        for (SubscriptionGroupConfig group : groups) {
+                && updates.stream().map(Update::wanted).noneMatch(ConsumerGroups::declaresLanes)
+                && putTogether(updates, brokerNames);
+        for (Update each : updates) {
             if (!together) {
-                update(null, group, brokerNames);
+                update(each.known(), each.wanted(), brokerNames);
             }
-            created.accept(group);
+            stored.accept(each);
         }
     }
 
@@ -248,20 +250,21 @@ public final class ConsumerGroups {
     record GroupList(List<SubscriptionGroupConfig> groupConfigList) implements Body {}
 
     /** Returns false after a refusal. Single requests then find the refused consumer group. */
-    private boolean putTogether(List<SubscriptionGroupConfig> groups, Collection<String> brokerNames) {
-        Command request = CatalogCalls.awaiting(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST))
+    private boolean putTogether(List<Update> updates, Collection<String> brokerNames) {
+        Map<String, FieldChange> fields = new TreeMap<>();
+        updates.forEach(each -> fields.put(each.wanted().groupName(), difference(each.known(), each.wanted())));
+        List<SubscriptionGroupConfig> groups =
+                updates.stream().map(Update::wanted).toList();
+        Command request = FieldChange.ofAll(fields)
+                .addTo(CatalogCalls.awaiting(Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST)))
                 .withBody(new GroupList(groups).toJson());
-        try {
-            calls.catalog()
-                    .changeIn(brokerNames, brokerName -> calls.call(brokerName, request::copy, "the consumer groups"));
-            return true;
-        } catch (RequestFailedException e) {
-            CatalogCalls.requireRefusal(
-                    e,
-                    "consumer groups " + groups.getFirst().groupName() + " to "
-                            + groups.getLast().groupName());
-            return false;
-        }
+        return CatalogCalls.isAccepted(
+                () -> calls.catalog()
+                        .changeIn(
+                                brokerNames,
+                                brokerName -> calls.call(brokerName, request::copy, "the consumer groups")),
+                "consumer groups " + groups.getFirst().groupName() + " to "
+                        + groups.getLast().groupName());
     }
 
     private static Command putting(SubscriptionGroupConfig settings) {
@@ -359,16 +362,18 @@ public final class ConsumerGroups {
      * @param withOffsets false keeps the offsets, so that a later consumer group of this name continues at them
      */
     public void delete(String group, boolean withOffsets) {
-        long requestId = Environment.current().random().nextLong();
-        calls.catalog()
-                .change(
-                        ClusterCode.DELETE_CLUSTER_GROUP,
-                        RequestCode.DELETE_SUBSCRIPTIONGROUP,
-                        request -> request.with("groupName", group)
-                                .with("cleanOffset", Boolean.toString(withOffsets))
-                                .with(FieldChange.REQUEST_ID, requestId),
-                        "deleting group " + group);
-        new TopicSettings(calls).delete(SystemTopic.retryTopic(group), Set.of());
+        new GroupRemoval(calls).delete(group, withOffsets);
+    }
+
+    /**
+     * Deletes consumer groups with their offsets, as {@link #delete} does. Up to 100 share a request, and a refused one does not stop the
+     * others.
+     *
+     * @return why each of the remaining consumer groups is not deleted, or may not be
+     * @throws RequestFailedException if the brokers do not answer; some consumer groups may be deleted then
+     */
+    public Map<String, RequestFailedException> deleteAll(List<String> groups) {
+        return new GroupRemoval(calls).deleteAll(groups);
     }
 
     /**
@@ -377,31 +382,17 @@ public final class ConsumerGroups {
      * still subscribes to the topic. If a broker group fails or is down, repeat the call later.
      */
     public void dropTopic(String group, String topic) {
-        checkDropTopic(group, topic);
-        dropTopicEverywhere(group, topic, /* dryRun= */ false);
-        calls.catalog()
-                .change(
-                        () -> Command.request(ClusterCode.FORGET_SUBSCRIPTION)
-                                .with("group", group)
-                                .with("topic", topic),
-                        "dropping topic " + topic + " of " + group);
+        new GroupRemoval(calls).drop(new DroppedTopics.Item(group, topic));
+    }
+
+    /** As {@link #dropTopic} for several, which share requests. The result and the failures are as in {@link #deleteAll}. */
+    public Map<DroppedTopics.Item, RequestFailedException> dropTopics(List<DroppedTopics.Item> items) {
+        return new GroupRemoval(calls).dropAll(items);
     }
 
     /** Throws the refusal that {@link #dropTopic} would get, and changes nothing. */
     public void checkDropTopic(String group, String topic) {
-        dropTopicEverywhere(group, topic, /* dryRun= */ true);
-    }
-
-    private void dropTopicEverywhere(String group, String topic, boolean dryRun) {
-        for (GroupMembers brokers : calls.groups()) {
-            calls.call(
-                    brokers.brokerName(),
-                    () -> Command.request(TriadCode.DROP_SUBSCRIPTION)
-                            .with("group", group)
-                            .with("topic", topic)
-                            .with("dryRun", Boolean.toString(dryRun)),
-                    "dropping topic " + topic + " of " + group);
-        }
+        new GroupRemoval(calls).checkDrop(new DroppedTopics.Item(group, topic));
     }
 
     /** A consumer group's connected members, sorted by client id. */

@@ -17,10 +17,12 @@ import io.triadmq.protocol.env.Environment;
 import io.triadmq.protocol.internal.ShellWords;
 import io.triadmq.protocol.message.SystemTopic;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -100,19 +102,57 @@ public final class DeadLetters {
      * @throws RequestFailedException also if the queue is not {@linkplain DeadLetterQueue#isTracked tracked}
      */
     public void discard(MessageQueue queue, long beginOffset, long endOffset) {
-        Command answer = mark(queue, beginOffset, endOffset, DeadLetterState.DISCARDED);
-        AdminCalls.require(answer, "discarding dead letters in " + queue.brokerName());
+        discard(List.of(new Range(queue, beginOffset, endOffset)));
     }
 
-    private Command mark(MessageQueue queue, long beginOffset, long endOffset, DeadLetterState state) {
-        return calls.ask(
-                queue.brokerName(),
-                () -> Command.request(DeadLetterCode.MARK_DEAD_LETTERS)
-                        .with("topic", queue.topic())
-                        .with("queueId", queue.queueId())
-                        .with("beginOffset", beginOffset)
-                        .with("endOffset", endOffset)
-                        .with("state", state.name()));
+    /**
+     * Offsets of a queue of dead letters.
+     *
+     * @param endOffset exclusive
+     */
+    public record Range(MessageQueue queue, long beginOffset, long endOffset) {
+        /** The range that has only this dead letter. */
+        public static Range of(ReceivedMessage letter) {
+            return new Range(letter.queue(), letter.queueOffset(), letter.queueOffset() + 1);
+        }
+    }
+
+    /** As {@link #discard(MessageQueue, long, long)} for several ranges, which share fsyncs. After a failure, some may be discarded. */
+    public void discard(List<Range> ranges) {
+        mark(
+                ranges,
+                DeadLetterState.DISCARDED,
+                (range, answer) -> AdminCalls.require(
+                        answer, "discarding dead letters in " + range.queue().brokerName()));
+    }
+
+    private void mark(List<Range> ranges, DeadLetterState state, BiConsumer<Range, Command> check) {
+        calls.callAll(joined(ranges).stream()
+                .map(range -> new AdminCalls.Call(
+                        range.queue().brokerName(),
+                        () -> Command.request(DeadLetterCode.MARK_DEAD_LETTERS)
+                                .with("topic", range.queue().topic())
+                                .with("queueId", range.queue().queueId())
+                                .with("beginOffset", range.beginOffset())
+                                .with("endOffset", range.endOffset())
+                                .with("state", state.name()),
+                        answer -> check.accept(range, answer)))
+                .toList());
+    }
+
+    /** Joins neighbours, because each range costs a request and an audit record. */
+    private static List<Range> joined(List<Range> ranges) {
+        List<Range> joined = new ArrayList<>();
+        for (Range range : ranges.stream()
+                .sorted(Comparator.comparing(Range::queue).thenComparingLong(Range::beginOffset))
+                .toList()) {
+            boolean continues = !joined.isEmpty()
+                    && joined.getLast().queue().equals(range.queue())
+                    && joined.getLast().endOffset() == range.beginOffset();
+            joined.add(
+                    continues ? new Range(range.queue(), joined.removeLast().beginOffset(), range.endOffset()) : range);
+        }
+        return joined;
     }
 
     /**
@@ -188,13 +228,15 @@ public final class DeadLetters {
         return new ResendRun(this, group, dryRun);
     }
 
-    /** Marks the dead letters from one to another of the same queue. RocketMQ's brokers store no states, but still take resends. */
-    void markResent(ReceivedMessage first, ReceivedMessage last) {
-        Command answer = mark(first.queue(), first.queueOffset(), last.queueOffset() + 1, DeadLetterState.RESENT);
-        if (answer.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-            String ids = first.msgId() + (first.queueOffset() == last.queueOffset() ? "" : " to " + last.msgId());
-            AdminCalls.require(answer, ids + " was resent, but may not be marked as resent");
-        }
+    /** RocketMQ's brokers store no states, but still take resends. */
+    void markResent(List<ReceivedMessage> letters) {
+        mark(letters.stream().map(Range::of).toList(), DeadLetterState.RESENT, (_, answer) -> {
+            if (answer.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                String ids = letters.getFirst().msgId()
+                        + (letters.size() == 1 ? "" : " to " + letters.getLast().msgId());
+                AdminCalls.require(answer, ids + " was resent, but may not be marked as resent");
+            }
+        });
     }
 
     /** A caller may also send another consumer group's dead letter, or a message that is none. */

@@ -222,26 +222,23 @@ public final class ResendRun {
             waiting.forEach(item -> item.leftOut |= now.of(item.letter.queueOffset()) != DeadLetterState.OPEN);
         }
 
-        /** Finishes the dead letters before the first one that still needs a send. Neighbours share a mark. */
+        /** Finishes the dead letters before the first one that still needs a send. Their marks share fsyncs. */
         private void finishFirstOnes(boolean marks) {
+            List<Item> done = new ArrayList<>();
             while (!waiting.isEmpty() && !needsSend(waiting.getFirst())) {
-                List<Item> neighbours = new ArrayList<>(List.of(waiting.removeFirst()));
-                if (neighbours.getFirst().leftOut) {
-                    leftOut++;
-                } else {
-                    while (!waiting.isEmpty() && isResentAfter(neighbours.getLast(), waiting.getFirst())) {
-                        neighbours.add(waiting.removeFirst());
-                    }
-                    if (marks && !neighbours.stream().allMatch(item -> item.closedBySend)) {
-                        deadLetters.markResent(neighbours.getFirst().letter, neighbours.getLast().letter);
-                    }
-                }
-                neighbours.forEach(item -> finished.accept(item.letter));
+                done.add(waiting.removeFirst());
             }
-        }
-
-        private boolean isResentAfter(Item previous, Item next) {
-            return !next.leftOut && !needsSend(next) && next.letter.queueOffset() == previous.letter.queueOffset() + 1;
+            List<ReceivedMessage> unmarked = done.stream()
+                    .filter(item -> !item.leftOut && !item.closedBySend)
+                    .map(item -> item.letter)
+                    .toList();
+            if (marks) {
+                deadLetters.markResent(unmarked);
+            }
+            for (Item item : done) {
+                leftOut += item.leftOut ? 1 : 0;
+                finished.accept(item.letter);
+            }
         }
     }
 

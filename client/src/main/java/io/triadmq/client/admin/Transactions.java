@@ -8,6 +8,7 @@ import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.message.SysFlag;
 import io.triadmq.protocol.transaction.PendingMessage;
+import io.triadmq.protocol.transaction.Resolutions;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import io.triadmq.protocol.transaction.TransactionPage;
 import java.util.ArrayDeque;
@@ -23,6 +24,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,15 +194,21 @@ public final class Transactions {
         return page.messages();
     }
 
-    /** Commits messages that {@link #find} returned. Stops at one that was rolled back meanwhile. */
+    /**
+     * Commits messages that {@link #find} returned, in order. After the first one, up to 100 share a request. Stops at the request with a
+     * message that was rolled back meanwhile.
+     */
     public void commit(List<PendingMessage> messages) {
-        messages.forEach(message -> resolve(message, "commit", SysFlag.TRANSACTION_COMMIT, "rolled back"));
+        changeAll(messages, "commit", message -> resolve(message, "commit", SysFlag.TRANSACTION_COMMIT, "rolled back"));
     }
 
-    /** Rolls back messages that {@link #find} returned. Refuses if one is committed, and stops at one that was committed meanwhile. */
+    /** Rolls back messages that {@link #find} returned, as {@link #commit} commits them. Refuses at once if one is committed. */
     public void rollback(List<PendingMessage> messages) {
         requireNoneCommitted(messages);
-        messages.forEach(message -> resolve(message, "rollback", SysFlag.TRANSACTION_ROLLBACK, "committed"));
+        changeAll(
+                messages,
+                "rollback",
+                message -> resolve(message, "rollback", SysFlag.TRANSACTION_ROLLBACK, "committed"));
     }
 
     /** The check with which {@link #rollback} starts, for a dry run. */
@@ -213,7 +223,38 @@ public final class Transactions {
 
     /** Starts the checks of these messages again. A message keeps the time of its first check. */
     public void recheck(List<PendingMessage> messages) {
-        messages.forEach(message -> call(message, "recheck"));
+        changeAll(messages, "recheck", message -> call(message, "recheck"));
+    }
+
+    /**
+     * The first message goes alone, so that no other changes if the producer has just resolved the transaction the other way. After a
+     * refusal, single requests name the message; they also serve older brokers.
+     */
+    private void changeAll(List<PendingMessage> messages, String action, Consumer<PendingMessage> alone) {
+        messages.stream().limit(1).forEach(alone);
+        Map<String, List<PendingMessage>> byBrokerGroup = messages.stream()
+                .skip(1)
+                .collect(Collectors.groupingBy(PendingMessage::brokerGroup, TreeMap::new, Collectors.toList()));
+        byBrokerGroup.forEach((group, ofGroup) -> ofGroup.stream()
+                .gather(Gatherers.windowFixed(Resolutions.MAX_MESSAGES))
+                .forEach(part -> {
+                    if (part.size() == 1 || !changeTogether(group, part, action)) {
+                        part.forEach(alone);
+                    }
+                }));
+    }
+
+    private boolean changeTogether(String group, List<PendingMessage> part, String action) {
+        Resolutions body = new Resolutions(part.stream()
+                .map(message -> new Resolutions.Item(message.position(), message.messageId()))
+                .toList());
+        Command request = Command.request(TriadCode.RESOLVE_TRANSACTIONS)
+                .with("action", action)
+                .withBody(body.toJson());
+        return CatalogCalls.isAccepted(
+                () -> calls.call(group, request::copy, action + " of messages"),
+                "messages " + part.getFirst().messageId() + " to "
+                        + part.getLast().messageId());
     }
 
     private void resolve(PendingMessage message, String action, int expected, String otherwise) {

@@ -6,8 +6,10 @@ import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicList;
 import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.catalog.AccountList;
 import io.triadmq.protocol.catalog.FieldChange;
 import io.triadmq.protocol.catalog.ObjectFields;
+import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode;
@@ -205,6 +207,21 @@ public final class Users {
     /** As {@link #putRules}, in the catalog of one node. */
     public void putRulesAt(String address, AclInfo rules) {
         changeAt(address, putting(rules), "rules for " + rules.subject() + " at " + address);
+    }
+
+    /**
+     * Creates users and replaces all their rules, in the catalog of one node and with one change. Only a super user may.
+     *
+     * @return false if the node has refused an account, or is of an older release. Single changes then name the cause, or succeed
+     */
+    public boolean putAllAt(String address, AccountList accounts) {
+        Command request = Command.request(ClusterCode.PUT_ACCOUNTS).withBody(accounts.toJson());
+        var _ = calls.groups(); // learns the NameServers' version
+        return calls.answersUnknownRequests()
+                && CatalogCalls.isAccepted(
+                        () -> changeAt(address, request, "the accounts at " + address),
+                        "users " + accounts.accounts().getFirst().name() + " to "
+                                + accounts.accounts().getLast().name());
     }
 
     /** Deletes all rules of a subject in the catalog of one node. */

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -33,6 +35,9 @@ import tools.jackson.databind.JsonNode;
  * {@link #refresh}. Not thread-safe.
  */
 final class Brokers {
+    /** The audit trail reads the new settings of this many. */
+    private static final int GROUPS_PER_REQUEST = 100;
+
     static final int READ = 4;
     static final int WRITE = 2;
     static final int CLOSED = 0;
@@ -253,20 +258,35 @@ final class Brokers {
         return found;
     }
 
-    /** Creates the consumer groups in each broker group that lacks them. */
+    /** The body of UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST. */
+    record GroupList(List<SubscriptionGroupConfig> groupConfigList) implements Body {}
+
+    /** Creates the consumer groups in each broker group that lacks them. Give RocketMQ one at a time: version 4 takes no list. */
     void addConsumerGroups(Collection<SubscriptionGroupConfig> wanted) {
         for (String group : names()) {
             Set<String> present = consumerGroups(group).subscriptionGroupTable().keySet();
-            for (SubscriptionGroupConfig config : wanted) {
-                if (!present.contains(config.groupName())) {
-                    calls.change(
-                                    group,
-                                    Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
-                                            .withBody(config.toJson()),
-                                    "consumer group " + config.groupName())
-                            .forEach(consumerGroups::remove);
-                }
-            }
+            wanted.stream()
+                    .filter(config -> !present.contains(config.groupName()))
+                    .gather(Gatherers.windowFixed(GROUPS_PER_REQUEST))
+                    .forEach(part -> addConsumerGroups(group, part));
+        }
+    }
+
+    private void addConsumerGroups(String group, List<SubscriptionGroupConfig> part) {
+        Command list = Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST)
+                .withBody(new GroupList(part).toJson());
+        Optional<Set<String>> reached = part.size() > 1 ? calls.changeTogether(group, list) : Optional.empty();
+        if (reached.isPresent()) {
+            reached.get().forEach(consumerGroups::remove);
+            return;
+        }
+        for (SubscriptionGroupConfig config : part) {
+            calls.change(
+                            group,
+                            Command.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+                                    .withBody(config.toJson()),
+                            "consumer group " + config.groupName())
+                    .forEach(consumerGroups::remove);
         }
     }
 

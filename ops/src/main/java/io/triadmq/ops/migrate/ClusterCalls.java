@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -124,8 +125,21 @@ final class ClusterCalls {
      * broker groups that have the change.
      */
     Set<String> change(String group, Command request, String what) {
-        CatalogDelivery delivery =
-                CatalogDelivery.of(call(group, request.copy().with(CatalogDelivery.AWAIT, "true"), what));
+        return reached(group, call(group, awaiting(request), what));
+    }
+
+    /** As {@link #change}, for a request with several objects. Empty after a refusal; single requests then find its cause. */
+    Optional<Set<String>> changeTogether(String group, Command request) {
+        Command answer = ask(group, awaiting(request));
+        return answer.code() == ResponseCode.SUCCESS ? Optional.of(reached(group, answer)) : Optional.empty();
+    }
+
+    private static Command awaiting(Command request) {
+        return request.copy().with(CatalogDelivery.AWAIT, "true");
+    }
+
+    private static Set<String> reached(String group, Command answer) {
+        CatalogDelivery delivery = CatalogDelivery.of(answer);
         return delivery == null ? Set.of(group) : delivery.reached();
     }
 

@@ -1,6 +1,7 @@
 package io.triadmq.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,14 +9,21 @@ import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
+import io.triadmq.client.admin.ConsumerGroups;
+import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.TopicChange;
 import io.triadmq.client.admin.TopicPlan;
 import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.audit.AuditQuery;
 import io.triadmq.protocol.audit.AuditRecord;
+import io.triadmq.protocol.body.AclInfo;
+import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.TopicConfig;
+import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.catalog.AccountList;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
@@ -215,6 +223,133 @@ final class BulkCommandsIT extends OneBrokerFixture {
                 admin.consumerGroups().settings("broker-a").values().stream()
                         .filter(group -> group.groupName().startsWith("imported") && group.retryMaxTimes() == 3)
                         .count());
+    }
+
+    @Test
+    void import_changesConsumerGroupsTogether(@TempDir Path directory) throws Exception {
+        done(
+                "config",
+                "import",
+                fileOf(directory, 200, i -> "{\"groupName\":\"changed" + i + "\",\"retryMaxTimes\":3}"));
+        String file = fileOf(
+                directory,
+                200,
+                i -> "{\"groupName\":\"changed" + i + "\",\"retryMaxTimes\":" + (i % 10 == 0 ? 3 : 5) + "}");
+
+        assertAtMostEntries(20, "config", "import", file);
+
+        assertEquals(
+                180,
+                admin.consumerGroups().settings("broker-a").values().stream()
+                        .filter(group -> group.groupName().startsWith("changed") && group.retryMaxTimes() == 5)
+                        .count());
+        assertEquals(
+                IntStream.range(0, 200)
+                        .mapToObj(i -> (i % 10 == 0 ? "left" : "put") + " group changed" + i)
+                        .toList(),
+                cluster.out()
+                        .lines()
+                        .map(line -> line.substring(0, line.indexOf(" in ")))
+                        .toList());
+    }
+
+    @Test
+    void consumerGroupsChangedTogether_keepAConcurrentChangeOfAnotherSetting() {
+        List<ConsumerGroups.Update> updates = new ArrayList<>();
+        for (String group : List.of("racing0", "racing1")) {
+            done("group", "create", group);
+            SubscriptionGroupConfig known =
+                    admin.consumerGroups().settingsOf(group).firstEntry().getValue();
+            updates.add(new ConsumerGroups.Update(
+                    known, known.withAttributes(Map.of(GroupAttributes.TEAM.name(), "shop"))));
+        }
+        admin.consumerGroups()
+                .change("racing1", spec -> new GroupSpec(spec.name(), false, spec.broadcasts(), spec.retries()));
+        long before = logIndex();
+
+        admin.consumerGroups().updateAll(updates, List.of("broker-a"), _ -> {});
+
+        assertTrue(logIndex() - before < 6, "the changes have not shared a request");
+        assertEquals(Set.of("racing1"), admin.consumerGroups().paused());
+        assertEquals(
+                "shop",
+                admin.consumerGroups()
+                        .settingsOf("racing1")
+                        .firstEntry()
+                        .getValue()
+                        .attributes()
+                        .get(GroupAttributes.TEAM.name()));
+    }
+
+    private static String accountsFile(Path directory, String topic) throws Exception {
+        return Files.writeString(
+                        directory.resolve(topic + ".yml"),
+                        IntStream.range(0, 100)
+                                .mapToObj(i -> "- {accessKey: account" + i + ", secretKey: secret-of-" + i
+                                        + ", topicPerms: [" + topic + i + "=PUB]}\n")
+                                .collect(Collectors.joining("", "accounts:\n", "")))
+                .toString();
+    }
+
+    @Test
+    void accounts_areImportedTogether_andTheAuditTrailHasTheirRulesButNoPassword(@TempDir Path directory)
+            throws Exception {
+        assertAtMostEntries(25, "acl", "import", accountsFile(directory, "First"));
+        assertAtMostEntries(25, "acl", "import", accountsFile(directory, "Second"), "--replace");
+
+        done("acl", "import", accountsFile(directory, "Second"));
+        assertEquals(
+                100,
+                cluster.out()
+                        .lines()
+                        .filter(line -> line.startsWith("left user"))
+                        .count());
+        AuditQuery query = new AuditQuery(0, Long.MAX_VALUE, "", "User:account30", "", AuditRecord.CHANGE, 100);
+        String records = admin.audit().search(query).records().toString();
+        assertTrue(records.contains("User:account30.Topic:Second30=Allow") && !records.contains("secret-of"), records);
+    }
+
+    @Test
+    void accountList_changesNothing_ifOneUserExistsWithAnotherPassword() {
+        admin.users().create(new UserInfo("taken", "first-secret", null, null));
+        AccountList accounts = new AccountList(Stream.of("free", "taken")
+                .map(name -> new AccountList.Account(
+                        name, new UserInfo(name, "other-secret", null, null), new AclInfo(null, List.of())))
+                .toList());
+        String leader = Objects.requireNonNull(admin.groups().getFirst().leader());
+
+        assertFalse(admin.users().putAllAt(leader, accounts));
+
+        assertEquals(
+                List.of(),
+                admin.users().at(leader).stream()
+                        .filter(user -> "other-secret".equals(user.password()))
+                        .toList());
+    }
+
+    /** The visitor sends a further match, which shifts the pages that the search has yet to read. */
+    @Test
+    void searchByKey_readsOnePageAtATime_andPassesEachMatchOnce() throws Exception {
+        List<String> ids = fill("Keyed", 2_500, i -> message("Keyed", "m" + i).withKeys(List.of("hot")));
+        List<String> found = new ArrayList<>();
+
+        admin.messages().byKey("Keyed", "hot", 0, Long.MAX_VALUE, 5_000, match -> {
+            if (found.isEmpty()) {
+                producer.send(message("Keyed", "late").withKeys(List.of("hot")));
+            }
+            found.add(match.msgId());
+        });
+        assertEquals(ids.reversed(), found);
+
+        // A search that had read all pages beforehand would not notice the deletion.
+        found.clear();
+        admin.messages().byKey("Keyed", "hot", 0, Long.MAX_VALUE, 5_000, match -> {
+            if (found.isEmpty()) {
+                admin.deleteTopic("Keyed");
+            }
+            found.add(match.msgId());
+        });
+        assertEquals(1_000, found.size());
     }
 
     @Test

@@ -14,6 +14,8 @@ import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.BrokerGroups;
+import io.triadmq.client.admin.ConsumerGroups;
+import io.triadmq.client.admin.DeadLetters;
 import io.triadmq.client.admin.DeletedItem;
 import io.triadmq.client.admin.GroupSpec;
 import io.triadmq.client.admin.TopicChange;
@@ -26,6 +28,8 @@ import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.Quota;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.catalog.AccountList;
+import io.triadmq.protocol.catalog.DroppedTopics;
 import io.triadmq.protocol.transaction.PendingMessage;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import java.lang.reflect.Method;
@@ -328,6 +332,7 @@ final class NewAdminIT {
         call("Messages.copies", admin -> admin.messages().copies(message));
         call("Messages.byKey", admin -> admin.messages().byKey(TOPIC, "key", 0, Long.MAX_VALUE, 1));
         call("ScheduledMessages.count", admin -> admin.scheduled().count(TOPIC));
+        call("Messages.byKey", admin -> admin.messages().byKey(TOPIC, "key", 0, Long.MAX_VALUE, 1, _ -> {}));
         call("ScheduledMessages.count", admin -> admin.scheduled().count(null, 1));
         call("ScheduledMessages.list", admin -> admin.scheduled().list(TOPIC, null, 1));
         call("LiveConsumers.activity", admin -> admin.liveConsumers().activity(GROUP));
@@ -339,14 +344,25 @@ final class NewAdminIT {
         call("Messages.deliveryState", admin -> admin.messages().deliveryState(message, GROUP));
         call("Messages.firstOffsetAt", admin -> assertEquals(0, admin.messages().firstOffsetAt(QUEUE, 0)));
         call(
-                "ConsumerGroups.createAll",
+                "ConsumerGroups.updateAll",
                 admin -> admin.consumerGroups()
-                        .createAll(
+                        .updateAll(
                                 List.of(
-                                        SubscriptionGroupConfig.defaults("first"),
-                                        SubscriptionGroupConfig.defaults("second")),
+                                        new ConsumerGroups.Update(null, SubscriptionGroupConfig.defaults("first")),
+                                        new ConsumerGroups.Update(null, SubscriptionGroupConfig.defaults("second"))),
                                 List.of("broker-a"),
                                 _ -> {}));
+        call(
+                "ConsumerGroups.dropTopics",
+                admin -> assertEquals(
+                        Map.of(),
+                        admin.consumerGroups()
+                                .dropTopics(List.of(
+                                        new DroppedTopics.Item("first", TOPIC),
+                                        new DroppedTopics.Item("second", TOPIC)))));
+        call(
+                "ConsumerGroups.deleteAll",
+                admin -> assertEquals(Map.of(), admin.consumerGroups().deleteAll(List.of("first", "second"))));
         call("Messages.browse", admin -> admin.messages().browse(QUEUE, 0, 1, "paid", each -> true));
         call("Messages.browse", admin -> admin.messages().browse(TOPIC, 0, each -> true));
         call("Messages.browse", admin -> {
@@ -372,6 +388,7 @@ final class NewAdminIT {
                 "DeadLetters.queues",
                 admin -> assertEquals(1, admin.deadLetters().queues(GROUP).size()));
         call("DeadLetters.discard", admin -> admin.deadLetters().discard(letter.queue(), 0, 1));
+        call("DeadLetters.discard", admin -> admin.deadLetters().discard(List.of(DeadLetters.Range.of(letter))));
         call("ConsumerGroups.blockingMessages", admin -> admin.consumerGroups().blockingMessages(GROUP));
         call("ConsumerGroups.skip", admin -> {
             admin.consumerGroups().reset("stopped", TOPIC, 0);
@@ -461,6 +478,10 @@ final class NewAdminIT {
         call("Users.rotatePassword", admin -> admin.users().rotatePassword("alice", "rotated"));
         call("Users.dropPreviousPassword", admin -> admin.users().dropPreviousPassword("alice"));
         call("Users.putAt", admin -> admin.users().putAt(node, user));
+        call(
+                "Users.putAllAt",
+                admin -> assertTrue(admin.users()
+                        .putAllAt(node, new AccountList(List.of(new AccountList.Account("alice", null, rules))))));
         call("Users.all", admin -> admin.users().all());
         call("Users.at", admin -> admin.users().at(node));
         call("Users.putRules", admin -> admin.users().putRules(rules));

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -39,7 +40,7 @@ public record FieldChange(Set<String> changed, Map<String, String> seen) impleme
     /** Field of DELETE_CLUSTER_TOPIC: the ids, with commas, of which the topic must have one. */
     public static final String TOPIC_IDS = "topicIds";
 
-    /** Field of DELETE_CLUSTER_GROUP: a random text that all attempts share, so that they make one deletion. */
+    /** Field of DELETE_CLUSTER_GROUP and DELETE_CLUSTER_GROUPS: a random text that all attempts share, so that they make one deletion. */
     public static final String REQUEST_ID = "requestId";
 
     public FieldChange {
@@ -58,6 +59,31 @@ public record FieldChange(Set<String> changed, Map<String, String> seen) impleme
     /** An unconditional change of these fields. */
     public static FieldChange of(Set<String> changed) {
         return new FieldChange(changed, Map.of());
+    }
+
+    /** The change of a request with several objects: the changes of the objects by name, which must have no slash. */
+    public static FieldChange ofAll(Map<String, FieldChange> byObject) {
+        Set<String> changed = new TreeSet<>();
+        Map<String, String> seen = new TreeMap<>();
+        byObject.forEach((object, change) -> {
+            change.changed.forEach(name -> changed.add(object + "/" + name));
+            change.seen.forEach((name, value) -> seen.put(object + "/" + name, value));
+        });
+        return new FieldChange(changed, seen);
+    }
+
+    /** One object's part of a change from {@link #ofAll}. */
+    public FieldChange partOf(String object) {
+        String prefix = object + "/";
+        return new FieldChange(
+                changed.stream()
+                        .filter(name -> name.startsWith(prefix))
+                        .map(name -> name.substring(prefix.length()))
+                        .collect(Collectors.toSet()),
+                seen.entrySet().stream()
+                        .filter(each -> each.getKey().startsWith(prefix))
+                        .collect(Collectors.toMap(
+                                each -> each.getKey().substring(prefix.length()), Map.Entry::getValue)));
     }
 
     /** This change, on the condition that these fields still have their values in {@code before}. */

@@ -21,6 +21,21 @@ public final class ClusterCode {
     /** Removes the catalog's record that {@code group} reads {@code topic}. Follows DROP_SUBSCRIPTION in every broker group. */
     public static final int FORGET_SUBSCRIPTION = 21269;
 
+    /**
+     * Deletes up to 100 consumer groups with their offsets and retry topics, in shared log entries. Body: {@code GroupDeletions}. The owner
+     * stops at the first that it refuses. A DELETE_CLUSTER_GROUP with the same {@code requestId} counts as a retry.
+     */
+    public static final int DELETE_CLUSTER_GROUPS = 21440;
+
+    /** Up to 50 FORGET_SUBSCRIPTION, which share a log entry. Body: {@code DroppedTopics}. */
+    public static final int FORGET_SUBSCRIPTIONS = 21441;
+
+    /**
+     * Creates up to 50 users as AUTH_CREATE_USER does, and replaces all their rules. Body: {@code AccountList}. Nothing changes if one is
+     * refused.
+     */
+    public static final int PUT_ACCOUNTS = 21442;
+
     /** Asks for {@code CatalogTopics}: the one in the field {@code topic}, or a page of those after the field {@code after}. */
     public static final int GET_CATALOG_TOPICS = 21115;
 

@@ -234,6 +234,12 @@ public final class TriadCode {
     public static final int RESOLVE_TRANSACTION = 21096;
 
     /**
+     * Tool to leader: up to 100 RESOLVE_TRANSACTION with one {@code action}, in order and in shared log entries. Body: {@code Resolutions}.
+     * It fails if a message has the other resolution. After an error, some may be resolved.
+     */
+    public static final int RESOLVE_TRANSACTIONS = 21443;
+
+    /**
      * Producer to leader: as {@link #SEND_HALF_MESSAGES} with one message, whose delay is honoured.
      */
     public static final int SEND_DELAYED_HALF_MESSAGE = 21097;

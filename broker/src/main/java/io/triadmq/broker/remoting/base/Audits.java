@@ -17,6 +17,11 @@ import io.triadmq.protocol.body.Quota;
 import io.triadmq.protocol.body.RequestModeRequest;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.body.TopicConfig;
+import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.catalog.AccountList;
+import io.triadmq.protocol.catalog.DroppedTopics;
+import io.triadmq.protocol.catalog.GroupDeletions;
+import io.triadmq.protocol.catalog.ObjectFields;
 import io.triadmq.protocol.catalog.TopicUpdates;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
@@ -25,6 +30,7 @@ import io.triadmq.protocol.command.PopModes;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.message.SystemTopic;
+import io.triadmq.protocol.transaction.Resolutions;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * selects among those values by a pattern.
  */
 public final class Audits {
+    private static final String PENDING_VALUES = "messages.*(transactionId|topic|producerGroup|state|checks)";
+
     public static final Audit PUT_TOPICS = change("topic.put", request -> typed("Topic", topicsOf(request)))
             .readingAll(request -> reads(RequestCode.GET_TOPIC_CONFIG, "topic", topicsOf(request)))
             .when(unlessEmpty(Audits::topicsOf));
@@ -53,6 +61,27 @@ public final class Audits {
 
     public static final Audit DELETE_GROUP = change("group.delete", named("Group", "groupName"))
             .reading(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, "group", "groupName");
+
+    public static final Audit DELETE_GROUPS = change(
+                    "group.delete", request -> typed("Group", deletedGroupsOf(request)))
+            .readingAll(request -> reads(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, "group", deletedGroupsOf(request)))
+            .when(unlessEmpty(Audits::deletedGroupsOf));
+
+    public static final Audit DROP_TOPICS =
+            change("group.drop-topic", Audits::objectsOfDrops).when(unlessEmpty(Audits::objectsOfDrops));
+
+    /** The values before and after the change have the rules, so the parameters name only the new users and their types. */
+    public static final Audit PUT_ACCOUNTS = change(
+                    "user.import",
+                    request -> accountsOf(request)
+                            .map(AccountList.Account::subject)
+                            .toList())
+            .withParameters(Audits::newUsersOf)
+            .readingAll(request -> reads(
+                    RequestCode.AUTH_GET_ACL,
+                    "subject",
+                    accountsOf(request).map(AccountList.Account::subject).toList()))
+            .withValues((request, answer) -> rulesIn(answer));
 
     public static final Audit SET_MODE = change(
                     "group.mode",
@@ -94,8 +123,17 @@ public final class Audits {
 
     public static final Audit RESOLVE_TRANSACTION = Audit.of(
                     AuditRecord.CHANGE, "transaction.resolve", named("Transaction", "msgId"))
-            .reading(TriadCode.LIST_TRANSACTIONS, "id", "msgId")
-            .keeping("messages.*(transactionId|topic|producerGroup|state|checks)");
+            .readingAll(request -> List.of(readOfPending(
+                    request.fields().get("msgId"), request.fields().get("position"))))
+            .keeping(PENDING_VALUES);
+
+    public static final Audit RESOLVE_TRANSACTIONS = change(
+                    "transaction.resolve", request -> typed("Transaction", resolvedIdsOf(request)))
+            .readingAll(request -> resolutionsOf(request)
+                    .map(item -> readOfPending(item.msgId(), Long.toString(item.position())))
+                    .toList())
+            .keeping(PENDING_VALUES)
+            .when(unlessEmpty(Audits::resolvedIdsOf));
 
     public static final Audit CONSUME_DIRECTLY =
             Audit.of(AuditRecord.MESSAGING, "message.deliver", named("Group", "consumerGroup", "Message", "msgId"));
@@ -126,22 +164,24 @@ public final class Audits {
         return change(action, named("User", "username")).reading(RequestCode.AUTH_GET_USER, "username", "username");
     }
 
-    /** One value for each resource, so that a deleted rule does not shift the others. */
     public static Audit acl(String action) {
         return change(action, request -> List.of(request.fields().required("subject")))
                 .reading(RequestCode.AUTH_GET_ACL, "subject", "subject")
-                .withValues((request, answer) -> {
-                    Map<String, String> rules = new TreeMap<>();
-                    BodyCodec.decode(answer.body(), AclInfo.class)
-                            .policies()
-                            .forEach(policy -> policy.entries()
-                                    .forEach(rule -> rules.merge(
-                                            rule.resource(),
-                                            rule.decision() + " " + rule.actions()
-                                                    + (rule.sourceIps().isEmpty() ? "" : " from " + rule.sourceIps()),
-                                            (one, other) -> one + "; " + other)));
-                    return rules;
-                });
+                .withValues((request, answer) -> rulesIn(answer));
+    }
+
+    /** One value for each resource, so that a deleted rule does not shift the others. */
+    private static Map<String, String> rulesIn(Command answer) {
+        Map<String, String> rules = new TreeMap<>();
+        BodyCodec.decode(answer.body(), AclInfo.class)
+                .policies()
+                .forEach(policy -> policy.entries()
+                        .forEach(rule -> rules.merge(
+                                rule.resource(),
+                                rule.decision() + " " + rule.actions()
+                                        + (rule.sourceIps().isEmpty() ? "" : " from " + rule.sourceIps()),
+                                (one, other) -> one + "; " + other)));
+        return rules;
     }
 
     public static Audit quota(String action) {
@@ -236,6 +276,50 @@ public final class Audits {
         return groups == null
                 ? List.of()
                 : groups.stream().map(SubscriptionGroupConfig::groupName).toList();
+    }
+
+    /** @param position null makes the leader read up to 1,000 messages in search of the id */
+    private static Command readOfPending(@Nullable String id, @Nullable String position) {
+        return Command.request(TriadCode.LIST_TRANSACTIONS)
+                .with("id", id)
+                .with("fromPosition", position)
+                .with("maxRows", position == null ? null : "1");
+    }
+
+    private static Stream<Resolutions.Item> resolutionsOf(Command request) {
+        return BodyCodec.decode(request.body(), Resolutions.class).messages().stream();
+    }
+
+    private static List<String> resolvedIdsOf(Command request) {
+        return resolutionsOf(request).map(Resolutions.Item::msgId).toList();
+    }
+
+    private static List<String> deletedGroupsOf(Command request) {
+        return BodyCodec.decode(request.body(), GroupDeletions.class).groupNames();
+    }
+
+    private static List<String> objectsOfDrops(Command request) {
+        return BodyCodec.decode(request.body(), DroppedTopics.class).droppedTopics().stream()
+                .flatMap(item -> Stream.of("Group:" + item.group(), "Topic:" + item.topic()))
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<AccountList.Account> accountsOf(Command request) {
+        return BodyCodec.decode(request.body(), AccountList.class).accounts().stream();
+    }
+
+    private static Map<String, String> newUsersOf(Command request) {
+        Map<String, String> types = new LinkedHashMap<>();
+        accountsOf(request).forEach(account -> {
+            UserInfo user = account.user();
+            if (user != null) {
+                types.put(
+                        account.subject() + ".userType",
+                        ObjectFields.ofUser(user).getOrDefault("userType", ""));
+            }
+        });
+        return types;
     }
 
     private static List<String> typed(String type, Collection<String> names) {

@@ -43,11 +43,14 @@ import io.triadmq.protocol.audit.Audit;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogStatus;
 import io.triadmq.protocol.catalog.CatalogTopics;
+import io.triadmq.protocol.catalog.DroppedTopics;
 import io.triadmq.protocol.catalog.FieldChange;
+import io.triadmq.protocol.catalog.GroupDeletions;
 import io.triadmq.protocol.catalog.TopicUpdates;
 import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.ResponseCode;
+import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.Connection;
 import io.triadmq.protocol.transport.Responder;
 import java.util.List;
@@ -119,6 +122,25 @@ public final class CatalogHandlers {
                     .handledBy(it -> CatalogHandlers::notInCatalog),
             change(Audits.DELETE_GROUP, ClusterCode.DELETE_CLUSTER_GROUP)
                     .requires(Rights.group("groupName", DELETE))
+                    .retry(UNSAFE_WHEN_LATE)
+                    .runs(LEADER)
+                    .handledBy(it -> CatalogHandlers::notInCatalog),
+            change(Audits.DELETE_GROUPS, ClusterCode.DELETE_CLUSTER_GROUPS)
+                    .requires(Rights.ofBody(
+                            GroupDeletions.class,
+                            deletions -> Rights.each(
+                                    deletions.groupNames(),
+                                    group -> Requirement.all(List.of(
+                                            Resources.group(group, DELETE),
+                                            Resources.topic(SystemTopic.retryTopic(group), DELETE))))))
+                    .retry(UNSAFE_WHEN_LATE)
+                    .runs(LEADER)
+                    .handledBy(it -> CatalogHandlers::notInCatalog),
+            change(Audits.DROP_TOPICS, ClusterCode.FORGET_SUBSCRIPTIONS)
+                    .requires(Rights.ofBody(
+                            DroppedTopics.class,
+                            dropped -> Rights.each(
+                                    dropped.droppedTopics(), item -> Resources.group(item.group(), DELETE))))
                     .retry(UNSAFE_WHEN_LATE)
                     .runs(LEADER)
                     .handledBy(it -> CatalogHandlers::notInCatalog),

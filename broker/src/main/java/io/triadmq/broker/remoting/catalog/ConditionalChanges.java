@@ -108,7 +108,15 @@ public final class ConditionalChanges {
         }
         switch (request.code()) {
             case RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP -> {
-                return request.copy().withBody(resolveGroup(request, change).toJson());
+                return request.copy()
+                        .withBody(resolveGroup(BodyCodec.decode(request.body(), SubscriptionGroupConfig.class), change)
+                                .toJson());
+            }
+            case RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST -> {
+                List<SubscriptionGroupConfig> resolved = LaneRequests.groupsIn(request).stream()
+                        .map(requested -> resolveGroup(requested, change.partOf(requested.groupName())))
+                        .toList();
+                return request.copy().withBody(new LaneRequests.GroupList(resolved).toJson());
             }
             case RequestCode.AUTH_UPDATE_USER, RequestCode.AUTH_DELETE_USER -> checkUser(request, change);
             case RequestCode.AUTH_UPDATE_ACL, RequestCode.AUTH_DELETE_ACL -> checkRules(request, change);
@@ -117,8 +125,7 @@ public final class ConditionalChanges {
         return request;
     }
 
-    private SubscriptionGroupConfig resolveGroup(Command request, FieldChange change) {
-        SubscriptionGroupConfig requested = BodyCodec.decode(request.body(), SubscriptionGroupConfig.class);
+    private SubscriptionGroupConfig resolveGroup(SubscriptionGroupConfig requested, FieldChange change) {
         String name = requested.groupName();
         CatalogRecord.ConsumerGroup recorded = catalog.group(name);
         GroupSettings stored = recorded == null ? groups.get(name) : recorded.settings();

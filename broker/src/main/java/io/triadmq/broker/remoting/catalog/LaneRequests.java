@@ -67,9 +67,10 @@ public final class LaneRequests {
         return Boolean.parseBoolean(GroupValidator.requested(config, GroupAttributes.LANES));
     }
 
-    private record GroupList(@Nullable List<SubscriptionGroupConfig> groupConfigList) implements Body {}
+    /** The body of UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST. */
+    record GroupList(@Nullable List<SubscriptionGroupConfig> groupConfigList) implements Body {}
 
-    private static List<SubscriptionGroupConfig> groupsIn(Command request) {
+    static List<SubscriptionGroupConfig> groupsIn(Command request) {
         return switch (request.code()) {
             case RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP ->
                 List.of(BodyCodec.decode(request.body(), SubscriptionGroupConfig.class));

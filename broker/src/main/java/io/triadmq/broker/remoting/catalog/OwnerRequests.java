@@ -21,7 +21,9 @@ import io.triadmq.broker.store.catalog.Version;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.catalog.CatalogDelivery;
+import io.triadmq.protocol.catalog.DroppedTopics;
 import io.triadmq.protocol.catalog.FieldChange;
+import io.triadmq.protocol.catalog.GroupDeletions;
 import io.triadmq.protocol.catalog.TopicUpdate;
 import io.triadmq.protocol.catalog.TopicUpdates;
 import io.triadmq.protocol.catalog.TrashParts;
@@ -83,11 +85,13 @@ public final class OwnerRequests {
             RequestCode.AUTH_CREATE_ACL,
             RequestCode.AUTH_UPDATE_ACL,
             RequestCode.AUTH_DELETE_ACL,
+            ClusterCode.PUT_ACCOUNTS,
             TriadCode.PUT_QUOTA,
             TriadCode.DELETE_QUOTA);
 
     /** The requests that can take a user's rights away, or that every node must know before an application relies on them. */
     public static final Set<Integer> REVOKING = Set.of(
+            ClusterCode.PUT_ACCOUNTS,
             TriadCode.ROTATE_PASSWORD,
             TriadCode.DROP_PREVIOUS_PASSWORD,
             RequestCode.AUTH_UPDATE_USER,
@@ -202,9 +206,21 @@ public final class OwnerRequests {
         on(
                 ClusterCode.FORGET_SUBSCRIPTION,
                 (group, request) -> owner.deletions()
-                        .forgetSubscription(
+                        .forgetSubscriptions(List.of(new DroppedTopics.Item(
                                 request.fields().required("group"),
-                                request.fields().required("topic")));
+                                request.fields().required("topic")))));
+        on(
+                ClusterCode.FORGET_SUBSCRIPTIONS,
+                (group, request) -> owner.deletions()
+                        .forgetSubscriptions(BodyCodec.decode(request.body(), DroppedTopics.class)
+                                .droppedTopics()));
+        on(
+                ClusterCode.DELETE_CLUSTER_GROUPS,
+                (group, request) -> owner.deletions()
+                        .deleteGroups(
+                                BodyCodec.decode(request.body(), GroupDeletions.class)
+                                        .groupNames(),
+                                request.fields().required(FieldChange.REQUEST_ID)));
         on(ClusterCode.UNDELETE, (group, request) -> undelete(request.fields()));
         on(ClusterCode.CHANGE_ROUTE_RULE, (group, request) -> changeRule(request.fields()));
         on(ClusterCode.MOVE_OWNER, (group, request) -> owner.members().handOver(group));

@@ -21,6 +21,7 @@ import io.triadmq.broker.service.messaging.transaction.TransactionOperations;
 import io.triadmq.broker.service.messaging.transaction.TransactionResult;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.Outcome;
+import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.HeaderFields;
 import io.triadmq.protocol.command.OffsetRuns;
@@ -30,6 +31,7 @@ import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.command.TriadCode.SendField;
 import io.triadmq.protocol.message.OffsetMessageId;
 import io.triadmq.protocol.transaction.AbandonedPage;
+import io.triadmq.protocol.transaction.Resolutions;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import io.triadmq.protocol.transaction.TransactionPage;
 import io.triadmq.protocol.transport.Connection;
@@ -56,6 +58,11 @@ public final class TransactionHandlers {
                     .runs(LEADER_LINEARIZABLE)
                     .listedBy(it -> it::list),
             change(Audits.RESOLVE_TRANSACTION, TriadCode.RESOLVE_TRANSACTION, RequestCode.RESUME_CHECK_HALF_MESSAGE)
+                    .requires(Rights.cluster(Need.Action.UPDATE))
+                    .retry(IDEMPOTENT)
+                    .runs(LEADER_LINEARIZABLE)
+                    .handledBy(it -> it::handle),
+            change(Audits.RESOLVE_TRANSACTIONS, TriadCode.RESOLVE_TRANSACTIONS)
                     .requires(Rights.cluster(Need.Action.UPDATE))
                     .retry(IDEMPOTENT)
                     .runs(LEADER_LINEARIZABLE)
@@ -106,6 +113,7 @@ public final class TransactionHandlers {
                             fields.required("msgId"),
                             action(fields.required("action")),
                             done);
+                case TriadCode.RESOLVE_TRANSACTIONS -> resolveAll(request, responder);
                 default ->
                     operations.resume(
                             OffsetMessageId.parse(fields.required("msgId")).position(), done);
@@ -115,6 +123,16 @@ public final class TransactionHandlers {
         } catch (IOException e) {
             responder.respond(Responses.refusal(request, Cause.READ_FAILED, String.valueOf(e.getMessage())));
         }
+    }
+
+    private void resolveAll(Command request, Responder responder) throws IOException {
+        List<Resolutions.Item> items =
+                BodyCodec.decode(request.body(), Resolutions.class).messages();
+        String action = request.fields().required("action");
+        operations.resolveAll(items, action(action), outcome -> {
+            LOG.info("an operator's {} of {} transactional messages: {}", action, items.size(), outcome);
+            responder.respond(Responses.of(request, outcome));
+        });
     }
 
     private void sendOffsets(Connection connection, Command request, Responder responder) {
@@ -134,6 +152,7 @@ public final class TransactionHandlers {
                     new TransactionFilter(
                             fields.get("id"), fields.get("topic"), fields.get("producerGroup"), fields.get("state")),
                     Math.max(0, fields.longOr("fromPosition", 0)),
+                    fields.intOr("maxRows", Integer.MAX_VALUE),
                     topic -> viewer.meets(Resources.topic(topic, Need.Action.GET)));
             responder.respond(Command.response(request, ResponseCode.SUCCESS).withBody(page.toJson()));
         } catch (IllegalArgumentException e) {

@@ -3,10 +3,13 @@ package io.triadmq.broker.service.access;
 import io.triadmq.broker.service.outcome.Cause;
 import io.triadmq.broker.service.outcome.CommandProposer;
 import io.triadmq.broker.service.outcome.Outcome;
+import io.triadmq.broker.service.outcome.RefusedException;
+import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.entry.MetadataCommand;
 import io.triadmq.broker.store.state.Settings;
 import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.BodyCodec;
+import io.triadmq.protocol.catalog.AccountList;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +46,24 @@ public final class AclService {
             return;
         }
         change(subject, table -> table.addAll(given), done);
+    }
+
+    /**
+     * The commands that replace all rules of a user, also those whose subject lacks the prefix {@code User:}.
+     *
+     * @throws RefusedException if a rule is invalid
+     */
+    List<GroupCommand> replacing(AccountList.Account account) {
+        String problem = RuleCheck.problemOf(account.rules(), cluster);
+        if (problem != null) {
+            throw RefusedException.invalid(problem);
+        }
+        AclTable table = AclTable.parse("");
+        table.addAll(account.rules());
+        GroupCommand put =
+                new MetadataCommand.PutSetting(Accounts.aclSetting(account.subject()), table.json(account.subject()));
+        String bare = Accounts.aclSetting(account.name());
+        return settings.get(bare) == null ? List.of(put) : List.of(new MetadataCommand.PutSetting(bare, ""), put);
     }
 
     /** @param resource whose entries are deleted; null or empty for all entries */

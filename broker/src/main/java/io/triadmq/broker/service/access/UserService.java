@@ -75,16 +75,24 @@ public final class UserService {
     /** Succeeds also if an identical user exists, because a client that got no response retries. */
     public void create(String name, UserInfo given, Consumer<Outcome<?>> done) {
         try {
-            UserInfo user = changed(new UserInfo(name, null, UserInfo.NORMAL, UserInfo.ENABLE), given);
-            UserInfo known = findReadable(name);
-            if (known != null && !known.equals(user)) {
-                throw RefusedException.invalid("user " + name + " already exists; update it instead");
-            }
-
-            store(user, previousPasswordOf(name), done);
+            propose(creating(name, given), done);
         } catch (RefusedException refusal) {
             done.accept(refusal.outcome());
         }
+    }
+
+    /** @throws RefusedException if the user is invalid, or another user has the name */
+    GroupCommand creating(String name, UserInfo given) {
+        UserInfo user = changed(new UserInfo(name, null, UserInfo.NORMAL, UserInfo.ENABLE), given);
+        UserInfo known = findReadable(name);
+        if (known != null && !known.equals(user)) {
+            throw RefusedException.invalid("user " + name + " already exists; update it instead");
+        }
+        return records.store(user, previousPasswordOf(name));
+    }
+
+    void propose(GroupCommand command, Consumer<Outcome<?>> done) {
+        proposer.propose(command, done);
     }
 
     /** @param given the fields to change; a null or empty field keeps its value. A password also drops the previous password */

@@ -42,7 +42,7 @@ final class RequestRightsTest {
             LIST_TRANSACTIONS GET_CONSUMER_LAGS GET_BACKLOGS = C.Get | C.Update
             LIST_SCHEDULED_MESSAGES = T.Sub | T.Get
             COUNT_SCHEDULED_MESSAGES = T.Sub | T.Get | C.Get
-            RESOLVE_TRANSACTION RESUME_CHECK_HALF_MESSAGE = C.Update
+            RESOLVE_TRANSACTION RESOLVE_TRANSACTIONS RESUME_CHECK_HALF_MESSAGE = C.Update
             PUT_QUOTA DELETE_QUOTA CHECK_ACCESS = C.Update
             APPEND_AUDIT = C.Update
             REPORT_AUDIT LIST_PERMITTED_NAMES EXPLAIN_MESSAGE = none
@@ -86,10 +86,10 @@ final class RequestRightsTest {
             CONTROLLER_GET_METADATA_INFO CONTROLLER_GET_SYNC_STATE_DATA = C.Get | C.Update
             DRAIN_STATUS = C.Get | C.Update
             DRAIN_GROUP AWAIT_CATALOG FORGET_CATALOG_MEMBER = C.Update
-            ADOPT_CATALOG_ENTRY CATALOG_CALL ADD_MEMBER PROMOTE_COPY = none
+            ADOPT_CATALOG_ENTRY CATALOG_CALL ADD_MEMBER PROMOTE_COPY PUT_ACCOUNTS = none
             PLACE_TOPIC = T.Create
             DELETE_CLUSTER_TOPIC = T.Delete
-            DELETE_CLUSTER_GROUP DROP_SUBSCRIPTION FORGET_SUBSCRIPTION = G.Delete
+            DELETE_CLUSTER_GROUP DELETE_CLUSTER_GROUPS DROP_SUBSCRIPTION FORGET_SUBSCRIPTION FORGET_SUBSCRIPTIONS = G.Delete
             GET_CATALOG_TOPICS = T.Sub | T.Get | T.Pub
             CATALOG_STATUS = C.Get | C.Update
             LIST_TRASH = T.Delete | C.Get
@@ -115,6 +115,7 @@ final class RequestRightsTest {
     /** One body that every request can decode. */
     private static final String BODY = """
             {"groupName":"G","consumerGroup":"G","topic":"T","mqSet":[{"topic":"T"}],"acks":[{"c":"G","t":"T"}],
+             "groupNames":["G"],"droppedTopics":[{"group":"G","topic":"T"}],
              "topicUpdates":[{"topic":"T","update":{"parts":{},"keyOrder":"NEVER"},"fields":{}}],
              "topicConfigList":[{"topicName":"T"}],"groupConfigList":[{"groupName":"G"}],"commits":[{"topic":"T"}],
              "consumerDataSet":[{"groupName":"G","subscriptionDataSet":[{"topic":"T"}]}]}

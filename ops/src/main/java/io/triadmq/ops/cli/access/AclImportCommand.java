@@ -10,15 +10,21 @@ import io.triadmq.ops.cli.input.ImportFile;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.input.OnlyClusterOption;
 import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.imports.PlainAccount;
 import io.triadmq.ops.imports.PlainAclFile;
 import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.catalog.AccountList;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,6 +79,15 @@ final class AclImportCommand implements Callable<Integer> {
                     && account.superUser() == UserInfo.SUPER.equalsIgnoreCase(user.userType());
         }
 
+        boolean isNothing() {
+            return hasSameUser() && hasSameRules();
+        }
+
+        /** A shared request changes no existing user's password or type. */
+        boolean canShareRequest() {
+            return !isNothing() && (user == null || hasSameUser());
+        }
+
         /** Ignores stored rules that can match nothing, which an older release has imported. */
         boolean hasSameRules() {
             List<AclInfo> usable = rules.stream()
@@ -96,7 +111,7 @@ final class AclImportCommand implements Callable<Integer> {
             List<Step> steps = plan(admin, accounts);
             refuseConflicts(steps);
             input.printWarnings(command.commandLine().getErr());
-            steps.forEach(step -> take(admin.users(), step));
+            takeAll(admin.users(), steps);
         }
         return ExitCode.OK;
     }
@@ -108,9 +123,9 @@ final class AclImportCommand implements Callable<Integer> {
             if (users.stream().anyMatch(user -> user.password() == null)) {
                 throw new CommandFailure("nothing changed: only a super user may import accounts");
             }
-            List<AclInfo> rules = admin.users().rulesAt(address(brokers));
+            Known known = Known.of(users, admin.users().rulesAt(address(brokers)));
             for (PlainAccount account : accounts) {
-                steps.add(step(account, brokers, users, rules));
+                steps.add(known.step(account, brokers));
             }
         }
         if (steps.isEmpty()) {
@@ -119,16 +134,21 @@ final class AclImportCommand implements Callable<Integer> {
         return steps;
     }
 
-    private static Step step(PlainAccount account, GroupMembers brokers, List<UserInfo> users, List<AclInfo> rules) {
-        UserInfo user = users.stream()
-                .filter(each -> account.name().equals(each.username()))
-                .findFirst()
-                .orElse(null);
-        List<AclInfo> own = rules.stream()
-                .filter(acl ->
-                        account.name().equals(String.valueOf(acl.subject()).replaceFirst("^User:", "")))
-                .toList();
-        return new Step(account, brokers, user, own);
+    /** The users and rules of one broker group, by user name. */
+    private record Known(Map<String, UserInfo> users, Map<String, List<AclInfo>> rules) {
+        static Known of(List<UserInfo> users, List<AclInfo> rules) {
+            return new Known(
+                    users.stream()
+                            .collect(Collectors.toMap(
+                                    user -> String.valueOf(user.username()), user -> user, (first, _) -> first)),
+                    rules.stream()
+                            .collect(Collectors.groupingBy(
+                                    acl -> String.valueOf(acl.subject()).replaceFirst("^User:", ""))));
+        }
+
+        Step step(PlainAccount account, GroupMembers brokers) {
+            return new Step(account, brokers, users.get(account.name()), rules.getOrDefault(account.name(), List.of()));
+        }
     }
 
     private void refuseConflicts(List<Step> steps) {
@@ -143,7 +163,7 @@ final class AclImportCommand implements Callable<Integer> {
             }
         }
         List<String> differing = steps.stream()
-                .filter(step -> step.user != null && !(step.hasSameUser() && step.hasSameRules()))
+                .filter(step -> step.user != null && !step.isNothing())
                 .map(step -> step.account.name())
                 .distinct()
                 .toList();
@@ -153,31 +173,69 @@ final class AclImportCommand implements Callable<Integer> {
         }
     }
 
-    /** The rules go first, so a user never has a new password with old rules, and an interrupted import can be repeated. */
-    private void take(Users users, Step step) {
+    /** Prints each change once it is made. The accounts that share a request come before the others of their broker group. */
+    private void takeAll(Users users, List<Step> steps) {
+        CountProgress progress = new CountProgress(command, "importing", steps.size(), "accounts");
+        long done = 0;
+        for (List<Step> ofGroup : steps.stream()
+                .collect(Collectors.groupingBy(Step::brokers, LinkedHashMap::new, Collectors.toList()))
+                .values()) {
+            Map<Boolean, List<Step>> bySharing =
+                    ofGroup.stream().collect(Collectors.partitioningBy(Step::canShareRequest));
+            List<Step> sharing = bySharing.getOrDefault(true, List.of());
+            Iterator<Step> unreported = sharing.iterator();
+            for (AccountList list : AccountList.split(
+                    sharing.stream().map(AclImportCommand::accountOf).toList())) {
+                boolean stored = list.accounts().size() > 1
+                        && !dryRun.isGiven()
+                        && users.putAllAt(address(ofGroup.getFirst().brokers), list);
+                for (int i = 0; i < list.accounts().size(); i++) {
+                    finish(users, unreported.next(), stored);
+                    progress.update(++done);
+                }
+            }
+            for (Step step : bySharing.getOrDefault(false, List.of())) {
+                finish(users, step, /* stored= */ false);
+                progress.update(++done);
+            }
+        }
+    }
+
+    private static AccountList.Account accountOf(Step step) {
+        return new AccountList.Account(
+                step.account.name(), step.user == null ? step.account.user() : null, step.account.rules());
+    }
+
+    /** @param stored whether a shared request has made the change */
+    private void finish(Users users, Step step, boolean stored) {
         PlainAccount account = step.account;
         String what =
                 (account.superUser() ? "super user " : "user ") + account.name() + " in " + step.brokers.brokerName();
-        if (step.hasSameUser() && step.hasSameRules()) {
+        if (step.isNothing()) {
             dryRun.say("left " + what + " as it is");
             return;
         }
-        AclInfo rules = account.rules();
-        int count = rules.policies().stream()
+        if (!stored && !dryRun.isGiven()) {
+            storeAlone(users, account, step.brokers);
+        }
+        int count = account.rules().policies().stream()
                 .mapToInt(policy -> policy.entries().size())
                 .sum();
-        String address = address(step.brokers);
-        dryRun.run((step.user == null ? "created " : "replaced ") + what + " with " + count + " rule(s)", () -> {
-            // Broker groups share their users, so the account may have arrived from another broker group meanwhile.
-            Step now = step(account, step.brokers, users.at(address), users.rulesAt(address));
-            if (!now.hasSameRules()) {
-                now.rules.forEach(old -> users.deleteRulesAt(address, String.valueOf(old.subject())));
-                users.putRulesAt(address, rules);
-            }
-            if (!now.hasSameUser()) {
-                users.putAt(address, account.user());
-            }
-        });
+        dryRun.say((step.user == null ? "created " : "replaced ") + what + " with " + count + " rule(s)");
+    }
+
+    /** The rules go first, so a user never has a new password with old rules, and an interrupted import can be repeated. */
+    private static void storeAlone(Users users, PlainAccount account, GroupMembers brokers) {
+        String address = address(brokers);
+        // Broker groups share their users, so the account may have arrived from another broker group meanwhile.
+        Step now = Known.of(users.at(address), users.rulesAt(address)).step(account, brokers);
+        if (!now.hasSameRules()) {
+            now.rules.forEach(old -> users.deleteRulesAt(address, String.valueOf(old.subject())));
+            users.putRulesAt(address, account.rules());
+        }
+        if (!now.hasSameUser()) {
+            users.putAt(address, account.user());
+        }
     }
 
     /** Any node forwards to its leader. */

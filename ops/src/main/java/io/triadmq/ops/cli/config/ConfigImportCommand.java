@@ -3,6 +3,7 @@ package io.triadmq.ops.cli.config;
 import io.triadmq.broker.remoting.topic.SettingsCheck;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
+import io.triadmq.client.admin.ConsumerGroups;
 import io.triadmq.client.admin.GroupMembers;
 import io.triadmq.client.admin.Layouts;
 import io.triadmq.client.admin.TopicChange;
@@ -35,7 +36,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,8 +144,7 @@ final class ConfigImportCommand implements Callable<Integer> {
             plans.values().forEach(plan -> plan.check(CHECKED_ALREADY));
             input.printWarnings(command.commandLine().getErr());
             // A lane needs its parent.
-            Comparator<Step<SubscriptionGroupConfig>> lanesLast = Comparator.comparing(step ->
-                    !GroupAttributes.LANE_OF.isDefault(step.change.wanted().attributes()));
+            Comparator<Step<SubscriptionGroupConfig>> lanesLast = Comparator.comparing(ConfigImportCommand::isLane);
             return applyAll(
                     admin, byTopic, plans, groupSteps.stream().sorted(lanesLast).toList());
         }
@@ -166,7 +165,7 @@ final class ConfigImportCommand implements Callable<Integer> {
             requests.add(() -> applyTopics(admin, run, byTopic, plans));
         }
         for (List<Step<SubscriptionGroupConfig>> run :
-                runsOf(groups, (a, b) -> isNew(a) && isNew(b) && a.brokers.equals(b.brokers))) {
+                runsOf(groups, (a, b) -> isLane(a) == isLane(b) && a.brokers.equals(b.brokers))) {
             requests.add(() -> applyGroups(admin, run));
         }
         long done = 0;
@@ -198,8 +197,8 @@ final class ConfigImportCommand implements Callable<Integer> {
         return runs;
     }
 
-    private static boolean isNew(Step<?> step) {
-        return step.change.now() == null;
+    private static boolean isLane(Step<SubscriptionGroupConfig> step) {
+        return !GroupAttributes.LANE_OF.isDefault(step.change.wanted().attributes());
     }
 
     /** Returns the number of topics. */
@@ -232,24 +231,22 @@ final class ConfigImportCommand implements Callable<Integer> {
         return topics.size();
     }
 
-    /** Returns the number of steps. Only new consumer groups come several at a time. */
+    /** Returns the number of steps, which are all for the same broker groups. */
     private int applyGroups(Admin admin, List<Step<SubscriptionGroupConfig>> steps) {
-        Step<SubscriptionGroupConfig> first = steps.getFirst();
-        if (dryRun.isGiven() || first.change.isNothing()) {
-            steps.forEach(step -> say("group", step));
-        } else if (isNew(first)) {
-            Iterator<Step<SubscriptionGroupConfig>> unreported = steps.iterator();
-            admin.consumerGroups()
-                    .createAll(
-                            steps.stream()
-                                    .map(step -> SettingsChange.request(step.change))
-                                    .toList(),
-                            first.brokers,
-                            _ -> say("group", unreported.next()));
-        } else {
-            admin.consumerGroups().update(first.change.now(), SettingsChange.request(first.change), first.brokers);
-            say("group", first);
+        Deque<Step<SubscriptionGroupConfig>> unreported = new ArrayDeque<>(steps);
+        List<ConsumerGroups.Update> updates = steps.stream()
+                .filter(step -> !step.change.isNothing())
+                .map(step -> new ConsumerGroups.Update(step.change.now(), SettingsChange.request(step.change)))
+                .toList();
+        if (!dryRun.isGiven() && !updates.isEmpty()) {
+            admin.consumerGroups().updateAll(updates, steps.getFirst().brokers, _ -> {
+                while (unreported.getFirst().change.isNothing()) {
+                    say("group", unreported.removeFirst());
+                }
+                say("group", unreported.removeFirst());
+            });
         }
+        unreported.forEach(step -> say("group", step));
         return steps.size();
     }
 

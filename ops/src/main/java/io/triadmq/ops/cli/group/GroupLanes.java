@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -49,6 +50,23 @@ record GroupLanes(String group, String parent, String lane, boolean hasLanes, So
                 GroupAttributes.LANE.read(attributes),
                 GroupAttributes.LANES.read(attributes),
                 lanes);
+    }
+
+    /** Tests many consumer groups as {@link #isInvolved} does, and reads the settings only once if the user may list them. */
+    static Predicate<String> involved(Admin admin) {
+        try {
+            return admin.groups().stream()
+                    .flatMap(brokers -> admin.consumerGroups().settings(brokers.brokerName()).values().stream())
+                    .filter(each -> GroupAttributes.LANES.read(each.attributes())
+                            || !GroupAttributes.LANE_OF.read(each.attributes()).isEmpty())
+                    .map(SubscriptionGroupConfig::groupName)
+                    .collect(Collectors.toSet())::contains;
+        } catch (RequestFailedException e) {
+            if (e.code() != ResponseCode.NO_PERMISSION) {
+                throw e;
+            }
+            return group -> of(admin, group).isInvolved();
+        }
     }
 
     boolean isInvolved() {

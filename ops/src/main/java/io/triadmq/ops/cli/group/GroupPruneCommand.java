@@ -1,5 +1,6 @@
 package io.triadmq.ops.cli.group;
 
+import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMembers;
@@ -7,26 +8,36 @@ import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.Moments;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cluster.Answer;
 import io.triadmq.ops.cluster.BacklogQuery;
 import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.protocol.catalog.DroppedTopics;
+import io.triadmq.protocol.catalog.GroupDeletions;
 import io.triadmq.protocol.internal.Backlogs;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.RpcClient;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code triad group prune}, which lists all backlogs and deletes the abandoned ones. A backlog is abandoned
@@ -44,6 +55,9 @@ import picocli.CommandLine.Option;
         footer = {"triad group prune --dry-run", "triad group prune"},
         mixinStandardHelpOptions = true)
 final class GroupPruneCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec command;
+
     @Mixin
     private NameServerOption nameServers;
 
@@ -61,25 +75,37 @@ final class GroupPruneCommand implements Callable<Integer> {
                             + " or epoch milliseconds.")
     private @Nullable String before;
 
+    /** The result of one run so far. */
+    private static final class Report {
+        final Listing listing = new Listing("group", "topic", "messages", "expired", "unused since", "action");
+        final List<String> failures = new ArrayList<>();
+        int deleted;
+    }
+
     @Override
     public Integer call() {
         long beforeMillis = before == null ? Long.MAX_VALUE : Moments.parse(before);
-        Listing listing = new Listing("group", "topic", "messages", "expired", "unused since", "action");
-        List<String> failures = new ArrayList<>();
+        Report report = new Report();
+
         try (Admin admin = nameServers.admin();
                 RpcClient rpc = RpcClients.create()) {
-            int deleted = 0;
-            for (Map<String, Backlogs.Entry> ofGroup : survey(admin, rpc).values()) {
-                deleted += prune(admin, List.copyOf(ofGroup.values()), beforeMillis, listing, failures);
-            }
-            output.show(listing);
-            output.note(dryRun.words("deleted " + deleted + " abandoned backlog(s)"));
-            if (deleted > 0 && !dryRun.isGiven()) {
+            List<List<Backlogs.Entry>> groups = survey(admin, rpc).values().stream()
+                    .map(ofGroup -> List.copyOf(ofGroup.values()))
+                    .toList();
+            Predicate<String> hasLanes = GroupLanes.involved(admin);
+            new CountProgress(command, "pruning", groups.size(), "consumer groups")
+                    .inParts(
+                            groups,
+                            GroupDeletions.MAX_GROUPS,
+                            part -> prune(admin, part, beforeMillis, hasLanes, report));
+            output.show(report.listing);
+            output.note(dryRun.words("deleted " + report.deleted + " abandoned backlog(s)"));
+            if (report.deleted > 0 && !dryRun.isGiven()) {
                 freeDisks(admin);
             }
         }
-        if (!failures.isEmpty()) {
-            throw new CommandFailure("some abandoned backlogs stay: " + String.join("; ", failures));
+        if (!report.failures.isEmpty()) {
+            throw new CommandFailure("some abandoned backlogs stay: " + String.join("; ", report.failures));
         }
         return ExitCode.OK;
     }
@@ -111,51 +137,85 @@ final class GroupPruneCommand implements Callable<Integer> {
                 "nothing is deleted, because broker group " + brokerGroup + " has not listed its backlogs: " + reason);
     }
 
-    /** Lists one consumer group's backlogs, deletes the abandoned ones, and returns their number. */
-    private int prune(
-            Admin admin, List<Backlogs.Entry> entries, long beforeMillis, Listing listing, List<String> failures) {
-        String group = entries.getFirst().group();
-        List<Backlogs.Entry> backlogs =
-                entries.stream().filter(entry -> entry.messages() > 0).toList();
-        // Open dead letters are never abandoned, so they keep their consumer group.
-        boolean whole = !backlogs.isEmpty()
-                && entries.stream().allMatch(entry -> entry.isAbandoned(beforeMillis))
-                // A deleted lane's messages would go on waiting, and a deleted parent could return without lanes.
-                && !GroupLanes.of(admin, group).isInvolved();
-        boolean groupDeleted = whole
-                && attempt(group, failures, () -> {
-                    GroupCommand.requireNoMembers(admin, group);
-                    admin.consumerGroups().delete(group, /* withOffsets= */ true);
-                });
-        int deleted = 0;
-        for (Backlogs.Entry entry : backlogs) {
-            boolean dropped = !whole
-                    && entry.isAbandoned(beforeMillis)
-                    && !entry.topic().equals(SystemTopic.retryTopic(group))
-                    && attempt(group, failures, () -> admin.consumerGroups().dropTopic(group, entry.topic()));
-            deleted += groupDeleted || dropped ? 1 : 0;
+    /** Lists the backlogs of some consumer groups, and deletes the abandoned ones. */
+    private void prune(
+            Admin admin,
+            List<List<Backlogs.Entry>> groups,
+            long beforeMillis,
+            Predicate<String> hasLanes,
+            Report report) {
+        List<String> wholeGroups = new ArrayList<>();
+        List<DroppedTopics.Item> topics = new ArrayList<>();
+        for (List<Backlogs.Entry> entries : groups) {
+            String group = entries.getFirst().group();
+            // Open dead letters are never abandoned, so they keep their consumer group.
+            boolean whole = backlogsIn(entries).findAny().isPresent()
+                    && entries.stream().allMatch(entry -> entry.isAbandoned(beforeMillis))
+                    // A deleted lane's messages would go on waiting, and a deleted parent could return without lanes.
+                    && !hasLanes.test(group);
+            if (!whole) {
+                backlogsIn(entries)
+                        .filter(entry -> entry.isAbandoned(beforeMillis)
+                                && !entry.topic().equals(SystemTopic.retryTopic(group)))
+                        .forEach(entry -> topics.add(new DroppedTopics.Item(group, entry.topic())));
+            } else if (dryRun.isGiven() || hasNoMembers(admin, group, report.failures)) {
+                wholeGroups.add(group);
+            }
+        }
+        Set<String> deletedGroups =
+                attempt(wholeGroups, group -> group, admin.consumerGroups()::deleteAll, report.failures);
+        Set<DroppedTopics.Item> droppedTopics =
+                attempt(topics, DroppedTopics.Item::group, admin.consumerGroups()::dropTopics, report.failures);
+        for (Backlogs.Entry entry :
+                groups.stream().flatMap(GroupPruneCommand::backlogsIn).toList()) {
+            boolean groupDeleted = deletedGroups.contains(entry.group());
+            boolean dropped = droppedTopics.contains(new DroppedTopics.Item(entry.group(), entry.topic()));
+            report.deleted += groupDeleted || dropped ? 1 : 0;
             Long idleSince = entry.idleSince();
-            listing.row(
-                    group,
+            report.listing.row(
+                    entry.group(),
                     entry.topic(),
                     entry.messages(),
                     entry.expired(),
                     idleSince == null ? null : Moments.text(idleSince),
                     groupDeleted ? "delete group" : dropped ? "drop topic" : "keep");
         }
-        return deleted;
+    }
+
+    private static Stream<Backlogs.Entry> backlogsIn(List<Backlogs.Entry> entries) {
+        return entries.stream().filter(entry -> entry.messages() > 0);
     }
 
     /** One consumer group that has just come back must not keep the others from being deleted. */
-    private boolean attempt(String group, List<String> failures, Runnable deletion) {
+    private static boolean hasNoMembers(Admin admin, String group, List<String> failures) {
         try {
-            if (!dryRun.isGiven()) {
-                deletion.run();
-            }
+            GroupCommand.requireNoMembers(admin, group);
             return true;
         } catch (TriadClientException | CommandFailure e) {
             failures.add(group + ": " + e.getMessage());
             return false;
+        }
+    }
+
+    /** Returns the items that are deleted, or that a dry run would delete. Records the failures of the others. */
+    private <T> Set<T> attempt(
+            List<T> items,
+            Function<T, String> groupOf,
+            Function<List<T>, Map<T, RequestFailedException>> deletion,
+            List<String> failures) {
+        Set<T> done = new HashSet<>(items);
+        try {
+            if (!dryRun.isGiven()) {
+                deletion.apply(items).forEach((item, failure) -> {
+                    done.remove(item);
+                    failures.add(groupOf.apply(item) + ": " + failure.getMessage());
+                });
+            }
+            return done;
+        } catch (TriadClientException e) {
+            failures.add(
+                    items.stream().map(groupOf).distinct().collect(Collectors.joining(", ")) + ": " + e.getMessage());
+            return Set.of();
         }
     }
 

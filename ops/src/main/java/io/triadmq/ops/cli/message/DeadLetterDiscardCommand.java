@@ -1,13 +1,14 @@
 package io.triadmq.ops.cli.message;
 
-import io.triadmq.client.MessageQueue;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.DeadLetterQueue;
+import io.triadmq.client.admin.DeadLetters;
 import io.triadmq.ops.cli.group.KnownGroup;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.Moments;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.Details;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.OutputOption;
@@ -21,8 +22,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Marks dead letters as discarded if they are still open, that is, neither resent nor discarded. */
 @Command(
@@ -37,8 +40,14 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 final class DeadLetterDiscardCommand implements Callable<Integer> {
-    /** Offsets from {@code begin} to {@code end}, exclusive, of which {@code open} are open. */
-    private record Range(MessageQueue queue, long begin, long end, long open) {}
+    /** How many ranges are discarded between two reports of progress. */
+    private static final int RANGES_PER_PART = 1_024;
+
+    /** @param open the number of open dead letters in the range */
+    private record Selection(DeadLetters.Range range, long open) {}
+
+    @Spec
+    private CommandSpec command;
 
     @Mixin
     private NameServerOption nameServers;
@@ -78,14 +87,17 @@ final class DeadLetterDiscardCommand implements Callable<Integer> {
         try (Admin admin = nameServers.admin()) {
             KnownGroup.require(admin, group);
             List<DeadLetterQueue> queues = DeadLetterCommand.trackedQueues(admin, group);
-            List<Range> ranges = ids.isEmpty() ? rangesBefore(admin, queues, beforeMillis) : rangesOfIds(admin, queues);
-            long discarded = 0;
-            for (Range range : ranges) {
-                if (range.open() > 0 && !dryRun.isGiven()) {
-                    admin.deadLetters().discard(range.queue(), range.begin(), range.end());
-                }
-                discarded += range.open();
+            List<Selection> selected =
+                    ids.isEmpty() ? selectBefore(admin, queues, beforeMillis) : selectIds(admin, queues);
+            List<DeadLetters.Range> ranges = selected.stream()
+                    .filter(each -> each.open() > 0)
+                    .map(Selection::range)
+                    .toList();
+            if (!dryRun.isGiven()) {
+                new CountProgress(command, "discarding", ranges.size())
+                        .inParts(ranges, RANGES_PER_PART, admin.deadLetters()::discard);
             }
+            long discarded = selected.stream().mapToLong(Selection::open).sum();
             output.show(
                     dryRun.words("discarded " + discarded + " open dead letter(s) of " + group),
                     new Details()
@@ -96,37 +108,38 @@ final class DeadLetterDiscardCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private static List<Range> rangesBefore(Admin admin, List<DeadLetterQueue> queues, long millis) {
-        List<Range> ranges = new ArrayList<>();
+    private static List<Selection> selectBefore(Admin admin, List<DeadLetterQueue> queues, long millis) {
+        List<Selection> ranges = new ArrayList<>();
         for (DeadLetterQueue queue : queues) {
             long end = millis == Long.MAX_VALUE
                     ? queue.endOffset()
                     : Math.min(queue.endOffset(), admin.messages().firstOffsetAt(queue.queue(), millis));
-            ranges.add(new Range(queue.queue(), queue.beginOffset(), end, queue.count(DeadLetterState.OPEN, end)));
+            ranges.add(new Selection(
+                    new DeadLetters.Range(queue.queue(), queue.beginOffset(), end),
+                    queue.count(DeadLetterState.OPEN, end)));
         }
         return ranges;
     }
 
-    /** Neighbours share a range, because each range costs a request. */
-    private static void append(List<Range> ranges, MessageQueue queue, long offset) {
-        boolean continues = !ranges.isEmpty()
-                && ranges.getLast().queue().equals(queue)
-                && ranges.getLast().end() == offset;
-        long begin = continues ? ranges.removeLast().begin() : offset;
-        ranges.add(new Range(queue, begin, offset + 1, offset + 1 - begin));
-    }
-
     /** A message that failed again after a resend has several dead letters with one id. */
-    private List<Range> rangesOfIds(Admin admin, List<DeadLetterQueue> queues) {
+    private List<Selection> selectIds(Admin admin, List<DeadLetterQueue> queues) {
         Set<String> wanted = Set.copyOf(ids);
         Set<String> missing = new LinkedHashSet<>(ids);
-        List<Range> ranges = new ArrayList<>();
+        List<Selection> ranges = new ArrayList<>();
+        CountProgress progress = new CountProgress(
+                command,
+                "searching",
+                queues.stream()
+                        .mapToLong(queue -> queue.endOffset() - queue.beginOffset())
+                        .sum());
+        long[] searched = {0};
         for (DeadLetterQueue queue : queues) {
             admin.messages().browse(queue.queue(), queue.beginOffset(), queue.endOffset(), letter -> {
+                progress.update(searched[0]++);
                 long offset = letter.queueOffset();
                 missing.remove(letter.msgId());
                 if (wanted.contains(letter.msgId()) && queue.stateAt(offset) == DeadLetterState.OPEN) {
-                    append(ranges, queue.queue(), offset);
+                    ranges.add(new Selection(DeadLetters.Range.of(letter), 1));
                 }
                 return true;
             });

@@ -5,6 +5,7 @@ import io.triadmq.client.admin.Transactions;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.output.CommandFailure;
+import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputOption;
@@ -13,11 +14,14 @@ import io.triadmq.protocol.transaction.TransactionFilter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Lists and resolves the transactions of any cluster. */
 @Command(
@@ -28,6 +32,12 @@ import picocli.CommandLine.Parameters;
 public final class TransactionCommand {
     private static final String ID = "Id of the transaction, or of one of its messages.";
     private static final String FINAL = "This cannot be undone. Prefer recheck, which asks the application.";
+
+    /** How many messages change between two reports of progress. */
+    private static final int MESSAGES_PER_PART = 1_024;
+
+    @Spec
+    private CommandSpec command;
 
     /** Narrows a search. */
     static final class Scope {
@@ -168,8 +178,9 @@ public final class TransactionCommand {
             @Parameters(paramLabel = "ID", description = ID) String id) {
         try (Admin admin = nameServers.admin()) {
             List<PendingMessage> messages = scope.find(admin, id);
-            dryRun.run("committed " + messages.size() + " message(s)", () -> admin.transactions()
-                    .commit(messages));
+            dryRun.run(
+                    "committed " + messages.size() + " message(s)",
+                    () -> inParts("committing", messages, admin.transactions()::commit));
         }
         return ExitCode.OK;
     }
@@ -187,8 +198,9 @@ public final class TransactionCommand {
         try (Admin admin = nameServers.admin()) {
             List<PendingMessage> messages = scope.find(admin, id);
             Transactions.requireNoneCommitted(messages);
-            dryRun.run("rolled back " + messages.size() + " message(s)", () -> admin.transactions()
-                    .rollback(messages));
+            dryRun.run(
+                    "rolled back " + messages.size() + " message(s)",
+                    () -> inParts("rolling back", messages, admin.transactions()::rollback));
         }
         return ExitCode.OK;
     }
@@ -225,11 +237,16 @@ public final class TransactionCommand {
         return ExitCode.OK;
     }
 
-    private static void restartChecks(Admin admin, DryRunOption dryRun, List<PendingMessage> messages) {
+    private void restartChecks(Admin admin, DryRunOption dryRun, List<PendingMessage> messages) {
         List<PendingMessage> unresolved = messages.stream()
                 .filter(each -> !each.state().equals(PendingMessage.WAITING))
                 .toList();
-        dryRun.run("restarted the checks of " + unresolved.size() + " message(s)", () -> admin.transactions()
-                .recheck(unresolved));
+        dryRun.run(
+                "restarted the checks of " + unresolved.size() + " message(s)",
+                () -> inParts("restarting checks", unresolved, admin.transactions()::recheck));
+    }
+
+    private void inParts(String activity, List<PendingMessage> messages, Consumer<List<PendingMessage>> work) {
+        new CountProgress(command, activity, messages.size()).inParts(messages, MESSAGES_PER_PART, work);
     }
 }

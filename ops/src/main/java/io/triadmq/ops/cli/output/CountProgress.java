@@ -1,6 +1,8 @@
 package io.triadmq.ops.cli.output;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Reports on the standard error how many items a long command has finished, at most every 2 s. Not thread-safe. */
@@ -24,6 +26,16 @@ public final class CountProgress {
         this.command = command;
         this.activity = activity;
         this.total = total;
+    }
+
+    /** Passes the items to the work in parts of this size, in order, and counts each finished part. */
+    public <T> void inParts(List<T> items, int size, Consumer<List<T>> work) {
+        for (int done = 0; done < items.size(); ) {
+            List<T> part = items.subList(done, done + Math.min(size, items.size() - done));
+            work.accept(part);
+            done += part.size();
+            update(done);
+        }
     }
 
     public void update(long done) {

@@ -1,11 +1,11 @@
 package io.triadmq.ops.console.messages;
 
-import io.triadmq.client.MessageQueue;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.DeadLetterQueue;
+import io.triadmq.client.admin.DeadLetters;
 import io.triadmq.client.admin.ResendRun;
 import io.triadmq.ops.cluster.DeadLetterReaders;
 import io.triadmq.ops.console.forms.ChangePages;
@@ -32,14 +32,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the dead letters of consumer groups, and lets the user resend or discard them. */
 public final class DeadLetterPages implements Page {
     private static final int PER_PAGE = 100;
-    private static final Pattern PLACE = Pattern.compile("(.+):(\\d{1,9}):(\\d{1,18})");
 
     private final ChangePages changes;
     private final Templates templates;
@@ -93,7 +90,11 @@ public final class DeadLetterPages implements Page {
                 && request.session() == null
                 && !request.cluster().signsRequests()) {
             return Reply.redirect(Links.to("dead-letters", group) + "?resent="
-                    + resend(request.admin(), group, unreviewed(request), request.has("again"))
+                    + resend(
+                                    request.admin(),
+                                    group,
+                                    ChosenLetters.at(group, request.all("letter")),
+                                    request.has("again"))
                             .sent());
         }
         return changes.propose(request, request.requireCsrfToken(), plan(group, request));
@@ -186,29 +187,6 @@ public final class DeadLetterPages implements Page {
         return found;
     }
 
-    /**
-     * A selected dead letter.
-     *
-     * @param position in the log, because offsets restart after a purge; {@link #ANY} if the user has seen no review
-     */
-    private record Chosen(String place, long position) {
-        static final long ANY = -1;
-
-        ReceivedMessage read(Admin admin, String group) {
-            ReceivedMessage letter = letter(admin, group, place);
-            if (position != ANY && position != letter.commitLogOffset()) {
-                throw new RequestFailedException(ResponseCode.ILLEGAL_OPERATION, place + " has been purged");
-            }
-            return letter;
-        }
-    }
-
-    private static List<Chosen> unreviewed(ConsoleRequest request) {
-        return request.all("letter").stream()
-                .map(place -> new Chosen(place, Chosen.ANY))
-                .toList();
-    }
-
     private static List<String> places(ConsoleRequest request) {
         List<String> places = request.all("letter").stream().distinct().toList();
         if (places.isEmpty()) {
@@ -221,13 +199,12 @@ public final class DeadLetterPages implements Page {
         Admin admin = request.admin();
         List<String> places = places(request);
         ResendRun states = admin.deadLetters().startResend(group, /* dryRun= */ true);
-        List<Chosen> open = new ArrayList<>();
-        for (String place : places) {
-            ReceivedMessage letter = letter(admin, group, place);
+        ChosenLetters open = new ChosenLetters();
+        ChosenLetters.at(group, places).read(admin, letter -> {
             if (states.stateOf(letter) == DeadLetterState.OPEN) {
-                open.add(new Chosen(place, letter.commitLogOffset()));
+                open.add(letter);
             }
-        }
+        });
         String link = Links.to("dead-letters", group);
         return new Change.Builder(request, "discardLetters", group, link)
                 .fact("messages", open.size())
@@ -235,14 +212,14 @@ public final class DeadLetterPages implements Page {
                 .warnIf(true, "discardDeletesNothing")
                 .doing(() -> {
                     ResendRun now = admin.deadLetters().startResend(group, /* dryRun= */ true);
-                    int closed = 0;
-                    for (Chosen chosen : open) {
-                        ReceivedMessage letter = chosen.read(request.admin(), group);
-                        closed += now.stateOf(letter) == DeadLetterState.OPEN ? 0 : 1;
-                        request.admin()
-                                .deadLetters()
-                                .discard(letter.queue(), letter.queueOffset(), letter.queueOffset() + 1);
-                    }
+                    List<DeadLetters.Range> ranges = new ArrayList<>();
+                    open.read(request.admin(), letter -> {
+                        if (now.stateOf(letter) == DeadLetterState.OPEN) {
+                            ranges.add(DeadLetters.Range.of(letter));
+                        }
+                    });
+                    int closed = open.size() - ranges.size();
+                    request.admin().deadLetters().discard(ranges);
                     String leftOut = closed == 0 ? "" : " " + request.say("lettersLeftOut", closed);
                     return new Change.Done(request.say("discardedLetters") + leftOut, link);
                 });
@@ -276,24 +253,23 @@ public final class DeadLetterPages implements Page {
         Admin admin = request.admin();
         boolean again = request.has("again");
         ResendRun states = admin.deadLetters().startResend(group, /* dryRun= */ true);
-        List<Chosen> chosen = new ArrayList<>();
-        int closed = 0;
-        boolean late = false;
-        for (String place : places) {
-            ReceivedMessage letter = letter(admin, group, place);
+        ChosenLetters chosen = new ChosenLetters();
+        int[] closed = {0};
+        boolean[] late = {false};
+        ChosenLetters.at(group, places).read(admin, letter -> {
             boolean open = states.stateOf(letter) == DeadLetterState.OPEN;
-            closed += open ? 0 : 1;
+            closed[0] += open ? 0 : 1;
             if (open || again) {
-                chosen.add(new Chosen(place, letter.commitLogOffset()));
-                late |= LateResend.isLate(
+                chosen.add(letter);
+                late[0] |= LateResend.isLate(
                         letter.bornTimestamp(), Environment.current().currentTimeMillis());
             }
-        }
+        });
         List<String> readers = DeadLetterReaders.of(admin, group);
         return change.fact("messages", chosen.size())
-                .warnIf(closed > 0, again ? "lettersSentAgain" : "lettersLeftOut", closed)
+                .warnIf(closed[0] > 0, again ? "lettersSentAgain" : "lettersLeftOut", closed[0])
                 .warnIf(true, "lettersStay")
-                .warnIf(late, "lettersAreLate", String.valueOf(LateResend.AGE.toDays()))
+                .warnIf(late[0], "lettersAreLate", String.valueOf(LateResend.AGE.toDays()))
                 .warnIf(!readers.isEmpty(), "lettersHaveReaders", String.join(", ", readers))
                 .doing(() -> {
                     ResendRun run = resend(request.admin(), group, chosen, again);
@@ -303,12 +279,12 @@ public final class DeadLetterPages implements Page {
     }
 
     /** A failure reports how many dead letters were already sent. */
-    private static ResendRun resend(Admin admin, String group, List<Chosen> letters, boolean again) {
+    private static ResendRun resend(Admin admin, String group, ChosenLetters letters, boolean again) {
         ResendRun run = admin.deadLetters().startResend(group, /* dryRun= */ false);
         ResendRun.Batch batch = run.batch(again, _ -> {});
         try {
             try {
-                letters.forEach(chosen -> batch.add(chosen.read(admin, group)));
+                letters.read(admin, batch::add);
             } finally {
                 batch.flush(); // also the dead letters before an unreadable one
             }
@@ -323,17 +299,5 @@ public final class DeadLetterPages implements Page {
                     "resent " + Plurals.count(run.sent(), "message") + " to " + group + ", then: " + e.getMessage(), e);
         }
         return run;
-    }
-
-    private static ReceivedMessage letter(Admin admin, String group, String place) {
-        Matcher parts = PLACE.matcher(place);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException("'" + place + "' does not name a dead letter");
-        }
-        MessageQueue queue =
-                new MessageQueue(SystemTopic.deadLetterTopic(group), parts.group(1), Integer.parseInt(parts.group(2)));
-        return admin.messages()
-                .at(queue, Long.parseLong(parts.group(3)))
-                .orElseThrow(() -> new TriadClientException(place + " no longer exists"));
     }
 }

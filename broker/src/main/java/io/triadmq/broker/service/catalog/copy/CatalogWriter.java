@@ -117,12 +117,57 @@ public final class CatalogWriter {
      */
     public CompletableFuture<Version> decide(Consumer<Draft> change) {
         return withDraft(draft -> {
-            if (!membershipState.isOwner()) {
-                throw CatalogFailure.retryable(membershipState.group() + " no longer owns the catalog; try again");
-            }
+            requireOwner();
             change.accept(draft);
             storeAsOwner(draft);
         });
+    }
+
+    /**
+     * As {@link #decide}, for several changes in order. As many as fit share a command, and sharing splits no change between commands.
+     * After a failure, some of the first changes may be stored.
+     *
+     * @param changes each must read the catalog through the draft, must change other keys than the others, and may run twice
+     */
+    public CompletableFuture<Version> decideAll(List<Consumer<Draft>> changes) {
+        return runSerially(() -> {
+            for (int done = 0; done < changes.size(); ) {
+                requireOwner();
+                done += storeFirstOnes(changes.subList(done, changes.size()));
+            }
+            return membershipState.version();
+        });
+    }
+
+    /** Returns how many changes it has stored: at least one. */
+    private int storeFirstOnes(List<Consumer<Draft>> changes) {
+        Draft draft = new Draft(catalog);
+        int taken = 0;
+        int chars = 0;
+        for (Consumer<Draft> change : changes) {
+            Draft larger = draft.copy();
+            change.accept(larger);
+            for (String key : larger.keys()) {
+                CatalogRecord record = larger.get(key);
+                if (!draft.keys().contains(key)) {
+                    chars += key.length()
+                            + (record == null ? 0 : CatalogCodec.encode(record).length());
+                }
+            }
+            if (taken > 0 && (chars > CHARS_PER_COMMAND || larger.keys().size() > KEYS_PER_COMMAND)) {
+                break;
+            }
+            draft = larger;
+            taken++;
+        }
+        storeAsOwner(draft);
+        return taken;
+    }
+
+    private void requireOwner() {
+        if (!membershipState.isOwner()) {
+            throw CatalogFailure.retryable(membershipState.group() + " no longer owns the catalog; try again");
+        }
     }
 
     /** As {@link #decide}, for the change that makes this broker group the owner. */
@@ -329,6 +374,7 @@ public final class CatalogWriter {
         private final List<GroupCommand> commands = new ArrayList<>();
         private final Set<String> keys = new TreeSet<>();
         private int chars;
+        private boolean offsetsFlushed;
 
         Batch(Draft draft, boolean awaited) {
             this.draft = draft;
@@ -347,6 +393,10 @@ public final class CatalogWriter {
                     chars += 2 * rule.text().length();
                 } else if (!CatalogRecord.Rule.isKey(key)) {
                     row(key, record);
+                }
+                if (!offsetsFlushed && record instanceof CatalogRecord.Deletion deletion && !deletion.ofTopic()) {
+                    effects.flushOffsets();
+                    offsetsFlushed = true;
                 }
                 effects.of(key, draft, awaited).forEach(this::add);
                 if (key.startsWith(CatalogRecord.Subscription.PREFIX)

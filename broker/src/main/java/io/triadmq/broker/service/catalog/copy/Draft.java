@@ -31,6 +31,14 @@ public final class Draft implements CatalogView {
         this.catalog = catalog;
     }
 
+    /** A draft with the same changes, on which a further change can be tried. */
+    Draft copy() {
+        Draft copy = new Draft(catalog);
+        copy.changes.putAll(changes);
+        copy.commands.addAll(commands);
+        return copy;
+    }
+
     /** Adds or replaces a record. A record that equals the stored record is no change. */
     public void put(CatalogRecord record) {
         if (record.equals(catalog.get(record.key()))) {

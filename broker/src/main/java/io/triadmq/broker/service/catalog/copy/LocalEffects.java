@@ -242,15 +242,20 @@ public final class LocalEffects {
                 || timers.stream().anyMatch(timer -> timer.queue().topicId() == topic.id() && timer.id() >= position);
     }
 
+    /**
+     * Call before a consumer group's deletion is stored. Buffered offsets that were saved after the deletion would belong to the next
+     * consumer group of that name.
+     */
+    void flushOffsets() {
+        CatalogFailure.await(node.flushOffsets());
+    }
+
     private List<GroupCommand> ofDeletion(CatalogRecord.Deletion deletion, boolean awaited) {
         String name = deletion.name();
         if (deletion.ofTopic()) {
             TopicSettings local = membershipState.isCatalogTopic(name) ? null : topics.get(name);
             return local == null ? List.of() : List.of(deleting(local, deletion.id(), "", awaited));
         }
-        // Flush first. Buffered offsets that were saved after the deletion would belong to the next consumer group of
-        // that name.
-        CatalogFailure.await(node.flushOffsets());
         CatalogRecord.Deletion before = catalog.deletion(/* ofTopic= */ false, name);
         boolean withOffsets = deletion.offsetsDeleted() != (before == null ? 0 : before.offsetsDeleted());
         // If the deletion arrives late, consumers may have started from these offsets since. Without the offsets they

@@ -12,9 +12,12 @@ import io.triadmq.broker.store.catalog.CatalogRecord;
 import io.triadmq.broker.store.catalog.Topic;
 import io.triadmq.broker.store.entry.GroupRow;
 import io.triadmq.broker.store.state.GroupTable;
+import io.triadmq.protocol.catalog.DroppedTopics;
+import io.triadmq.protocol.catalog.GroupDeletions;
 import io.triadmq.protocol.catalog.TopicUpdate;
 import io.triadmq.protocol.layout.QueueLayout;
 import io.triadmq.protocol.message.NameRules;
+import io.triadmq.protocol.message.SystemTopic;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -77,11 +80,23 @@ public final class DeletionDecisions {
         draft.put(new CatalogRecord.Deletion(ofTopic, name, id, draft.sequence(), offsetsDeleted));
     }
 
+    static void deleteTopic(Draft draft, String name) {
+        Topic topic = draft.topic(name);
+        draft.remove(Topic.PREFIX + name);
+        draft.removeAll(draft.subscriptions(name));
+        record(
+                draft,
+                /* ofTopic= */ true,
+                name,
+                topic != null ? topic.id() : idOfGroupTopic(draft, name),
+                /* withOffsets= */ false);
+    }
+
     /**
      * The deletion id for a retry or dead-letter topic. Tools delete such a topic after its consumer group, so the
      * topic gets the id of that deletion, and one undelete restores both.
      */
-    static long idOfGroupTopic(Draft draft, String topic) {
+    private static long idOfGroupTopic(Draft draft, String topic) {
         String group = topic.substring(topic.indexOf('%', 1) + 1);
         CatalogRecord.Deletion deletion =
                 draft.group(group) == null ? draft.deletion(/* ofTopic= */ false, group) : null;
@@ -90,7 +105,39 @@ public final class DeletionDecisions {
 
     /** @param requestId the text that all attempts of one request share; null if the sender gives none */
     public void deleteGroup(String name, boolean withOffsets, @Nullable String requestId) {
-        CatalogFailure.await(writer.decide(draft -> {
+        CatalogFailure.await(writer.decide(deleting(name, withOffsets, requestId)));
+    }
+
+    /** Deletes consumer groups with their offsets, and then their retry topics. */
+    public void deleteGroups(List<String> names, String requestId) {
+        if (names.size() > GroupDeletions.MAX_GROUPS) {
+            throw RefusedException.invalid(
+                    "expected at most " + GroupDeletions.MAX_GROUPS + " consumer groups, got " + names.size());
+        }
+        for (String name : names) {
+            String problem = NameRules.topicProblem(SystemTopic.retryTopic(name));
+            if (problem != null) {
+                throw RefusedException.invalid(problem);
+            }
+        }
+        CatalogFailure.await(writer.decideAll(names.stream()
+                .map(name -> deleting(name, /* withOffsets= */ true, requestId))
+                .toList()));
+        CatalogFailure.await(writer.decideAll(
+                names.stream().map(DeletionDecisions::deletingRetryTopic).toList()));
+    }
+
+    /** A consumer group that has been created again keeps the topic. */
+    private static Consumer<Draft> deletingRetryTopic(String group) {
+        return draft -> {
+            if (draft.group(group) == null) {
+                deleteTopic(draft, SystemTopic.retryTopic(group));
+            }
+        };
+    }
+
+    private Consumer<Draft> deleting(String name, boolean withOffsets, @Nullable String requestId) {
+        return draft -> {
             // The id follows from the request, so the deletion's record tells a new leader that a retry is done.
             long id = requestId == null
                     ? LayoutChanger.newId()
@@ -101,20 +148,20 @@ public final class DeletionDecisions {
                 drop(draft, name, withOffsets);
                 record(draft, /* ofTopic= */ false, name, id, withOffsets);
             }
-        }));
+        };
     }
 
     /**
-     * Removes a consumer group's subscription from the catalog. A broker group in which the consumer group still has
+     * Removes subscriptions from the catalog. A broker group in which the consumer group still has
      * offsets or consumers for the topic reports the subscription again.
      */
-    public void forgetSubscription(String group, String topic) {
-        CatalogFailure.await(writer.decide(draft -> {
-            String key = CatalogRecord.Subscription.keyOf(topic, group);
-            if (draft.get(key) != null) {
-                draft.remove(key);
-            }
-        }));
+    public void forgetSubscriptions(List<DroppedTopics.Item> items) {
+        if (items.size() > DroppedTopics.MAX_ITEMS) {
+            throw RefusedException.invalid(
+                    "expected at most " + DroppedTopics.MAX_ITEMS + " topics, got " + items.size());
+        }
+        CatalogFailure.await(writer.decide(draft ->
+                items.forEach(item -> draft.remove(CatalogRecord.Subscription.keyOf(item.topic(), item.group())))));
     }
 
     static void drop(Draft draft, String group, boolean withSubscriptions) {

@@ -341,17 +341,10 @@ public final class TopicDecisions {
                 draft.put(rest);
                 return;
             }
-            draft.remove(Topic.PREFIX + name);
-            draft.removeAll(draft.subscriptions(name));
             if (group == null) {
                 draft.remove(CatalogRecord.OrderEntry.PREFIX + name);
             }
-            DeletionDecisions.record(
-                    draft,
-                    /* ofTopic= */ true,
-                    name,
-                    topic != null ? topic.id() : DeletionDecisions.idOfGroupTopic(draft, name),
-                    /* withOffsets= */ false);
+            DeletionDecisions.deleteTopic(draft, name);
         });
     }
 

@@ -17,6 +17,7 @@ import io.triadmq.protocol.message.MessageRecord;
 import io.triadmq.protocol.message.OffsetMessageId;
 import io.triadmq.protocol.message.PropertyName;
 import io.triadmq.protocol.transaction.PendingMessage;
+import io.triadmq.protocol.transaction.Resolutions;
 import io.triadmq.protocol.transaction.SendOffset;
 import io.triadmq.protocol.transaction.TransactionFilter;
 import io.triadmq.protocol.transaction.TransactionPage;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -77,18 +79,22 @@ public final class TransactionOperations {
         this.brokerGroup = brokerGroup;
     }
 
-    /** @param visible whether the page may have the messages of a topic */
-    public TransactionPage list(TransactionFilter filter, long fromPosition, Predicate<String> visible)
+    /**
+     * @param maxRows the page ends after this many pending messages, whether they match or not
+     * @param visible whether the page may have the messages of a topic
+     */
+    public TransactionPage list(TransactionFilter filter, long fromPosition, int maxRows, Predicate<String> visible)
             throws IOException {
+        int pageRows = Math.clamp(maxRows, 1, PAGE_ROWS);
         TreeMap<Long, HalfMessage> rows = new TreeMap<>();
-        halves.unresolved(fromPosition, PAGE_ROWS + 1).forEach(half -> rows.put(half.position(), half));
-        halves.parked(fromPosition, PAGE_ROWS + 1).forEach(half -> rows.put(half.position(), half));
+        halves.unresolved(fromPosition, pageRows + 1).forEach(half -> rows.put(half.position(), half));
+        halves.parked(fromPosition, pageRows + 1).forEach(half -> rows.put(half.position(), half));
         List<PendingMessage> found = new ArrayList<>();
         Map<Long, Names> read = new HashMap<>();
         int seen = 0;
         long bytes = 0;
         for (HalfMessage half : rows.values()) {
-            if (seen++ == PAGE_ROWS || bytes >= PAGE_BYTES) {
+            if (seen++ == pageRows || bytes >= PAGE_BYTES) {
                 return new TransactionPage(found, half.position());
             }
             if (!topics.isDeleted(half.queue().topicId())
@@ -194,6 +200,37 @@ public final class TransactionOperations {
                 done.accept(outcome.map(TransactionService::resultOf));
             });
         }
+    }
+
+    /**
+     * As {@link #resolve} for several messages, whose commands enter the log in order. When all have ended, reports success or the first
+     * failure. A message that has the other resolution is a failure.
+     */
+    public void resolveAll(List<Resolutions.Item> items, Action action, Consumer<Outcome<?>> done) throws IOException {
+        if (items.size() > Resolutions.MAX_MESSAGES) {
+            throw new IllegalArgumentException(
+                    "expected at most " + Resolutions.MAX_MESSAGES + " messages, got " + items.size());
+        }
+        CompletableFuture<Outcome<?>> all = CompletableFuture.completedFuture(Outcome.done(items.size()));
+        for (Resolutions.Item item : items) {
+            CompletableFuture<Outcome<?>> one = new CompletableFuture<>();
+            resolve(
+                    item.position(),
+                    item.msgId(),
+                    action,
+                    outcome -> one.complete(outcome.then(result -> asWanted(result, action, item))));
+            all = all.thenCombine(one, (earlier, next) -> earlier instanceof Outcome.Done<?> ? next : earlier);
+        }
+        var _ = all.thenAccept(done);
+    }
+
+    private static Outcome<TransactionResult> asWanted(TransactionResult result, Action action, Resolutions.Item item) {
+        boolean isOther = action != Action.RECHECK
+                && result instanceof TransactionResult.Resolved first
+                && first.committed() != (action == Action.COMMIT);
+        return isOther
+                ? Outcome.refused(Cause.ILLEGAL_OPERATION, "message " + item.msgId() + " has the other resolution")
+                : Outcome.done(result);
     }
 
     /**
