@@ -210,7 +210,7 @@ public final class Users {
     }
 
     /**
-     * Creates users and replaces all their rules, in the catalog of one node and with one change. Only a super user may.
+     * Creates users and stores their rules, in the catalog of one node and with one change. Only a super user may.
      *
      * @return false if the node has refused an account, or is of an older release. Single changes then name the cause, or succeed
      */

@@ -294,7 +294,7 @@ final class BulkCommandsIT extends OneBrokerFixture {
     @Test
     void accounts_areImportedTogether_andTheAuditTrailHasTheirRulesButNoPassword(@TempDir Path directory)
             throws Exception {
-        assertAtMostEntries(25, "acl", "import", accountsFile(directory, "First"));
+        assertAtMostEntries(25, "acl", "import", accountsFile(directory, "First"), "--replace");
         assertAtMostEntries(25, "acl", "import", accountsFile(directory, "Second"), "--replace");
 
         done("acl", "import", accountsFile(directory, "Second"));
@@ -309,13 +309,34 @@ final class BulkCommandsIT extends OneBrokerFixture {
         assertTrue(records.contains("User:account30.Topic:Second30=Allow") && !records.contains("secret-of"), records);
     }
 
+    /** A copy from a node to itself adds the rules that the node has. */
+    @Test
+    void rules_areCopiedTogether_andAUserWithoutRulesInTheListKeepsThem(@TempDir Path directory) throws Exception {
+        done("acl", "import", accountsFile(directory, "Copied"), "--replace");
+        String leader = Objects.requireNonNull(admin.groups().getFirst().leader());
+        List<AclInfo> before = admin.users().rulesAt(leader);
+
+        assertAtMostEntries(25, "acl", "copy", leader, leader);
+        assertSaid("copied the rules for User:account99");
+        assertTrue(admin.users()
+                .putAllAt(
+                        leader,
+                        new AccountList(
+                                List.of(new AccountList.Account("account0", null, new AclInfo(null, List.of()))),
+                                /* replacesRules= */ false)));
+
+        assertEquals(before, admin.users().rulesAt(leader));
+    }
+
     @Test
     void accountList_changesNothing_ifOneUserExistsWithAnotherPassword() {
         admin.users().create(new UserInfo("taken", "first-secret", null, null));
-        AccountList accounts = new AccountList(Stream.of("free", "taken")
-                .map(name -> new AccountList.Account(
-                        name, new UserInfo(name, "other-secret", null, null), new AclInfo(null, List.of())))
-                .toList());
+        AccountList accounts = new AccountList(
+                Stream.of("free", "taken")
+                        .map(name -> new AccountList.Account(
+                                name, new UserInfo(name, "other-secret", null, null), new AclInfo(null, List.of())))
+                        .toList(),
+                /* replacesRules= */ true);
         String leader = Objects.requireNonNull(admin.groups().getFirst().leader());
 
         assertFalse(admin.users().putAllAt(leader, accounts));

@@ -481,7 +481,8 @@ final class NewAdminIT {
         call(
                 "Users.putAllAt",
                 admin -> assertTrue(admin.users()
-                        .putAllAt(node, new AccountList(List.of(new AccountList.Account("alice", null, rules))))));
+                        .putAllAt(
+                                node, new AccountList(List.of(new AccountList.Account("alice", null, rules)), false))));
         call("Users.all", admin -> admin.users().all());
         call("Users.at", admin -> admin.users().at(node));
         call("Users.putRules", admin -> admin.users().putRules(rules));

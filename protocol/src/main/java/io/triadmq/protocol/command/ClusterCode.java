@@ -31,7 +31,7 @@ public final class ClusterCode {
     public static final int FORGET_SUBSCRIPTIONS = 21441;
 
     /**
-     * Creates up to 50 users as AUTH_CREATE_USER does, and replaces all their rules. Body: {@code AccountList}. Nothing changes if one is
+     * Creates up to 50 users as AUTH_CREATE_USER does, and stores their rules. Body: {@code AccountList}. Nothing changes if one is
      * refused.
      */
     public static final int PUT_ACCOUNTS = 21442;

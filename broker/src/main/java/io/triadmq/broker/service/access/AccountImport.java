@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Creates several users and replaces their rules in one change. It never changes an existing user, so it cannot remove the last super
+ * Creates several users and stores their rules in one change. It never changes an existing user, so it cannot remove the last super
  * user. Runs on the leader and never blocks. Thread-safe.
  */
 public final class AccountImport {
@@ -28,7 +28,7 @@ public final class AccountImport {
         try {
             requireValidNames(list);
             for (AccountList.Account account : list.accounts()) {
-                commands.addAll(acls.replacing(account));
+                commands.addAll(acls.storing(account, list.replacesRules()));
                 UserInfo user = account.user();
                 if (user != null) {
                     commands.add(users.creating(account.name(), user));

@@ -49,21 +49,24 @@ public final class AclService {
     }
 
     /**
-     * The commands that replace all rules of a user, also those whose subject lacks the prefix {@code User:}.
+     * The commands that add the rules of an account, as {@link #put} does.
      *
+     * @param replacing whether all earlier rules of the user go, also those whose subject lacks the prefix {@code User:}
      * @throws RefusedException if a rule is invalid
      */
-    List<GroupCommand> replacing(AccountList.Account account) {
+    List<GroupCommand> storing(AccountList.Account account, boolean replacing) {
         String problem = RuleCheck.problemOf(account.rules(), cluster);
         if (problem != null) {
             throw RefusedException.invalid(problem);
         }
-        AclTable table = AclTable.parse("");
+        String setting = Accounts.aclSetting(account.subject());
+        AclTable table = AclTable.parse(replacing ? "" : Objects.requireNonNullElse(settings.get(setting), ""));
         table.addAll(account.rules());
-        GroupCommand put =
-                new MetadataCommand.PutSetting(Accounts.aclSetting(account.subject()), table.json(account.subject()));
+        GroupCommand put = new MetadataCommand.PutSetting(setting, table.json(account.subject()));
         String bare = Accounts.aclSetting(account.name());
-        return settings.get(bare) == null ? List.of(put) : List.of(new MetadataCommand.PutSetting(bare, ""), put);
+        return replacing && settings.get(bare) != null
+                ? List.of(new MetadataCommand.PutSetting(bare, ""), put)
+                : List.of(put);
     }
 
     /** @param resource whose entries are deleted; null or empty for all entries */

@@ -11,6 +11,8 @@ import io.triadmq.ops.cli.output.Listing;
 import io.triadmq.ops.cli.output.OutputOption;
 import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.protocol.body.AclInfo;
+import io.triadmq.protocol.catalog.AccountList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -209,17 +211,22 @@ public final class AclCommand {
         nameServers.requireOwnNode(groups.from());
         nameServers.requireOwnNode(groups.to());
         try (Admin admin = nameServers.admin()) {
+            List<AccountWriter.Change> changes = new ArrayList<>();
             for (AclInfo rules : admin.users().rulesAt(groups.from())) {
                 if (wanted.isEmpty() || wanted.contains(rules.subject())) {
                     AclInfo usable = RuleCheck.usablePart(
                             rules,
                             null,
                             problem -> nameServers.warn("a rule of " + rules.subject() + " is not copied: " + problem));
-                    dryRun.run(
+                    AccountList.Account account = new AccountList.Account(
+                            String.valueOf(rules.subject()).replaceFirst("^User:", ""), null, usable);
+                    changes.add(new AccountWriter.Change(
                             "copied the rules for " + rules.subject() + " to " + groups.to(),
-                            () -> admin.users().putRulesAt(groups.to(), usable));
+                            account.subject().equals(rules.subject()) ? account : null,
+                            () -> admin.users().putRulesAt(groups.to(), usable)));
                 }
             }
+            new AccountWriter(command, dryRun, admin.users()).write(groups.to(), changes, /* replacesRules= */ false);
         }
         return ExitCode.OK;
     }

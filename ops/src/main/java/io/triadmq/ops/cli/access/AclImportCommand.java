@@ -10,7 +10,6 @@ import io.triadmq.ops.cli.input.ImportFile;
 import io.triadmq.ops.cli.input.NameServerOption;
 import io.triadmq.ops.cli.input.OnlyClusterOption;
 import io.triadmq.ops.cli.output.CommandFailure;
-import io.triadmq.ops.cli.output.CountProgress;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.ops.imports.PlainAccount;
 import io.triadmq.ops.imports.PlainAclFile;
@@ -19,7 +18,6 @@ import io.triadmq.protocol.body.UserInfo;
 import io.triadmq.protocol.catalog.AccountList;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,9 +81,8 @@ final class AclImportCommand implements Callable<Integer> {
             return hasSameUser() && hasSameRules();
         }
 
-        /** A shared request changes no existing user's password or type. */
-        boolean canShareRequest() {
-            return !isNothing() && (user == null || hasSameUser());
+        String label() {
+            return (account.superUser() ? "super user " : "user ") + account.name() + " in " + brokers.brokerName();
         }
 
         /** Ignores stored rules that can match nothing, which an older release has imported. */
@@ -111,7 +108,9 @@ final class AclImportCommand implements Callable<Integer> {
             List<Step> steps = plan(admin, accounts);
             refuseConflicts(steps);
             input.printWarnings(command.commandLine().getErr());
-            takeAll(admin.users(), steps);
+            steps.stream()
+                    .collect(Collectors.groupingBy(Step::brokers, LinkedHashMap::new, Collectors.toList()))
+                    .forEach((brokers, ofGroup) -> take(admin.users(), brokers, ofGroup));
         }
         return ExitCode.OK;
     }
@@ -173,55 +172,31 @@ final class AclImportCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints each change once it is made. The accounts that share a request come before the others of their broker group. */
-    private void takeAll(Users users, List<Step> steps) {
-        CountProgress progress = new CountProgress(command, "importing", steps.size(), "accounts");
-        long done = 0;
-        for (List<Step> ofGroup : steps.stream()
-                .collect(Collectors.groupingBy(Step::brokers, LinkedHashMap::new, Collectors.toList()))
-                .values()) {
-            Map<Boolean, List<Step>> bySharing =
-                    ofGroup.stream().collect(Collectors.partitioningBy(Step::canShareRequest));
-            List<Step> sharing = bySharing.getOrDefault(true, List.of());
-            Iterator<Step> unreported = sharing.iterator();
-            for (AccountList list : AccountList.split(
-                    sharing.stream().map(AclImportCommand::accountOf).toList())) {
-                boolean stored = list.accounts().size() > 1
-                        && !dryRun.isGiven()
-                        && users.putAllAt(address(ofGroup.getFirst().brokers), list);
-                for (int i = 0; i < list.accounts().size(); i++) {
-                    finish(users, unreported.next(), stored);
-                    progress.update(++done);
-                }
-            }
-            for (Step step : bySharing.getOrDefault(false, List.of())) {
-                finish(users, step, /* stored= */ false);
-                progress.update(++done);
-            }
-        }
+    private void take(Users users, GroupMembers brokers, List<Step> steps) {
+        steps.stream().filter(Step::isNothing).forEach(step -> dryRun.say("left " + step.label() + " as it is"));
+        new AccountWriter(command, dryRun, users)
+                .write(
+                        address(brokers),
+                        steps.stream()
+                                .filter(step -> !step.isNothing())
+                                .map(step -> changeOf(users, step))
+                                .toList(),
+                        /* replacesRules= */ true);
     }
 
-    private static AccountList.Account accountOf(Step step) {
-        return new AccountList.Account(
-                step.account.name(), step.user == null ? step.account.user() : null, step.account.rules());
-    }
-
-    /** @param stored whether a shared request has made the change */
-    private void finish(Users users, Step step, boolean stored) {
+    /** A shared request changes no existing user's password or type. */
+    private static AccountWriter.Change changeOf(Users users, Step step) {
         PlainAccount account = step.account;
-        String what =
-                (account.superUser() ? "super user " : "user ") + account.name() + " in " + step.brokers.brokerName();
-        if (step.isNothing()) {
-            dryRun.say("left " + what + " as it is");
-            return;
-        }
-        if (!stored && !dryRun.isGiven()) {
-            storeAlone(users, account, step.brokers);
-        }
+        boolean isNew = step.user == null;
         int count = account.rules().policies().stream()
                 .mapToInt(policy -> policy.entries().size())
                 .sum();
-        dryRun.say((step.user == null ? "created " : "replaced ") + what + " with " + count + " rule(s)");
+        return new AccountWriter.Change(
+                (isNew ? "created " : "replaced ") + step.label() + " with " + count + " rule(s)",
+                isNew || step.hasSameUser()
+                        ? new AccountList.Account(account.name(), isNew ? account.user() : null, account.rules())
+                        : null,
+                () -> storeAlone(users, account, step.brokers));
     }
 
     /** The rules go first, so a user never has a new password with old rules, and an interrupted import can be repeated. */

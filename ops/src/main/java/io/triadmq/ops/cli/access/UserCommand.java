@@ -12,9 +12,14 @@ import io.triadmq.ops.cli.output.Terminal;
 import io.triadmq.ops.cluster.Overview;
 import io.triadmq.ops.cluster.PasswordUse;
 import io.triadmq.ops.cluster.RpcClients;
+import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.catalog.AccountList;
 import io.triadmq.protocol.transport.RpcClient;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -257,17 +262,28 @@ public final class UserCommand {
         nameServers.requireOwnNode(groups.from());
         nameServers.requireOwnNode(groups.to());
         try (Admin admin = nameServers.admin()) {
+            Set<String> present = dryRun.isGiven()
+                    ? Set.of()
+                    : admin.users().at(groups.to()).stream()
+                            .map(user -> String.valueOf(user.username()))
+                            .collect(Collectors.toSet());
+            List<AccountWriter.Change> changes = new ArrayList<>();
             for (UserInfo user : admin.users().at(groups.from())) {
                 if (wanted.isEmpty() || wanted.contains(user.username())) {
                     if (user.password() == null) {
                         throw new CommandFailure("only a super user may copy users: " + groups.from()
                                 + " shows passwords to no other user");
                     }
-                    dryRun.run(
-                            "copied user " + user.username() + " to " + groups.to(),
-                            () -> admin.users().putAt(groups.to(), user));
+                    String name = String.valueOf(user.username());
+                    changes.add(new AccountWriter.Change(
+                            "copied user " + name + " to " + groups.to(),
+                            present.contains(name)
+                                    ? null
+                                    : new AccountList.Account(name, user, new AclInfo(null, List.of())),
+                            () -> admin.users().putAt(groups.to(), user)));
                 }
             }
+            new AccountWriter(command, dryRun, admin.users()).write(groups.to(), changes, /* replacesRules= */ false);
         }
         return ExitCode.OK;
     }
