@@ -14,6 +14,7 @@ import io.triadmq.bench.features.own.DatabaseRows;
 import io.triadmq.bench.features.own.Databases;
 import io.triadmq.bench.features.own.SendRows;
 import io.triadmq.bench.features.spring.SpringRows;
+import io.triadmq.bench.features.tool.ToolRows;
 import io.triadmq.bench.report.Report;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.transport.RpcClient;
@@ -84,7 +85,8 @@ public final class FeatureTable implements Callable<Integer> {
                 .execute(args));
     }
 
-    private List<Feature> allRows(Databases databases) throws IOException, ReflectiveOperationException {
+    private List<Feature> allRows(Databases databases, ToolRows tools)
+            throws IOException, ReflectiveOperationException {
         List<Feature> stock = PeerRows.load(STOCK_ROWS, peerLibraries);
         Function<String, Baseline> peers = name -> stock.stream()
                 .filter(row -> row.name().equals("rocketmq/" + name))
@@ -100,13 +102,15 @@ public final class FeatureTable implements Callable<Integer> {
         rows.addAll(new SpringRows(databases, databaseRows).all());
         rows.addAll(stock);
         rows.addAll(PeerRows.load(GRPC_ROWS, peerLibraries.resolveSibling("grpc-sdk")));
+        rows.addAll(tools.all());
         return rows;
     }
 
     @Override
     public Integer call() throws Exception {
-        try (Databases databases = new Databases()) {
-            return run(Objects.requireNonNull(spec).commandLine(), allRows(databases));
+        try (Databases databases = new Databases();
+                ToolRows tools = new ToolRows()) {
+            return run(Objects.requireNonNull(spec).commandLine(), allRows(databases, tools));
         }
     }
 

@@ -5,6 +5,7 @@ import io.triadmq.bench.own.Topics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Random;
@@ -114,6 +115,11 @@ public final class Trial {
                 nanos,
                 after.getOrDefault("Entry", 0L) - before.getOrDefault("Entry", 0L),
                 after.getOrDefault("LeaderFsync", 0L) - before.getOrDefault("LeaderFsync", 0L));
+    }
+
+    /** Instead of {@link #time}, for a row that measures another time than the elapsed one, and counts nothing. */
+    public void report(Duration time) {
+        outcome = new Outcome.Timed(time.toNanos(), 0, 0);
     }
 
     /** Fails the trial unless the count is right. A task that never calls this fails too. */
