@@ -94,6 +94,19 @@ final class GrpcSeveralTopicsIT {
     }
 
     @Test
+    void resentDeadLetterOfAnotherTopic_endsAPollUntilItIsLeased() throws Exception {
+        assertEquals(List.of(), busy.receive(busy.simple()).ok());
+        resend("unsubscribed", "other");
+        assertTrue(isHeld(idle));
+
+        resend(busyTopic, "m");
+
+        assertEndsEarly(longPoll(idle));
+        assertEquals(List.of("m"), bodies(busy.await(1, busy.simple())));
+        assertTrue(isHeld(idle));
+    }
+
+    @Test
     void topicThatOnlyTheSettingsName_endsAPoll() throws Exception {
         Settings.Builder settings = idle.client.consumerSettings(group, idleTopic, "*").toBuilder()
                 .setClientType(ClientType.SIMPLE_CONSUMER)
@@ -208,6 +221,11 @@ final class GrpcSeveralTopicsIT {
 
     private void send(int brokerGroup, String body, String properties) {
         RootClient.execute(cluster.group(brokerGroup), WireClient.send(busyTopic, 0, body, properties));
+    }
+
+    private void resend(String topic, String body) {
+        RootClient.execute(
+                cluster.group(0), WireClient.send("%RETRY%" + group, 0, body, property("RETRY_TOPIC", topic)));
     }
 
     private static CompletableFuture<Received> longPoll(GrpcConsumer consumer) {

@@ -1,9 +1,12 @@
 package io.triadmq.broker.service.messaging.pop;
 
+import io.triadmq.broker.store.model.Lease;
 import io.triadmq.broker.store.model.QueueId;
 import io.triadmq.broker.store.state.ConsumeQueueIndex;
 import io.triadmq.broker.store.state.SharedQueues;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +60,17 @@ public final class LeaseChooser {
             validated.gate().asksFor(queue, open.next());
             return allowed.getAsBoolean() && !open.isBroken() ? takeByMode(validated, key, open, popTime, max) : null;
         });
+    }
+
+    /** Returns the staged messages of a retry queue that {@link #take} would deliver, and proposes nothing. */
+    List<Lease> dueRetries(ValidatedPop validated, QueueId queue, long now, int max) throws IOException {
+        Offers.Key key = new Offers.Key(validated.group().name(), queue);
+        List<Lease> due = new ArrayList<>();
+        var _ = proposer.withLock(key, open -> {
+            due.addAll(retried.peek(validated, key, open, now, max));
+            return null;
+        });
+        return due;
     }
 
     private @Nullable Offer takeByMode(ValidatedPop validated, Offers.Key key, Offers open, long popTime, int max)

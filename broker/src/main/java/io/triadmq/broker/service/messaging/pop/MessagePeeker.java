@@ -55,6 +55,16 @@ public final class MessagePeeker {
                     ? dueLeases.dueInOrder(group, queue, now, max)
                     : shared.due(group, queue, now, max);
         }
+        return look(validated, queue, again, max, /* readsOn= */ true);
+    }
+
+    /** Records of these leased messages of a queue. */
+    byte[] lookAt(ValidatedPop validated, QueueId queue, List<Lease> leases) throws IOException {
+        return look(validated, queue, leases, leases.size(), /* readsOn= */ false);
+    }
+
+    private byte[] look(ValidatedPop validated, QueueId queue, List<Lease> again, int max, boolean readsOn)
+            throws IOException {
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         int count = 0;
         for (Lease lease : again.stream()
@@ -76,7 +86,7 @@ public final class MessagePeeker {
                 count++;
             }
         }
-        if (count < max && !(validated.inQueueOrder() && count > 0)) {
+        if (readsOn && count < max && !(validated.inQueueOrder() && count > 0)) {
             records.writeBytes(lookAtNew(validated, queue, max - count));
         }
         return records.toByteArray();

@@ -102,15 +102,20 @@ public final class PopCollector {
 
     /** Reads the messages that {@link #take} would lease. */
     List<PopBatch> peek(Pop pop, List<QueueId> queues) throws IOException {
+        ValidatedPop validated = pop.validated();
+        List<QueueId> all = pop.readsRetries() ? withRetryQueues(validated, queues) : queues;
         List<PopBatch> seen = new ArrayList<>();
-        int left = pop.validated().maxMessages();
+        int left = validated.maxMessages();
         int bytes = 0;
         long now = logTime.getAsLong();
-        for (int i = 0; i < queues.size() && left > 0 && bytes < ENOUGH_BYTES; i++) {
-            byte[] records = peeker.look(pop.validated(), queues.get(i), now, left);
+        for (int i = 0; i < all.size() && left > 0 && bytes < ENOUGH_BYTES; i++) {
+            QueueId queue = all.get(i);
+            byte[] records = validated.isRetryQueue(queue)
+                    ? peeker.lookAt(validated, queue, chooser.dueRetries(validated, queue, now, left))
+                    : peeker.look(validated, queue, now, left);
             bytes += records.length;
             if (records.length > 0) {
-                seen.add(PopBatch.seen(queues.get(i), records, now));
+                seen.add(PopBatch.seen(queue, records, now));
                 left -= seen.get(seen.size() - 1).offsets().size();
             }
         }

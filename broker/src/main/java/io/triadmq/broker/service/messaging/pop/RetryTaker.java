@@ -48,14 +48,18 @@ final class RetryTaker {
         return retry != null ? retry : stageRetries(key, open, popTime);
     }
 
+    /** The leases that {@link #take} would renew. A receive for any topic stages the new messages. */
+    List<Lease> peek(ValidatedPop validated, Offers.Key key, Offers open, long now, int max) throws IOException {
+        Predicate<Lease> isDue = isDue(validated, key, open, now);
+        List<Lease> own = leasesOfTopic(validated, key, isDue, max);
+        return own == null ? List.of() : deliverable(validated, own, isDue, max);
+    }
+
     /** Takes the requested topic's messages from a retry queue. Each original topic has its own order there. */
     private @Nullable Offer takeRetries(ValidatedPop validated, Offers.Key key, Offers open, long popTime, int max)
             throws IOException {
-        Predicate<Lease> isDue = DueLeases.takeable(validated, key, open, popTime)
-                .and(lease -> lease.acknowledged() ? validated.inOrder() : shared.dueAt(lease) <= popTime);
-        List<Lease> own = validated.inOrder()
-                ? retries.leasesOf(key, validated.topic().name(), lease -> true, ORDERED_RETRIES_CHECKED)
-                : retries.leasesOf(key, validated.topic().name(), isDue, max);
+        Predicate<Lease> isDue = isDue(validated, key, open, popTime);
+        List<Lease> own = leasesOfTopic(validated, key, isDue, max);
         if (own == null) {
             // The pop looks again after an offer without messages.
             return new Offer(0, 0, CompletableFuture.completedFuture(PopBatch.seen(key.queue(), new byte[0], popTime)));
@@ -71,14 +75,32 @@ final class RetryTaker {
         if (!unheard.isEmpty()) {
             return batches.offerAgain(validated, key, open, popTime, unheard, RedeliveryCause.RESPONSE_LOST);
         }
+        List<Lease> due = deliverable(validated, own, isDue, max);
+        return due.isEmpty()
+                ? null
+                : batches.offerAgain(validated, key, open, popTime, due, RedeliveryCause.LEASE_ENDED);
+    }
+
+    private Predicate<Lease> isDue(ValidatedPop validated, Offers.Key key, Offers open, long now) {
+        return DueLeases.takeable(validated, key, open, now)
+                .and(lease -> lease.acknowledged() ? validated.inOrder() : shared.dueAt(lease) <= now);
+    }
+
+    private @Nullable List<Lease> leasesOfTopic(ValidatedPop validated, Offers.Key key, Predicate<Lease> isDue, int max)
+            throws IOException {
+        return validated.inOrder()
+                ? retries.leasesOf(key, validated.topic().name(), lease -> true, ORDERED_RETRIES_CHECKED)
+                : retries.leasesOf(key, validated.topic().name(), isDue, max);
+    }
+
+    private static List<Lease> deliverable(ValidatedPop validated, List<Lease> own, Predicate<Lease> isDue, int max) {
         List<Lease> due = own.stream().filter(isDue).toList();
         if (due.isEmpty()
                 || (validated.inOrder()
                         && (due.size() < own.size() || due.get(0).acknowledged()))) {
-            return null;
+            return List.of();
         }
-        int count = Math.min(max, due.size());
-        return batches.offerAgain(validated, key, open, popTime, due.subList(0, count), RedeliveryCause.LEASE_ENDED);
+        return due.subList(0, Math.min(max, due.size()));
     }
 
     /**
