@@ -238,6 +238,17 @@ final class GrpcOperationsIT {
     }
 
     @Test
+    void largeBatch_has256MessagesForASimpleConsumer_and32ForAPushConsumer() {
+        for (int i = 0; i < 300; i++) {
+            RootClient.execute(cluster.group(0), WireClient.send(group + "Orders", 0, "m" + i, ""));
+        }
+
+        assertEquals(
+                256, orders.receive(orders.simple().setBatchSize(1_000)).ok().size());
+        assertEquals(32, orders.receive(orders.push().setBatchSize(1_000)).ok().size());
+    }
+
+    @Test
     void resetOfTheRetryTopic_bringsFinishedRetriesAgain() throws Exception {
         resend("Orders", "o1");
         resend("Refunds", "r1");

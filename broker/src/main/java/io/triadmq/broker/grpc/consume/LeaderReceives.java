@@ -99,11 +99,14 @@ final class LeaderReceives implements CallHandler<ReceiveMessageRequest, List<Re
         // A SimpleConsumer names the queues in turn, and must not wait at an empty one.
         boolean namesQueue = fifo && request.getAutoRenew();
         boolean oneAtATime = fifo && request.getAutoRenew() && call.sdk().has(SdkTrait.OVERTAKES_FAILED_MESSAGE);
+        int batchSize = request.getAutoRenew()
+                ? Math.min(request.getBatchSize(), PopService.MAX_MESSAGES)
+                : request.getBatchSize();
         return new PopRequest(
                 group,
                 request.getMessageQueue().getTopic().getName(),
                 namesQueue ? QueryAssignmentHandler.numberOf(request.getMessageQueue()) : ValidatedPop.ANY,
-                oneAtATime ? 1 : request.getBatchSize(),
+                oneAtATime ? 1 : batchSize,
                 ReceiveTimes.leaseMillis(request),
                 /* fromEnd= */ true,
                 fifo,

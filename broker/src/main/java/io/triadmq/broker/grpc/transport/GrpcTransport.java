@@ -61,7 +61,7 @@ public final class GrpcTransport implements AutoCloseable {
 
     private static final int CONNECT_MILLIS = 1000;
 
-    /** A received batch has up to 32 messages, and the other node limits it. */
+    /** A received batch has up to 256 messages, and the other node limits it. */
     private static final int MAX_RESPONSE_BYTES = Integer.MAX_VALUE;
 
     private final EventLoopGroup loops =

@@ -53,7 +53,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PopService {
     /** A larger response only delays the responses on other connections. */
-    private static final int MAX_MESSAGES = 32;
+    public static final int MAX_MESSAGES = 32;
+
+    /** A gRPC SimpleConsumer waits for the log twice per batch, to lease it and to acknowledge it. So it may ask for more. */
+    private static final int MAX_GRPC_MESSAGES = 256;
 
     /** Clients ask for 15 seconds and time out a few seconds later. */
     public static final long MAX_WAIT_MILLIS = 20_000;
@@ -276,7 +279,8 @@ public final class PopService {
         GroupSettings effective = settings == null ? GroupSettings.defaults(group) : settings;
         DeliveryPolicy policy = policies.of(effective, topic, request.askedOrder());
         boolean byKey = policy.isByKey();
-        int maxMessages = byKey && isOrderedPush(request) ? 1 : MAX_MESSAGES;
+        int limit = request.selfContained() ? MAX_GRPC_MESSAGES : MAX_MESSAGES;
+        int maxMessages = byKey && isOrderedPush(request) ? 1 : limit;
         String attempt = request.attemptId();
         boolean repeatable = request.ordered() || byKey || request.selfContained();
         // A retry topic is created with its first message, which a start at the end would skip.
