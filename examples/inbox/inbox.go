@@ -8,14 +8,18 @@ import (
 	"context"
 	"database/sql"
 	"database/sql/driver"
+	"errors"
 	"fmt"
 	"log"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	rmq "github.com/apache/rocketmq-clients/golang/v5"
+	v2 "github.com/apache/rocketmq-clients/golang/v5/protocol/v2"
+	"google.golang.org/grpc"
 )
 
 // A Dialect is the statement that inserts a key. MySQL also serves MariaDB.
@@ -32,12 +36,24 @@ const (
 const durable = " RETURNING CASE current_setting('synchronous_commit') WHEN 'off'" +
 	" THEN set_config('synchronous_commit', 'on', true) END"
 
+const (
+	// PostgreSQL reads this cursor at a commit, which then fails. So no effect can commit until the recipe has closed it.
+	forbidCommit = "DECLARE inbox_batch CURSOR WITH HOLD FOR SELECT 1 / (random() * 0)::int AS commit_in_an_effect"
+	// This setting does not affect the open transaction, and PostgreSQL tells the driver when a rollback has undone it.
+	watchRollback = "SET LOCAL default_transaction_read_only = on"
+	insertAll     = "INSERT INTO inbox (consumer_group, topic, message_key, applied_at)" +
+		" SELECT $1, $2, unnest($3::bytea[]), CURRENT_TIMESTAMP ON CONFLICT DO NOTHING" + durable
+)
+
 func (dialect Dialect) ofKey() string {
 	if dialect == PostgreSQL {
 		return " WHERE consumer_group = $1 AND topic = $2 AND message_key = $3"
 	}
 	return " WHERE consumer_group = ? AND topic = ? AND message_key = ?"
 }
+
+// After a batch of this size, more messages are likely to wait.
+const backlog = 32
 
 type Inbox struct {
 	Group   string // The consumer group.
@@ -46,27 +62,51 @@ type Inbox struct {
 	Key     func(*rmq.MessageView) string                          // The id for rows of an outbox. Otherwise a business key.
 	Effect  func(context.Context, *sql.Tx, *rmq.MessageView) error // It must close its rows, and neither commit nor hide errors.
 	Lease   time.Duration                                          // A failed message comes again after this time; 0 means 30 s.
-	Batch   int                                                    // The most messages in one transaction; 0 means 32.
+	Batch   int                                                    // The most messages in one transaction; 0 means 256.
 }
 
 // Consume runs until the context ends.
 func (inbox Inbox) Consume(ctx context.Context, consumer rmq.SimpleConsumer) {
 	lease := cmp.Or(inbox.Lease, 30*time.Second)
-	size := 1 // It doubles while batches succeed well within their lease.
-	for ctx.Err() == nil {
+	if !strings.HasSuffix(reflect.TypeOf(consumer).String(), ".defaultSimpleConsumer") {
+		inbox.Batch = 1 // A batch would bypass a wrapper's own Ack.
+	}
+	size := 1                           // It doubles while batches succeed well within their lease.
+	var ahead <-chan []*rmq.MessageView // The next receive, which runs while the effects do.
+	for ahead != nil || ctx.Err() == nil {
+		if ahead == nil {
+			ahead = receive(ctx, consumer, size, lease)
+		} else if size == 1 { // The previous batch has failed, or has used up much of this one's lease.
+			giveBack(consumer, <-ahead)
+			ahead = nil
+			continue
+		}
+		messages := <-ahead
+		ahead = nil
+		size = min(cmp.Or(inbox.Batch, 256), max(size, 2*len(messages)))
+		if len(messages) >= backlog {
+			ahead = receive(ctx, consumer, size, lease)
+		}
+		deadline := time.Now().Add(lease / 4)
+		isHealthy := inbox.consumeBatch(ctx, consumer, messages) ||
+			inbox.consumeEach(ctx, consumer, messages, deadline) && len(messages) < 2
+		if !isHealthy || time.Now().After(deadline) {
+			size = 1
+		}
+	}
+}
+
+func receive(ctx context.Context, consumer rmq.SimpleConsumer, size int, lease time.Duration) <-chan []*rmq.MessageView {
+	result := make(chan []*rmq.MessageView, 1)
+	go func() {
 		messages, err := consumer.Receive(ctx, int32(size), lease)
 		if err != nil && ctx.Err() == nil {
 			log.Printf("cannot receive: %v", err)
 			time.Sleep(time.Second)
 		}
-		start := time.Now()
-		succeeded := inbox.consumeBatch(ctx, consumer, messages) || inbox.consumeEach(ctx, consumer, messages)
-		if succeeded && time.Since(start) < lease/4 {
-			size = min(cmp.Or(inbox.Batch, 32), max(size, 2*len(messages)))
-		} else {
-			size = 1
-		}
-	}
+		result <- messages
+	}()
+	return result
 }
 
 // consumeBatch returns whether one transaction has applied all messages. A retry gets its own, because it may fail again.
@@ -78,30 +118,27 @@ func (inbox Inbox) consumeBatch(ctx context.Context, consumer rmq.SimpleConsumer
 		log.Printf("applying %d messages one by one, after: %v", len(messages), err)
 		return false
 	}
-	var acks sync.WaitGroup
-	for _, message := range messages {
-		acks.Go(func() { acknowledge(ctx, consumer, message) })
-	}
-	acks.Wait()
+	acknowledge(ctx, consumer, messages...)
 	return true
 }
 
 // consumeEach gives each message its own transaction, and returns whether none has failed.
-func (inbox Inbox) consumeEach(ctx context.Context, consumer rmq.SimpleConsumer, messages []*rmq.MessageView) bool {
+func (inbox Inbox) consumeEach(ctx context.Context, consumer rmq.SimpleConsumer, messages []*rmq.MessageView, deadline time.Time) bool {
 	failedGroups := map[string]bool{}
-	for _, message := range messages {
+	var untried []*rmq.MessageView
+	for i, message := range messages {
 		group := *cmp.Or(message.GetMessageGroup(), new(""))
-		// It must not overtake the failed message. In an ordered batch, only the first message can be a retry.
-		if failedGroups[group] && !isRetry(message) {
-			continue
-		}
-		if err := inbox.ApplyOnce(ctx, message); err != nil {
+		// It must not overtake a failed message, and the rest of a long batch must not outlast its lease.
+		if failedGroups[group] || i > 0 && time.Now().After(deadline) || ctx.Err() != nil {
+			untried = append(untried, message)
+		} else if err := inbox.ApplyOnce(ctx, message); err != nil {
 			log.Printf("message %s has failed: %v", message.GetMessageId(), err)
 			failedGroups[group] = true
 		} else {
 			acknowledge(ctx, consumer, message)
 		}
 	}
+	giveBack(consumer, untried)
 	return len(failedGroups) == 0
 }
 
@@ -109,9 +146,54 @@ func isRetry(message *rmq.MessageView) bool {
 	return message.GetDeliveryAttempt() > 1
 }
 
-func acknowledge(ctx context.Context, consumer rmq.SimpleConsumer, message *rmq.MessageView) {
-	if err := consumer.Ack(ctx, message); err != nil { // The message comes again, as a duplicate.
-		log.Printf("cannot acknowledge message %s: %v", message.GetMessageId(), err)
+// acknowledge sends one request for all messages.
+func acknowledge(ctx context.Context, consumer rmq.SimpleConsumer, messages ...*rmq.MessageView) {
+	ctx = context.WithValue(context.WithoutCancel(ctx), restOfBatch{}, messages[1:])
+	if err := consumer.Ack(ctx, messages[0]); err != nil {
+		log.Printf("cannot acknowledge %d messages: %v", len(messages), err) // They come again, as duplicates.
+	}
+}
+
+// giveBack uses no attempt. The messages come again at once, unless their consumer group's order holds them back.
+func giveBack(consumer rmq.SimpleConsumer, messages []*rmq.MessageView) {
+	var calls sync.WaitGroup
+	for _, message := range messages {
+		calls.Go(func() {
+			if err := consumer.ChangeInvisibleDuration(message, giveBackDuration); err != nil {
+				log.Printf("cannot give message %s back: %v", message.GetMessageId(), err)
+			}
+		})
+	}
+	calls.Wait()
+}
+
+type restOfBatch struct{}
+
+// ChangeInvisibleDuration takes no context, so this otherwise useless duration tells intercept of a message to give back.
+const giveBackDuration = time.Nanosecond
+
+// intercept sets two fields of the protocol for which SimpleConsumer has no parameter.
+func intercept(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+	switch request := request.(type) {
+	case *v2.AckMessageRequest:
+		rest, _ := ctx.Value(restOfBatch{}).([]*rmq.MessageView)
+		for _, next := range rest {
+			request.Entries = append(request.Entries, &v2.AckMessageEntry{MessageId: next.GetMessageId(), ReceiptHandle: next.ReceiptHandle})
+		}
+	case *v2.ChangeInvisibleDurationRequest:
+		if request.InvisibleDuration.AsDuration() == giveBackDuration {
+			request.InvisibleDuration.Nanos, request.Suspend = 0, new(true)
+		}
+	}
+	return invoke(ctx, method, request, reply, conn, options...)
+}
+
+// The SDK ignores a consumer's dial options, so the interceptor goes into the variable that opens its connections.
+func init() {
+	connect := rmq.NewRpcClient
+	option := rmq.WithRpcClientConnOption(rmq.WithDialOptions(grpc.WithChainUnaryInterceptor(intercept)))
+	rmq.NewRpcClient = func(target string, options ...rmq.RpcClientOption) (rmq.RpcClient, error) {
+		return connect(target, append([]rmq.RpcClientOption{option}, options...)...)
 	}
 }
 
@@ -165,6 +247,14 @@ func (inbox Inbox) transact(ctx context.Context, conn *sql.Conn, messages []*rmq
 		return err
 	}
 	defer tx.Rollback() // It does nothing after a commit.
+	if len(messages) > 1 && inbox.Dialect == PostgreSQL {
+		if _, err := tx.ExecContext(ctx, watchRollback); err != nil {
+			return err
+		}
+		if isInWatchedTransaction(conn) {
+			return inbox.commitTogether(ctx, conn, tx, messages, keys)
+		}
+	}
 	for i, message := range messages {
 		isNew, err := inbox.insertKey(ctx, tx, message.GetTopic(), keys[i])
 		if err != nil {
@@ -181,6 +271,44 @@ func (inbox Inbox) transact(ctx context.Context, conn *sql.Conn, messages []*rmq
 		}
 	}
 	return tx.Commit()
+}
+
+// commitTogether runs three statements of its own, for any number of messages.
+func (inbox Inbox) commitTogether(ctx context.Context, conn *sql.Conn, tx *sql.Tx, messages []*rmq.MessageView, keys [][]byte) error {
+	if _, err := tx.ExecContext(ctx, forbidCommit); err != nil {
+		return err
+	}
+	result, err := tx.ExecContext(ctx, insertAll, inbox.Group, messages[0].GetTopic(), keys)
+	if err != nil {
+		return err
+	}
+	if rows, err := result.RowsAffected(); err != nil || rows != int64(len(keys)) {
+		return cmp.Or(err, errors.New("a message is a duplicate"))
+	}
+	for _, message := range messages {
+		if err := inbox.Effect(ctx, tx, message); err != nil {
+			return err
+		}
+		if !isInWatchedTransaction(conn) {
+			return fmt.Errorf("the effect of message %s has ended the transaction", message.GetMessageId())
+		}
+	}
+	if _, err := tx.ExecContext(ctx, "CLOSE inbox_batch"); err != nil {
+		return err
+	}
+	return tx.Commit()
+}
+
+// isInWatchedTransaction asks pgx, by reflection so that this file needs no driver. It returns false for other drivers.
+func isInWatchedTransaction(conn *sql.Conn) (is bool) {
+	_ = conn.Raw(func(driverConn any) error {
+		if method := reflect.ValueOf(driverConn).MethodByName("Conn"); method.IsValid() && method.Type().String() == "func() *pgx.Conn" {
+			pgConn := method.Call(nil)[0].MethodByName("PgConn").Call(nil)[0].Interface()
+			is = pgConn.(interface{ ParameterStatus(string) string }).ParameterStatus("default_transaction_read_only") == "on"
+		}
+		return nil
+	})
+	return is
 }
 
 // runEffect finishes the key before the next one is inserted, so an effect that commits spoils only its own key.

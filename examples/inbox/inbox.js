@@ -4,17 +4,26 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
+const { SimpleConsumer } = require('rocketmq-client-nodejs');
+const { createDuration, createResource } = require('rocketmq-client-nodejs/dist/util');
+const { AckMessageRequest, ChangeInvisibleDurationRequest } = require('rocketmq-client-nodejs/proto/apache/rocketmq/v2/service_pb');
 
-const INSERT = 'INSERT INTO inbox (consumer_group, topic, message_key, applied_at) VALUES ';
+const INSERT = 'INSERT INTO inbox (consumer_group, topic, message_key, applied_at)';
 // A key has this date until its effect has ended. Others see it only if the effect has committed by itself.
 const UNFINISHED = "'9999-01-01'";
 // With synchronous_commit=off, a crash of PostgreSQL could lose an acknowledged effect. This turns it on for one transaction.
 const DURABLE = "RETURNING CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END";
+// PostgreSQL reads this cursor at a commit, which then fails. So no effect can commit until the recipe has closed it.
+const FORBID_COMMIT = 'DECLARE inbox_batch CURSOR WITH HOLD FOR SELECT 1 / (random() * 0)::int AS commit_in_an_effect';
+// This setting does not affect the open transaction, and PostgreSQL tells the driver when a rollback has undone it.
+const WATCHED_SETTING = 'default_transaction_read_only';
 const MYSQL_DUPLICATE_KEY = 1062;
+const BACKLOG = 32; // After a batch of this size, more messages are likely to wait.
+const STATUS_OK = 20_000;
 
 /**
  * @typedef {import('rocketmq-client-nodejs').MessageView} Message
- * @typedef {Pick<import('rocketmq-client-nodejs').SimpleConsumer, 'receive' | 'ack'>} Consumer
+ * @typedef {Pick<SimpleConsumer, 'receive' | 'ack'>} Consumer
  * @typedef {object} Inbox
  * @property {string} group The consumer group.
  * @property {'postgresql' | 'mysql'} dialect `mysql` also serves MariaDB.
@@ -29,17 +38,30 @@ const MYSQL_DUPLICATE_KEY = 1062;
  * @param {Consumer} consumer
  * @param {{leaseMillis?: number, batchSize?: number, signal?: AbortSignal}} options
  */
-async function consume(inbox, consumer, { leaseMillis = 30_000, batchSize = 32, signal } = {}) {
+async function consume(inbox, consumer, { leaseMillis = 30_000, batchSize = 256, signal } = {}) {
+  if (consumer.ack !== SimpleConsumer.prototype.ack) batchSize = 1; // A batch would bypass the consumer's own `ack`.
   inbox.pool.on('error', logLostConnection);
   let size = 1; // It doubles while batches succeed well within their lease.
-  while (!signal?.aborted) {
-    const messages = await consumer.receive(size, leaseMillis).catch(error => {
-      console.error(`cannot receive: ${error}`);
-      return sleep(1000, []);
-    });
+  const receive = () => consumer.receive(size, leaseMillis).catch(error => {
+    console.error(`cannot receive: ${error}`);
+    return sleep(1000, []);
+  });
+  /** The next receive, which runs while the effects do. @type {Promise<Message[]> | undefined} */
+  let ahead;
+  while (ahead || !signal?.aborted) {
+    /** @type {Message[]} */
+    const messages = await (ahead ?? receive());
+    if (ahead && size === 1) { // The previous batch has failed, or has used up much of this one's lease.
+      ahead = undefined;
+      await giveBack(consumer, messages);
+      continue;
+    }
+    size = Math.min(batchSize, Math.max(size, 2 * messages.length));
+    ahead = messages.length >= BACKLOG && !signal?.aborted ? receive() : undefined;
     const deadline = performance.now() + leaseMillis / 4;
-    const succeeded = await consumeBatch(inbox, consumer, messages) || await consumeEach(inbox, consumer, messages);
-    size = succeeded && performance.now() < deadline ? Math.min(batchSize, Math.max(size, 2 * messages.length)) : 1;
+    const isHealthy = await consumeBatch(inbox, consumer, messages)
+      || (await consumeEach(inbox, consumer, messages, deadline) && messages.length < 2);
+    if (!isHealthy || performance.now() > deadline) size = 1;
   }
 }
 
@@ -55,19 +77,25 @@ async function consumeBatch(inbox, consumer, messages) {
     console.error(`applying ${messages.length} messages one by one, after: ${error}`);
     return false;
   }
-  await Promise.all(messages.map(message => acknowledge(consumer, message)));
+  const request = new AckMessageRequest();
+  for (const { messageId, receiptHandle } of messages) request.addEntries().setMessageId(messageId).setReceiptHandle(receiptHandle);
+  await call(consumer, 'ackMessageViaRpc', messages[0], request);
   return true;
 }
 
 /**
  * Gives each message its own transaction, and returns whether none has failed.
- * @param {Inbox} inbox @param {Consumer} consumer @param {Message[]} messages
+ * @param {Inbox} inbox @param {Consumer} consumer @param {Message[]} messages @param {number} deadline
  */
-async function consumeEach(inbox, consumer, messages) {
+async function consumeEach(inbox, consumer, messages, deadline) {
   const failedGroups = new Set();
-  for (const message of messages) {
-    // It must not overtake the failed message. In an ordered batch, only the first message can be a retry.
-    if (failedGroups.has(message.messageGroup) && !isRetry(message)) continue;
+  const untried = [];
+  for (const [i, message] of messages.entries()) {
+    // It must not overtake a failed message, and the rest of a long batch must not outlast its lease.
+    if (failedGroups.has(message.messageGroup) || (i > 0 && performance.now() > deadline)) {
+      untried.push(message);
+      continue;
+    }
     try {
       await applyOnce(inbox, message);
       await acknowledge(consumer, message);
@@ -76,6 +104,7 @@ async function consumeEach(inbox, consumer, messages) {
       failedGroups.add(message.messageGroup);
     }
   }
+  await giveBack(consumer, untried);
   return failedGroups.size === 0;
 }
 
@@ -93,13 +122,39 @@ async function acknowledge(consumer, message) {
   }
 }
 
+/**
+ * The messages use no attempt. They come again at once, unless their consumer group's order holds them back.
+ * @param {Consumer} consumer @param {Message[]} messages
+ */
+function giveBack(consumer, messages) {
+  return Promise.all(messages.map(message => {
+    const request = new ChangeInvisibleDurationRequest().setMessageId(message.messageId).setReceiptHandle(message.receiptHandle);
+    return call(consumer, 'changeInvisibleDurationViaRpc', message, request.setInvisibleDuration(createDuration(0)).setSuspend(true));
+  }));
+}
+
+/**
+ * Sends a request of the protocol that `ack` and `changeInvisibleDuration` cannot express.
+ * @param {any} consumer @param {string} method @param {Message} message @param {AckMessageRequest | ChangeInvisibleDurationRequest} request
+ */
+async function call(consumer, method, message, request) {
+  try {
+    request.setGroup(createResource(consumer.getConsumerGroup())).setTopic(createResource(message.topic));
+    const status = (await consumer[method](message.endpoints, request, consumer.requestTimeout)).getStatus();
+    if (status.getCode() !== STATUS_OK) throw new Error(status.getMessage());
+  } catch (error) { // The messages come again when their leases end.
+    console.error(`${method} has failed: ${error}`);
+  }
+}
+
 /** @param {Inbox} inbox @param {Message} message */
 function applyOnce(inbox, message) {
   return apply(inbox, [message]);
 }
 
 /** @param {Inbox} inbox @param {Message[]} messages */
-async function apply({ group, dialect, pool, key, effect }, messages) {
+async function apply(inbox, messages) {
+  const { dialect, pool, key } = inbox;
   const keys = [];
   for (const message of messages) {
     const bytes = Buffer.from(await key(message));
@@ -115,23 +170,8 @@ async function apply({ group, dialect, pool, key, effect }, messages) {
     // With autocommit, MySQL would commit each statement that follows a hidden deadlock by itself.
     if (!isPostgres) await connection.query('SET @inbox_autocommit = @@autocommit, autocommit = 0');
     await connection.query('BEGIN');
-    // Each key is finished before the next one is inserted, so an effect that commits spoils only its own key.
-    for (const [i, message] of messages.entries()) {
-      const values = [group, message.topic, keys[i]];
-      const isNew = await insertKey(connection, isPostgres, values);
-      if (isNew) {
-        // The release fails if the effect has hidden a rollback. A commit could still report success.
-        await connection.query('SAVEPOINT inbox');
-        await effect(connection, message);
-        await connection.query('RELEASE SAVEPOINT inbox');
-        const finish = `UPDATE inbox SET applied_at = CURRENT_TIMESTAMP ${ofKey(isPostgres)}`;
-        await connection.query(isPostgres ? `${finish} ${DURABLE}` : finish, values);
-      } else if (messages.length > 1) { // The transaction's snapshot may be older than the duplicate's effect.
-        throw new Error(`message ${message.messageId} is a duplicate`);
-      } else if (await isUnfinished(connection, isPostgres, values)) {
-        throw new Error(`the effect of key ${keys[i]} has committed by itself, and may be incomplete`);
-      }
-    }
+    const isApplied = isPostgres && messages.length > 1 && await applyTogether(inbox, connection, messages, keys);
+    if (!isApplied) await applyInTurn(inbox, connection, messages, keys);
     await connection.query('COMMIT');
     if (!isPostgres) await connection.query('SET autocommit = @inbox_autocommit');
   } catch (error) {
@@ -143,15 +183,69 @@ async function apply({ group, dialect, pool, key, effect }, messages) {
 }
 
 /**
+ * Runs four statements of its own, for any number of messages. Returns false if the driver would not show a rollback.
+ * @param {Inbox} inbox @param {any} connection @param {Message[]} messages @param {Buffer[]} keys
+ */
+async function applyTogether({ group, effect }, connection, messages, keys) {
+  let isOpen = false;
+  const watch = (/** @type {any} */ status) => {
+    if (status.parameterName === WATCHED_SETTING) isOpen = status.parameterValue === 'on';
+  };
+  connection.connection?.on('parameterStatus', watch);
+  try {
+    await connection.query(`SET LOCAL ${WATCHED_SETTING} = on`);
+    if (!isOpen) return false;
+    await connection.query(FORBID_COMMIT);
+    const insert = `${INSERT} SELECT $1, $2, unnest($3::bytea[]), CURRENT_TIMESTAMP ON CONFLICT DO NOTHING ${DURABLE}`;
+    const { rowCount } = await connection.query(insert, [group, messages[0].topic, keys]);
+    if (rowCount !== keys.length) throw new Error('a message is a duplicate');
+    for (const message of messages) {
+      await effect(connection, message);
+      // After an error that the effect has hidden, `pg` may not have read the setting yet.
+      if (!connection.readyForQuery) await connection.query('SELECT 1');
+      if (!isOpen) throw new Error(`the effect of message ${message.messageId} has ended the transaction`);
+    }
+    await connection.query('CLOSE inbox_batch');
+    return true;
+  } finally {
+    connection.connection?.off('parameterStatus', watch);
+  }
+}
+
+/**
+ * Finishes each key before it inserts the next one, so an effect that commits spoils only its own key.
+ * @param {Inbox} inbox @param {any} connection @param {Message[]} messages @param {Buffer[]} keys
+ */
+async function applyInTurn({ group, dialect, effect }, connection, messages, keys) {
+  const isPostgres = dialect === 'postgresql';
+  for (const [i, message] of messages.entries()) {
+    const values = [group, message.topic, keys[i]];
+    const isNew = await insertKey(connection, isPostgres, values);
+    if (isNew) {
+      // The release fails if the effect has hidden a rollback. A commit could still report success.
+      await connection.query('SAVEPOINT inbox');
+      await effect(connection, message);
+      await connection.query('RELEASE SAVEPOINT inbox');
+      const finish = `UPDATE inbox SET applied_at = CURRENT_TIMESTAMP ${ofKey(isPostgres)}`;
+      await connection.query(isPostgres ? `${finish} ${DURABLE}` : finish, values);
+    } else if (messages.length > 1) { // The transaction's snapshot may be older than the duplicate's effect.
+      throw new Error(`message ${message.messageId} is a duplicate`);
+    } else if (await isUnfinished(connection, isPostgres, values)) {
+      throw new Error(`the effect of key ${keys[i]} has committed by itself, and may be incomplete`);
+    }
+  }
+}
+
+/**
  * Returns whether the key is new. Waits for another transaction that has inserted the same key.
  * @param {any} connection @param {boolean} isPostgres @param {unknown[]} values
  */
 async function insertKey(connection, isPostgres, values) {
   if (isPostgres) {
-    return (await connection.query(`${INSERT}($1, $2, $3, ${UNFINISHED}) ON CONFLICT DO NOTHING`, values)).rowCount === 1;
+    return (await connection.query(`${INSERT} VALUES ($1, $2, $3, ${UNFINISHED}) ON CONFLICT DO NOTHING`, values)).rowCount === 1;
   }
   // Only this error is exact on MySQL: an upsert's count depends on the driver.
-  return connection.query(`${INSERT}(?, ?, ?, ${UNFINISHED})`, values).then(() => true, (/** @type {any} */ error) => {
+  return connection.query(`${INSERT} VALUES (?, ?, ?, ${UNFINISHED})`, values).then(() => true, (/** @type {any} */ error) => {
     if (error.errno === MYSQL_DUPLICATE_KEY) return false;
     throw error;
   });

@@ -7,12 +7,13 @@ import inspect
 import logging
 import time
 from collections.abc import Callable, Iterator
-from concurrent.futures import Executor, ThreadPoolExecutor
+from concurrent.futures import Future
 from contextlib import AbstractContextManager, closing, contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
 
 from rocketmq import Message, SimpleConsumer
+from rocketmq.grpc_protocol import AckMessageRequest, ChangeInvisibleDurationRequest, Code
 
 # A key has the year 9999 until its effect has ended. Others see that date only if the effect has committed by itself.
 MYSQL = "INSERT INTO inbox (consumer_group, topic, message_key, applied_at) VALUES (%s, %s, %s, '9999-01-01')"
@@ -24,6 +25,14 @@ DURABLE = (
     " RETURNING CASE current_setting('synchronous_commit') WHEN 'off'"
     " THEN set_config('synchronous_commit', 'on', true) END"
 )
+# PostgreSQL reads this cursor at a commit, which then fails. So no effect can commit until the recipe has closed it.
+FORBID_COMMIT = "DECLARE inbox_batch CURSOR WITH HOLD FOR SELECT 1 / (random() * 0)::int AS commit_in_an_effect"
+# This setting does not affect the open transaction, and PostgreSQL tells the driver when a rollback has undone it.
+WATCH_ROLLBACK = "SET LOCAL default_transaction_read_only = on"
+INSERT_ALL = (
+    "INSERT INTO inbox (consumer_group, topic, message_key, applied_at)"
+    " SELECT %s, %s, unnest(%s), CURRENT_TIMESTAMP ON CONFLICT DO NOTHING" + DURABLE
+)
 FIND_UNFINISHED = "SELECT 1 FROM inbox" + OF_KEY + " AND applied_at > '9000-01-01'"
 FIND_FINISHED = (
     "SELECT 1 FROM inbox WHERE consumer_group = %s AND topic = %s AND applied_at < '9000-01-01' AND message_key IN ({})"
@@ -32,6 +41,7 @@ FIND_FINISHED = (
 MARK_OPEN = "SET LOCAL inbox.transaction = 'open'"
 FIND_OPEN = "SELECT 1 WHERE current_setting('inbox.transaction', true) = 'open'"
 MYSQL_DUPLICATE_KEY = 1062
+BACKLOG = 32  # After a batch of this size, more messages are likely to wait.
 log = logging.getLogger(__name__)
 
 
@@ -44,23 +54,34 @@ class Inbox:
     effect: Callable[[Any, Message], object]  # Gets the transaction's value. It must neither commit nor hide errors.
     cursor: Callable[[Any], Any] = lambda connection: connection.cursor()  # A DB-API cursor of the transaction.
 
-    def consume(self, consumer: SimpleConsumer, lease_seconds: int = 30, batch_size: int = 32) -> None:
+    def consume(self, consumer: SimpleConsumer, lease_seconds: int = 30, batch_size: int = 256) -> None:
         """Runs until it is interrupted. A failed message comes again when its lease ends."""
+        if getattr(consumer.ack, "__func__", None) is not SimpleConsumer.ack:
+            batch_size = 1  # A batch would bypass the consumer's own `ack`.
         size = 1  # It doubles while batches succeed well within their lease.
-        with ThreadPoolExecutor(batch_size) as pool:
-            while True:
-                try:
-                    messages = consumer.receive(max_message_num=size, invisible_duration=lease_seconds)
-                except Exception as error:  # The SDK's errors have no common class.
-                    log.warning("cannot receive: %s", error)
-                    time.sleep(1)
-                    continue
-                deadline = time.monotonic() + lease_seconds / 4
-                succeeded = self._consume_batch(consumer, messages, pool) or self._consume_each(consumer, messages)
-                is_healthy = succeeded and time.monotonic() < deadline
-                size = min(batch_size, max(size, 2 * len(messages))) if is_healthy else 1
+        ahead = None  # The next receive, which runs while the effects do.
+        while True:
+            started, ahead = ahead, None
+            try:
+                messages = started.result() if started else consumer.receive(size, invisible_duration=lease_seconds)
+            except Exception as error:  # The SDK's errors have no common class.
+                log.warning("cannot receive: %s", error)
+                time.sleep(1)
+                continue
+            if started and size == 1:  # The previous batch has failed, or has used up much of this one's lease.
+                _give_back(consumer, messages)
+                continue
+            size = min(batch_size, max(size, 2 * len(messages)))
+            with suppress(Exception):  # The next receive reports the error.
+                ahead = consumer.receive_async(size, lease_seconds) if len(messages) >= BACKLOG else None
+            deadline = time.monotonic() + lease_seconds / 4
+            is_healthy = self._consume_batch(consumer, messages) or (
+                self._consume_each(consumer, messages, deadline) and len(messages) < 2
+            )
+            if not is_healthy or time.monotonic() > deadline:
+                size = 1
 
-    def _consume_batch(self, consumer: SimpleConsumer, messages: list[Message], pool: Executor) -> bool:
+    def _consume_batch(self, consumer: SimpleConsumer, messages: list[Message]) -> bool:
         """Returns whether one transaction has applied all messages. A retry gets its own, because it may fail again."""
         if len(messages) < 2 or any(message.delivery_attempt > 1 for message in messages):
             return False
@@ -69,15 +90,19 @@ class Inbox:
         except Exception as error:
             log.info("applying %d messages one by one, after: %s", len(messages), error)
             return False
-        list(pool.map(lambda message: _acknowledge(consumer, message), messages))
+        entries = [{"message_id": message.message_id, "receipt_handle": message.receipt_handle} for message in messages]
+        request = AckMessageRequest(entries=entries)
+        _wait("acknowledge a batch", _call(consumer, consumer.rpc_client.ack_message_async, messages[0], request))
         return True
 
-    def _consume_each(self, consumer: SimpleConsumer, messages: list[Message]) -> bool:
+    def _consume_each(self, consumer: SimpleConsumer, messages: list[Message], deadline: float) -> bool:
         """Gives each message its own transaction, and returns whether none has failed."""
         failed_groups = set()
+        untried = []
         for message in messages:
-            # It must not overtake the failed message. In an ordered batch, only the first message can be a retry.
-            if message.message_group in failed_groups and message.delivery_attempt <= 1:
+            # It must not overtake a failed message, and the rest of a long batch must not outlast its lease.
+            if message.message_group in failed_groups or (message is not messages[0] and time.monotonic() > deadline):
+                untried.append(message)
                 continue
             try:
                 self.apply_once(message)
@@ -85,6 +110,7 @@ class Inbox:
             except Exception:
                 log.exception("message %s has failed", message.message_id)
                 failed_groups.add(message.message_group)
+        _give_back(consumer, untried)
         return not failed_groups
 
     def apply_once(self, message: Message, confirm: bool = True) -> None:
@@ -98,16 +124,43 @@ class Inbox:
             if not 0 < len(key) <= 255:  # Without strict mode, MySQL would cut a longer key.
                 raise ValueError(f"a key must have 1 to 255 bytes, but has {len(key)}")
         with self.transaction() as transaction, self._undone_on_error(transaction):
-            for message, key in zip(messages, keys, strict=True):
-                if self._apply_if_new(transaction, message, key):
-                    continue
-                if len(messages) > 1:  # The transaction's snapshot may be older than the duplicate's effect.
-                    raise RuntimeError(f"message {message.message_id} is a duplicate")
-                log.info("skipped a duplicate of message %s", message.message_id)
+            if len(messages) > 1 and self._watch_rollback(transaction):
+                self._apply_together(transaction, messages, keys)
+            else:
+                self._apply_in_turn(transaction, messages, keys)
             if confirm and self.dialect == POSTGRESQL:
                 self._execute(transaction, MARK_OPEN)
         if confirm:
             self._confirm_commit(messages[0].topic, keys)
+
+    def _watch_rollback(self, transaction: Any) -> bool:
+        """Returns whether the driver shows the end of this transaction without a statement."""
+        if self.dialect != POSTGRESQL:
+            return False
+        with closing(self.cursor(transaction)) as cursor:
+            cursor.execute(WATCH_ROLLBACK)
+            return _is_in_watched_transaction(cursor)
+
+    def _apply_together(self, transaction: Any, messages: list[Message], keys: list[bytes]) -> None:
+        """Runs three statements of its own, for any number of messages."""
+        with closing(self.cursor(transaction)) as cursor:
+            cursor.execute(FORBID_COMMIT)
+            cursor.execute(INSERT_ALL, (self.group, messages[0].topic, keys))
+            if cursor.rowcount != len(keys):
+                raise RuntimeError("a message is a duplicate")
+            for message in messages:
+                self._run_effect(transaction, message)
+                if not _is_in_watched_transaction(cursor):
+                    raise RuntimeError(f"the effect of message {message.message_id} has ended the transaction")
+            cursor.execute("CLOSE inbox_batch")
+
+    def _apply_in_turn(self, transaction: Any, messages: list[Message], keys: list[bytes]) -> None:
+        for message, key in zip(messages, keys, strict=True):
+            if self._apply_if_new(transaction, message, key):
+                continue
+            if len(messages) > 1:  # The transaction's snapshot may be older than the duplicate's effect.
+                raise RuntimeError(f"message {message.message_id} is a duplicate")
+            log.info("skipped a duplicate of message %s", message.message_id)
 
     def _apply_if_new(self, transaction: Any, message: Message, key: bytes) -> bool:
         """Finishes the key before the next one is inserted, so an effect that commits spoils only its own key."""
@@ -193,11 +246,44 @@ class Inbox:
             cursor.execute(sql)
 
 
+def _is_in_watched_transaction(cursor: Any) -> bool:
+    info = getattr(getattr(cursor, "connection", None), "info", None)  # psycopg and psycopg2 have it.
+    return info is not None and info.parameter_status("default_transaction_read_only") == "on"
+
+
 def _acknowledge(consumer: SimpleConsumer, message: Message) -> None:
     try:
         consumer.ack(message)
     except Exception as error:  # The message comes again, as a duplicate.
         log.warning("cannot acknowledge message %s: %s", message.message_id, error)
+
+
+def _give_back(consumer: SimpleConsumer, messages: list[Message]) -> None:
+    """The messages use no attempt. They come again at once, unless their consumer group's order holds them back."""
+    calls = []
+    for message in messages:
+        request = ChangeInvisibleDurationRequest(
+            message_id=message.message_id, receipt_handle=message.receipt_handle, invisible_duration={}, suspend=True
+        )
+        calls.append(_call(consumer, consumer.rpc_client.change_invisible_duration_async, message, request))
+    for call in calls:
+        _wait("give a message back", call)
+
+
+def _call(consumer: SimpleConsumer, rpc: Callable[..., Future[Any]], message: Message, request: Any) -> Future[Any]:
+    """Starts a request of the protocol for which SimpleConsumer has no method."""
+    config = consumer.client_configuration
+    request.group.name, request.topic.name = consumer.consumer_group, message.topic
+    request.group.resource_namespace = request.topic.resource_namespace = config.namespace
+    return rpc(message.endpoints, request, metadata=consumer.sign(), timeout=config.request_timeout)
+
+
+def _wait(action: str, call: Future[Any]) -> None:
+    try:
+        if (status := call.result().status).code != Code.OK:
+            raise RuntimeError(status.message)
+    except Exception as error:  # The messages come again when their leases end.
+        log.warning("cannot %s: %s", action, error)
 
 
 def _is_duplicate_key(error: BaseException | None) -> bool:

@@ -7,20 +7,22 @@ import (
 	"context"
 	"database/sql"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"log"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	rmq "github.com/apache/rocketmq-clients/golang/v5"
 	"github.com/apache/rocketmq-clients/golang/v5/credentials"
+	v2 "github.com/apache/rocketmq-clients/golang/v5/protocol/v2"
 	_ "github.com/go-sql-driver/mysql"
 	_ "github.com/jackc/pgx/v5/stdlib"
 	_ "github.com/lib/pq"
+	"google.golang.org/grpc"
 
 	"triadmq.example/consumer/inbox"
 )
@@ -28,6 +30,7 @@ import (
 var (
 	answers = make(chan string)
 	asking  sync.Mutex
+	bodies  = map[string]string{} // By message id.
 )
 
 func readAnswers() {
@@ -45,6 +48,7 @@ func ask(question string) string {
 }
 
 func key(message *rmq.MessageView) string {
+	bodies[message.GetMessageId()] = string(message.GetBody())
 	return ask(fmt.Sprintf("received %s %s", message.GetBody(), message.GetMessageId()))
 }
 
@@ -60,13 +64,22 @@ func effect(ctx context.Context, tx *sql.Tx, message *rmq.MessageView) error {
 	return nil
 }
 
-type judgedConsumer struct{ rmq.SimpleConsumer }
-
-func (consumer judgedConsumer) Ack(ctx context.Context, message *rmq.MessageView) error {
-	if ask("ack "+string(message.GetBody())) != "send" {
-		return errors.New("the judge has dropped the acknowledgement")
+// judgeAcknowledgements adds an interceptor behind the recipe's.
+func judgeAcknowledgements() {
+	connect := rmq.NewRpcClient
+	option := rmq.WithRpcClientConnOption(rmq.WithDialOptions(grpc.WithChainUnaryInterceptor(sendAllowed)))
+	rmq.NewRpcClient = func(target string, options ...rmq.RpcClientOption) (rmq.RpcClient, error) {
+		return connect(target, append(options, option)...)
 	}
-	return consumer.SimpleConsumer.Ack(ctx, message)
+}
+
+func sendAllowed(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+	if ack, ok := request.(*v2.AckMessageRequest); ok {
+		ack.Entries = slices.DeleteFunc(ack.Entries, func(entry *v2.AckMessageEntry) bool {
+			return ask("ack "+bodies[entry.MessageId]) != "send"
+		})
+	}
+	return invoke(ctx, method, request, reply, conn, options...) // The broker refuses a request without entries.
 }
 
 // A driver's name can have options, as in mysql?clientFoundRows=true.
@@ -89,6 +102,7 @@ func must[T any](value T, err error) T {
 
 func main() {
 	go readAnswers()
+	judgeAcknowledgements()
 	group := os.Getenv("GROUP")
 	config := rmq.Config{Endpoint: os.Getenv("ENDPOINTS"), ConsumerGroup: group, Credentials: &credentials.SessionCredentials{}}
 	consumer := must(rmq.NewSimpleConsumer(&config,
@@ -101,5 +115,5 @@ func main() {
 	db, dialect := open()
 	lease := must(time.ParseDuration(os.Getenv("LEASE_SECONDS") + "s"))
 	inbox.Inbox{Group: group, Dialect: dialect, DB: db, Key: key, Effect: effect, Lease: lease}.
-		Consume(context.Background(), judgedConsumer{consumer})
+		Consume(context.Background(), consumer)
 }

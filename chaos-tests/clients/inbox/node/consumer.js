@@ -8,6 +8,9 @@ const { consume } = require('./inbox.js');
 const { DATABASE_URL = '', DRIVER, ENDPOINTS = '', GROUP = '', LEASE_SECONDS, TOPIC = '' } = process.env;
 const answers = createInterface({ input: process.stdin }).on('close', () => process.exit())[Symbol.asyncIterator]();
 
+/** By message id. */
+const bodies = new Map();
+
 let lastAnswer = Promise.resolve('');
 
 /** Asks one question at a time. @param {string} question */
@@ -35,6 +38,24 @@ async function effect(connection, message) {
   }
 }
 
+/** @param {import('rocketmq-client-nodejs').MessageView} message */
+function key(message) {
+  bodies.set(message.messageId, message.body);
+  return ask(`received ${message.body} ${message.messageId}`);
+}
+
+/** @param {any} consumer */
+function judgeAcknowledgements({ rpcClientManager }) {
+  const send = rpcClientManager.ackMessage.bind(rpcClientManager);
+  rpcClientManager.ackMessage = async (/** @type {unknown} */ endpoints, /** @type {any} */ request, /** @type {number} */ timeout) => {
+    const allowed = [];
+    for (const entry of request.getEntriesList()) {
+      if (await ask(`ack ${bodies.get(entry.getMessageId())}`) === 'send') allowed.push(entry);
+    }
+    return send(endpoints, request.setEntriesList(allowed), timeout); // The broker refuses a request without entries.
+  };
+}
+
 async function main() {
   const consumer = new SimpleConsumer({
     endpoints: ENDPOINTS,
@@ -45,21 +66,10 @@ async function main() {
     requestTimeout: 30_000,
   });
   await consumer.startup();
+  judgeAcknowledgements(consumer);
   await consume(
-    {
-      group: GROUP,
-      dialect: DRIVER === 'pg' ? 'postgresql' : 'mysql',
-      pool: createPool(),
-      key: message => ask(`received ${message.body} ${message.messageId}`),
-      effect,
-    },
-    {
-      receive: (count, leaseMillis) => consumer.receive(count, leaseMillis),
-      async ack(message) {
-        if (await ask(`ack ${message.body}`) !== 'send') throw new Error('the judge has dropped the acknowledgement');
-        await consumer.ack(message);
-      },
-    },
+    { group: GROUP, dialect: DRIVER === 'pg' ? 'postgresql' : 'mysql', pool: createPool(), key, effect },
+    consumer,
     { leaseMillis: 1000 * Number(LEASE_SECONDS) },
   );
 }

@@ -5,6 +5,7 @@ import queue
 import sys
 import threading
 from collections.abc import Callable, Iterator
+from concurrent.futures import Future
 from contextlib import AbstractContextManager, closing, contextmanager
 from typing import Any
 
@@ -15,6 +16,7 @@ from rocketmq import ClientConfiguration, Credentials, FilterExpression, Message
 GROUP = os.environ["GROUP"]
 answers: queue.SimpleQueue[str] = queue.SimpleQueue()
 asking = threading.Lock()
+bodies: dict[str, str] = {}  # By message id.
 
 
 def read_answers() -> None:
@@ -30,6 +32,7 @@ def ask(question: str) -> str:
 
 
 def key(message: Message) -> str:
+    bodies[message.message_id] = message.body.decode()
     return ask(f"received {message.body.decode()} {message.message_id}")
 
 
@@ -100,16 +103,23 @@ def inbox_for(driver: str) -> Inbox:
     return Inbox(GROUP, dialect, reconnecting(lambda: connect(driver)), key, effect_on_connection)
 
 
-class JudgedConsumer(SimpleConsumer):
-    def ack(self, message: Message) -> None:
-        if ask(f"ack {message.body.decode()}") != "send":
-            raise ConnectionError("the judge has dropped the acknowledgement")
-        super().ack(message)
+def judge_acknowledgements(rpc_client: Any) -> None:
+    send = rpc_client.ack_message_async
+
+    def send_allowed(endpoints: Any, request: Any, **options: Any) -> Future[Any]:
+        for entry in list(request.entries):
+            if ask(f"ack {bodies[entry.message_id]}") != "send":
+                request.entries.remove(entry)
+        call: Future[Any] = send(endpoints, request, **options)  # The broker refuses a request without entries.
+        return call
+
+    rpc_client.ack_message_async = send_allowed
 
 
 if __name__ == "__main__":
     threading.Thread(target=read_answers, daemon=True).start()
     config = ClientConfiguration(os.environ["ENDPOINTS"], Credentials(), request_timeout=30)
-    consumer = JudgedConsumer(config, GROUP, {os.environ["TOPIC"]: FilterExpression()}, await_duration=5)
+    consumer = SimpleConsumer(config, GROUP, {os.environ["TOPIC"]: FilterExpression()}, await_duration=5)
     consumer.startup()
+    judge_acknowledgements(consumer.rpc_client)
     inbox_for(os.environ["DRIVER"]).consume(consumer, int(os.environ["LEASE_SECONDS"]))

@@ -80,8 +80,9 @@ final class InboxJudge {
     /** Each fault strikes once in so many messages, and at least once in a run. */
     private static final int MESSAGES_PER_ROUND = 1_000;
 
-    private static final int RETRIES = 3;
-    private static final int LEASE_SECONDS = 2;
+    /** For runs in which only the faults may end a lease or reduce a batch, also on a busy machine. */
+    private static final int LONG_LEASE_SECONDS = 8;
+
     private static final int MYSQL_UNKNOWN_SESSION = 1094;
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
@@ -104,6 +105,8 @@ final class InboxJudge {
     private final BitSet acknowledged = new BitSet();
     private final BitSet struckOnce = new BitSet();
     private Connection connection;
+    private int retries = 3;
+    private int leaseSeconds = 2;
     private int keys = 20;
     private boolean sendsKeys = true;
 
@@ -190,8 +193,22 @@ final class InboxJudge {
         }
     }
 
-    /** Lets one message fail inside a backlog of one key, and returns the number of transactions with effects. Needs PostgreSQL. */
+    /**
+     * Lets one message fail inside a backlog of one key. Needs PostgreSQL.
+     *
+     * @return the number of statements that have written the keys; for Java, the number of their transactions
+     */
     int runABacklogWithAFailure(boolean withKeys) throws Exception {
+        return runABacklog(withKeys, Fault.EFFECT_FAILS);
+    }
+
+    /** The same, with an effect that hides a rollback. */
+    int runABacklogWithAHiddenRollback() throws Exception {
+        leaseSeconds = LONG_LEASE_SECONDS;
+        return runABacklog(true, Fault.EFFECT_HIDES_A_ROLLBACK);
+    }
+
+    private int runABacklog(boolean withKeys, Fault fault) throws Exception {
         keys = 1;
         sendsKeys = withKeys;
         javaBatch = 32;
@@ -199,14 +216,15 @@ final class InboxJudge {
         try (Connection opened = DriverManager.getConnection(database.url())) {
             connection = opened;
             prepare("--orderly", 1);
-            pendingFaults.put(INSIDE_A_BATCH, Fault.EFFECT_FAILS);
+            pendingFaults.put(INSIDE_A_BATCH, fault);
             send(0, count);
             awaitRelay();
             serveUntil("the acknowledgements", () -> acknowledged.cardinality() == count);
             assertEquals(count, checkEffects(), "effects");
+            String writer = subject.recipe() == InboxRecipe.JAVA ? "applied_at" : "(applied_at, cmin::text)";
             return Integer.parseInt(database.execute(
-                    "SELECT count(DISTINCT applied_at) FROM inbox WHERE consumer_group = '%1$s' AND topic = '%1$s'"
-                            .formatted(name)));
+                    "SELECT count(DISTINCT %1$s) FROM inbox WHERE consumer_group = '%2$s' AND topic = '%2$s'"
+                            .formatted(writer, name)));
         } finally {
             for (InboxMember member : members) {
                 member.kill();
@@ -215,11 +233,13 @@ final class InboxJudge {
     }
 
     /**
-     * Sends the message that always fails inside a backlog without order, and returns the numbers of the dead letters.
+     * Sends the message that always fails inside a backlog without order and retries, and returns the numbers of the dead letters.
      *
      * @param commits whether its effect commits before it fails
      */
     Set<Integer> runAroundABadMessage(boolean withKeys, boolean commits) throws Exception {
+        retries = 0;
+        leaseSeconds = LONG_LEASE_SECONDS;
         keys = count;
         sendsKeys = withKeys;
         commitsFirst = commits ? count - 1 : -1;
@@ -298,7 +318,7 @@ final class InboxJudge {
 
     private void prepare(String order, int queues) throws SQLException {
         triad("topic", "create", name, "--queues=" + queues);
-        triad("group", "create", name, order, "--retries=" + RETRIES, "--topic=" + name, "--from=begin");
+        triad("group", "create", name, order, "--retries=" + retries, "--topic=" + name, "--from=begin");
         // RocketMQ's client would find this topic only after 30 s.
         triad("topic", "create", "%RETRY%" + name, "--queues=1");
         execute("CREATE TABLE " + name + " (id SERIAL PRIMARY KEY, number INTEGER NOT NULL, session_id BIGINT)");
@@ -388,6 +408,7 @@ final class InboxJudge {
     private void onReceived(InboxMember member, int number, String id) {
         assertEquals(messageId(number), id, "the id that the SDK reports");
         deliveries++;
+        member.newKeys++;
         member.number = number;
         member.held.set(number);
         String key = keyOf(number);
@@ -402,6 +423,10 @@ final class InboxJudge {
 
     private void beginEffect(InboxMember member, int number) {
         member.number = number;
+        if (member.newKeys > 0) {
+            member.isInBatch = member.newKeys > 1 && subject.recipe() != InboxRecipe.JAVA;
+            member.newKeys = 0;
+        }
         member.statements.clear();
         member.statements.add(number == commitsFirst ? InboxMember.statement("COMMIT") : effectOf(number));
         if (number < ManualInserts.BODIES && number != commitsFirst) {
@@ -487,6 +512,10 @@ final class InboxJudge {
             struckOnce.set(member.number);
             return true;
         }
+        // A message that the recipe has given back can come in another batch, before it gets its own transaction.
+        if (fault == Fault.EFFECT_HIDES_A_ROLLBACK && member.isInBatch) {
+            return pendingFaults.get(member.number) == fault;
+        }
         return pendingFaults.remove(member.number, fault);
     }
 
@@ -561,9 +590,9 @@ final class InboxJudge {
                 "ENDPOINTS=" + (isJava ? cluster.nameServerAddresses() : cluster.grpcEndpoints()),
                 "GROUP=" + name,
                 "TOPIC=" + name,
-                "LEASE_SECONDS=" + LEASE_SECONDS,
+                "LEASE_SECONDS=" + leaseSeconds,
                 "JAVA_BATCH=" + javaBatch,
-                "RETRIES=" + RETRIES));
+                "RETRIES=" + retries));
         String addresses = cluster.grpcEndpoints() + ";" + url.getHost() + ":" + url.getPort();
         command.addAll(subject.recipe().command(subject.project(), directory, addresses));
         members.add(new InboxMember(command, errors(), questions));

@@ -43,6 +43,12 @@ final class InboxMember {
     /** The number of the message that the member has named last. */
     int number = -1;
 
+    /** The keys that the member has asked for since its last effect. A gRPC recipe asks for all keys of a batch first. */
+    int newKeys;
+
+    /** Whether the member's transaction has several messages. */
+    boolean isInBatch;
+
     /** The messages that the member has received, and has not tried to acknowledge. */
     final BitSet held = new BitSet();
 

@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -97,8 +98,9 @@ final class InboxRecipesIT {
                     ASSERT current_setting('synchronous_commit') <> 'off', 'a crash could lose this commit';
                     RETURN NULL;
                 END $$""", """
-                CREATE CONSTRAINT TRIGGER durable AFTER UPDATE ON inbox DEFERRABLE INITIALLY DEFERRED
-                FOR EACH ROW EXECUTE FUNCTION require_durable()""");
+                CREATE CONSTRAINT TRIGGER durable AFTER INSERT OR UPDATE ON inbox DEFERRABLE INITIALLY DEFERRED
+                FOR EACH ROW WHEN (NEW.consumer_group = NEW.topic AND NEW.applied_at < '9000-01-01')
+                EXECUTE FUNCTION require_durable()""");
     }
 
     @ParameterizedTest
@@ -172,10 +174,59 @@ final class InboxRecipesIT {
             throws Exception {
         InboxJudge judge = judge(recipe, driver, Kind.POSTGRESQL, 300, UnaryOperator.identity());
 
-        int transactions = judge.runABacklogWithAFailure(withKeys);
+        int writes = judge.runABacklogWithAFailure(withKeys);
 
-        System.out.println(recipe + ": " + transactions + " transactions for 300 messages");
-        assertTrue(transactions < 150, transactions + " transactions");
+        System.out.println(recipe + ": " + writes + " writes for 300 keys");
+        assertTrue(writes < 150, writes + " writes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PYTHON, psycopg", "PYTHON, django", "PYTHON, sqlalchemy+psycopg2", "NODE, pg", "GO, pgx"})
+    @Execution(ExecutionMode.CONCURRENT)
+    void hiddenRollbackInsideABatch_repeatsNoEffect(InboxRecipe recipe, String driver) throws Exception {
+        InboxJudge judge = judge(recipe, driver, Kind.POSTGRESQL, 300, UnaryOperator.identity());
+
+        int writes = judge.runABacklogWithAHiddenRollback();
+
+        assertTrue(writes < 150, writes + " writes");
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void plantedBug_batchThatMissesARollback_failsTheJudge() throws Exception {
+        InboxJudge judge = judge(
+                InboxRecipe.NODE,
+                "pg",
+                Kind.POSTGRESQL,
+                100,
+                text -> text.replace("if (!isOpen) throw", "if (false) throw"));
+
+        AssertionError failure = assertThrows(AssertionError.class, judge::runABacklogWithAHiddenRollback);
+
+        assertTrue(failure.getMessage().matches("(a second effect|effects before the previous).*"), failure::toString);
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void plantedBug_batchThatAllowsACommit_failsTheJudge() throws Exception {
+        InboxJudge judge = judge(InboxRecipe.NODE, "pg", Kind.POSTGRESQL, 100, text -> text.replace(" WITH HOLD", ""));
+
+        AssertionError failure = assertThrows(AssertionError.class, () -> judge.runAroundABadMessage(true, true));
+
+        assertTrue(failure.getMessage().startsWith("acknowledged messages without an effect"), failure::toString);
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void plantedBug_untriedMessageThatUsesAnAttempt_becomesADeadLetter() throws Exception {
+        InboxJudge judge = judge(
+                InboxRecipe.NODE,
+                "pg",
+                Kind.POSTGRESQL,
+                100,
+                text -> text.replace("setSuspend(true)", "setSuspend(false)"));
+
+        assertTrue(judge.runAroundABadMessage(false, false).contains(41));
     }
 
     @ParameterizedTest(name = "{0} with {1}, message groups: {2}, commits: {3}")
