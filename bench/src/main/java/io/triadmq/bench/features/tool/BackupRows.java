@@ -30,6 +30,11 @@ final class BackupRows implements AutoCloseable {
     private static final String FIRST_TIER = "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** A restored node needs the segment size of the original. */
+    private static final String SEGMENT_SETTING = "mappedFileSizeCommitLog";
+
+    private static final String SEGMENT_BYTES = Integer.toString(64 << 20);
+
     /** Linux reports CPU times in these units, whatever the kernel's own tick. */
     private static final Duration TICK = Duration.ofMillis(10);
 
@@ -69,7 +74,7 @@ final class BackupRows implements AutoCloseable {
             LocalCluster broker = LocalCluster.start(ClusterSpec.in(trial.newDirectory())
                     .nodesPerGroup(1)
                     .nameServers(1)
-                    .leashed(true)
+                    .brokerProperty(SEGMENT_SETTING, SEGMENT_BYTES)
                     .build());
             source = new Source(broker, trial.newDirectory());
             try {
@@ -117,7 +122,7 @@ final class BackupRows implements AutoCloseable {
                 tool.file("broker.conf"),
                 List.of(
                         "brokerName=restored",
-                        "brokerIP1=127.0.0.1",
+                        "brokerIP1=127.0.0.1",SEGMENT_SETTING + "=" + SEGMENT_BYTES,
                         "namesrvAddr=" + source.broker().nameServerAddresses(),
                         "storePathRootDir=" + scratch(trial)));
         JsonNode result =
