@@ -43,7 +43,7 @@ public final class AdminRows {
                 lookup(
                         "java/find-by-id",
                         (admin, sent, _) -> admin.messages()
-                                .byId(sent.messageQueue().topic(), sent.msgId())
+                                .byId(sent.msgId(), sent.messageQueue().topic())
                                 .isPresent()),
                 lookup(
                         "java/find-by-key",
@@ -96,9 +96,7 @@ public final class AdminRows {
         Admin admin = Plain.admin(trial);
         trial.time(() ->
                 Patterns.inTurn(trial.items(), item -> admin.putTopic(TopicSpec.of(prefix + item, Trial.QUEUES))));
-        long created = IntStream.range(0, trial.items())
-                .filter(item -> !admin.topicSettings(prefix + item).isEmpty())
-                .count();
+        long created = admin.topicSettings(admin.groups().getFirst().brokerName()).keySet().stream().filter(name -> name.startsWith(prefix)).count();
         trial.expect("topics", trial.items(), created);
     }
 

@@ -58,7 +58,7 @@ public final class Plain {
         trial.awaitItems(() -> stored(admin, topic));
     }
 
-    private static long stored(Admin admin, String topic) {
+    public static long stored(Admin admin, String topic) {
         return admin.content(topic).stream()
                 .mapToLong(queue -> queue.endOffset() - queue.beginOffset())
                 .sum();

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** The rows of RocketMQ's remoting client, with its default settings. Each task runs on both systems. */
 public final class StockRows {
     private static final int DELAY_SECONDS = 3_600;
+    private static final int NO_RETRY = -1;
 
     @FunctionalInterface
     private interface Sends {
@@ -74,6 +75,7 @@ public final class StockRows {
                 Feature.besidePeer("rocketmq/delayed-sync", SendRows.SYNC_ITEMS, StockRows::delayed),
                 Feature.besidePeer("rocketmq/transaction", SendRows.SYNC_ITEMS, StockRows::transact),
                 Feature.besidePeer("rocketmq/consume-concurrent", ConsumeRows.ITEMS, trial -> concurrent(trial, false)),
+                Feature.besidePeer("rocketmq/dead-letter", SendRows.SYNC_ITEMS, StockRows::deadLetter),
                 Feature.besidePeer("rocketmq/consume-orderly", ConsumeRows.ITEMS, StockRows::orderly),
                 Feature.besidePeer("rocketmq/consume-lite-pull", ConsumeRows.ITEMS, StockRows::litePull),
                 Feature.besidePeer("rocketmq/consume-pop", ConsumeRows.LEASED_ITEMS, trial -> concurrent(trial, true)));
@@ -191,6 +193,21 @@ public final class StockRows {
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         deliveries.time(trial, () -> start(consumer));
+    }
+
+    private static void deadLetter(Trial trial) throws Exception {
+        DefaultMQPushConsumer consumer = push(trial, Plain.filledTopic(trial));
+        consumer.registerMessageListener((MessageListenerConcurrently) (_, context) -> {
+            context.setDelayLevelWhenNextConsume(NO_RETRY);
+            return ConsumeConcurrentlyStatus.RECONSUME_LATER;
+        });
+        String deadLetters = "%DLQ%" + consumer.getConsumerGroup();
+        Admin admin = Plain.admin(trial);
+        trial.time(() -> {
+            trial.closeAtEnd(start(consumer));
+            trial.awaitItems(() -> admin.route(deadLetters).isEmpty() ? 0 : Plain.stored(admin, deadLetters));
+        });
+        trial.expect("dead letters", trial.items(), Plain.stored(trial, deadLetters));
     }
 
     private static void orderly(Trial trial) throws Exception {
