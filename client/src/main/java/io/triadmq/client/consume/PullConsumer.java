@@ -48,6 +48,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -431,15 +432,16 @@ public final class PullConsumer implements AutoCloseable {
      * @throws TriadClientException if the consumer is closed
      */
     public void commit() {
+        CompletableFuture<Void> start = new CompletableFuture<>();
         List<CompletableFuture<Void>> saves = new ArrayList<>();
         for (PolledQueue queue : queues.all()) {
             long lastReset = offsets.lastReset(queue.queue()); // before the position
             long position = queue.position();
             if (position >= 0) {
-                saves.add(save(queue.queue(), position, lastReset, queue));
+                saves.add(save(queue.queue(), position, lastReset, queue, start));
             }
         }
-        saves.forEach(this::await);
+        awaitAsBatch(start, saves);
     }
 
     /**
@@ -452,9 +454,20 @@ public final class PullConsumer implements AutoCloseable {
     public void commit(Map<MessageQueue, Long> nextOffsets) {
         Map<MessageQueue, PolledQueue> known = new HashMap<>();
         queues.all().forEach(queue -> known.put(queue.queue(), queue));
+        CompletableFuture<Void> start = new CompletableFuture<>();
         List<CompletableFuture<Void>> saves = new ArrayList<>();
         nextOffsets.forEach(
-                (queue, offset) -> saves.add(save(queue, offset, offsets.lastReset(queue), known.get(queue))));
+                (queue, offset) -> saves.add(save(queue, offset, offsets.lastReset(queue), known.get(queue), start)));
+        awaitAsBatch(start, saves);
+    }
+
+    /** Starts the commits on the thread that sends their batches. The first one would otherwise leave alone, and cost an fsync. */
+    private void awaitAsBatch(CompletableFuture<Void> start, List<CompletableFuture<Void>> saves) {
+        try {
+            runtime.timer().execute(() -> start.complete(null));
+        } catch (RejectedExecutionException _) {
+            start.complete(null); // each commit then fails, because the consumer is closed
+        }
         saves.forEach(this::await);
     }
 
@@ -476,8 +489,14 @@ public final class PullConsumer implements AutoCloseable {
      * queue's "sought" flag. This method takes (reads and clears) the flag, and gives it back if the commit fails.
      *
      * @param known the queue's local state; null if the queue is not assigned to this consumer
+     * @param start the commit waits for this
      */
-    private CompletableFuture<Void> save(MessageQueue queue, long offset, long lastReset, @Nullable PolledQueue known) {
+    private CompletableFuture<Void> save(
+            MessageQueue queue,
+            long offset,
+            long lastReset,
+            @Nullable PolledQueue known,
+            CompletableFuture<Void> start) {
         boolean sought;
         try {
             sought = known != null && known.takeSought();
@@ -491,7 +510,8 @@ public final class PullConsumer implements AutoCloseable {
         long lockEpoch = known == null ? 0 : known.lockEpoch();
         return offsets.located(queue)
                 .thenCompose(group -> heartbeats.whenTold(group.target()))
-                .thenCompose(told -> sought
+                .thenCompose(_ -> start)
+                .thenCompose(_ -> sought
                         ? offsets.saveSought(queue, offset, lockEpoch, lastReset)
                         : offsets.save(queue, offset, lockEpoch, lastReset))
                 .whenComplete((done, failure) -> {
