@@ -56,7 +56,10 @@ import org.slf4j.LoggerFactory;
  * occasionally if it was in flight from a broker that died. After {@link #close()}, no consumed message is delivered again.
  *
  * <p>The consumer holds one message for each thread and one {@code takeBatch} more, and at most another batch for each
- * further topic and broker group. Of large messages it holds fewer, down to one for each thread. It runs from its construction. Thread-safe.
+ * further topic and broker group. Of large messages it holds fewer, down to one for each thread. Messages whose results
+ * are in flight to the broker do not count, up to the same number again.
+ *
+ * <p>The consumer runs from its construction. Thread-safe.
  */
 public final class SharedConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedConsumer.class);

@@ -112,6 +112,20 @@ class SharedConsumerTest {
     }
 
     @Test
+    void nextLease_doesNotWaitForAcknowledgements_untilAsManyAreInFlightAsTheConsumerHolds() {
+        send(10);
+        FakeNode leader = cluster.leaderNode();
+        leader.answerLate(RequestCode.ACK_MESSAGE);
+        try (SharedConsumer consumer = withLongLeases().threads(1).takeBatch(2).start(this::take)) {
+            await(() -> acknowledgements() >= 6);
+            assertEquals(6, received.size());
+
+            leader.giveLateAnswers();
+            await(() -> received.size() == 10);
+        }
+    }
+
+    @Test
     void messagesInALostAnswer_comeWhenTheirTimeIsUp() {
         send(3);
         AtomicInteger lost = new AtomicInteger();
@@ -307,9 +321,9 @@ class SharedConsumerTest {
     void settingsThatCannotWork_areRefused() {
         assertThrows(IllegalArgumentException.class, () -> builder().invisibleTime(Duration.ofMillis(999)));
         assertThrows(IllegalArgumentException.class, () -> SharedListener.Result.later(Duration.ofDays(4)));
-        IllegalArgumentException nothing =
-                assertThrows(IllegalArgumentException.class, () -> SharedConsumer.builder("g")
-                        .start(this::take));
+        IllegalArgumentException nothing = assertThrows(
+                IllegalArgumentException.class,
+                () -> SharedConsumer.builder("g").start(this::take));
         assertTrue(nothing.getMessage().contains("subscribe"), nothing.getMessage());
     }
 

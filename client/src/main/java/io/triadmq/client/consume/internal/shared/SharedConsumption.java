@@ -16,6 +16,7 @@ import io.triadmq.client.route.Settings;
 import io.triadmq.protocol.deadletter.SkipAnswer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -45,6 +46,9 @@ public final class SharedConsumption {
     private final Set<LeasedMessage> held = new LinkedHashSet<>();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private final CompletableFuture<Void> silent = new CompletableFuture<>();
+
+    /** The held messages whose listener calls have ended, and whose results are in flight. */
+    private final Set<LeasedMessage> reporting = new HashSet<>();
 
     /** The stored size of the held messages. */
     private long heldBytes;
@@ -91,7 +95,8 @@ public final class SharedConsumption {
 
     /** Returns how many more messages this member may lease. */
     synchronized int room() {
-        int allowed = overBudget ? pool.maxThreads() : limit;
+        // A result waits for an fsync. The next lease shares that fsync if it does not wait for the result.
+        int allowed = overBudget ? pool.maxThreads() : limit + Math.min(reporting.size(), limit);
         return closed || suspended ? 0 : Math.max(0, allowed - held.size());
     }
 
@@ -167,6 +172,10 @@ public final class SharedConsumption {
             }
             reported = call.isWithdrawn() ? leased.giveBack() : report(leased, fate);
         }
+        synchronized (this) {
+            reporting.add(leased);
+        }
+        madeRoom.run();
         var _ = reported.whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn(
@@ -264,6 +273,7 @@ public final class SharedConsumption {
 
     private void ended(LeasedMessage message) {
         synchronized (this) {
+            reporting.remove(message);
             if (held.remove(message)) {
                 addHeldBytes(-message.message().storeSize());
             }
