@@ -41,6 +41,7 @@ final class Relay {
     private final Destinations destinations;
     private final RowQueue.Kind kind;
     private final RowQueue queue;
+    private final RoundSize roundSize;
     private final Turn turn;
     private final RelayPermit permit;
     private final SequenceRestart sequenceRestart;
@@ -68,6 +69,7 @@ final class Relay {
         this.sequenceRestart = new SequenceRestart(table);
         this.missedRounds = new MissedRounds(table, kind);
         this.queue = new RowQueue(table, kind);
+        this.roundSize = new RoundSize(kind);
         this.turn =
                 new Turn(table, kind, transactions.producer().sendTimeout().plus(IDLE_MARGIN), permit::markOutdated);
     }
@@ -105,7 +107,7 @@ final class Relay {
 
     private int runWithTurn(Connection connection, long version) throws SQLException {
         OptionalLong suspect = queue.refill(connection, version);
-        List<OutboxTable.Entry> entries = queue.next();
+        List<OutboxTable.Entry> entries = queue.next(roundSize.rows());
         if (entries.isEmpty()) {
             return 0;
         }
@@ -151,7 +153,7 @@ final class Relay {
             Round round = new Round(transaction, destinations, kind);
             round.send(rows, heldKeys, knownErrors);
             knownErrors.clear();
-            queue.adaptRoundSize(round.timedOut());
+            roundSize.roundSent(entries.size(), round.elapsedMillis(), round.timedOut());
             if (!round.mayCommit()) {
                 knownErrors.putAll(round.errors());
                 return 0;

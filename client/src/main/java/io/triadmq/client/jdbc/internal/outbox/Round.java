@@ -135,6 +135,10 @@ final class Round {
         }
     }
 
+    long elapsedMillis() {
+        return ClientRuntime.monotonicMillis() - startMillis;
+    }
+
     boolean timedOut() {
         return timedOut;
     }

@@ -23,7 +23,6 @@ final class RowQueue {
         HELD
     }
 
-    private static final int MAX_ROUND_ROWS = 500;
     private static final long MAX_ROUND_BYTES = 4 << 20;
 
     /** Listings grow from one round to this size while they are full, so that processes that take turns waste little. */
@@ -32,8 +31,7 @@ final class RowQueue {
     private final OutboxTable table;
     private final Kind kind;
     private final List<OutboxTable.Entry> listed = new ArrayList<>();
-    private int limit = MAX_ROUND_ROWS;
-    private int roundRows = MAX_ROUND_ROWS;
+    private int limit = RoundSize.USUAL_ROWS;
     private boolean listingWasFull;
 
     /** The pass has finished with all held keys up to this one. */
@@ -68,7 +66,7 @@ final class RowQueue {
     }
 
     /** Returns the rows for the next round. */
-    List<OutboxTable.Entry> next() {
+    List<OutboxTable.Entry> next(int maxRows) {
         List<OutboxTable.Entry> round = new ArrayList<>();
         Set<Long> retriedKeys = new HashSet<>();
         long bytes = 0;
@@ -79,7 +77,7 @@ final class RowQueue {
                 continue;
             }
             bytes += entry.bytes();
-            if (round.size() == roundRows || (bytes > MAX_ROUND_BYTES && !round.isEmpty())) {
+            if (round.size() == maxRows || (bytes > MAX_ROUND_BYTES && !round.isEmpty())) {
                 break;
             }
             round.add(entry);
@@ -94,7 +92,7 @@ final class RowQueue {
         listed.addAll(
                 kind == Kind.READY ? table.listReady(connection, limit) : table.listHeld(connection, passedKey, limit));
         listingWasFull = listed.size() == limit;
-        limit = listingWasFull ? Math.min(MAX_LISTED_ROWS, 4 * limit) : MAX_ROUND_ROWS;
+        limit = listingWasFull ? Math.min(MAX_LISTED_ROWS, 4 * limit) : RoundSize.USUAL_ROWS;
         // The last key of a full listing may have further rows.
         passedKey = listingWasFull ? listed.get(listed.size() - 1).heldKey() - 1 : 0;
     }
@@ -111,16 +109,6 @@ final class RowQueue {
         }
     }
 
-    /**
-     * Shrinks the rounds of held rows after a timeout, and lets them grow again slowly. Under a low quota or on a slow network, a
-     * full round would time out and roll back every time.
-     */
-    void adaptRoundSize(boolean timedOut) {
-        if (kind == Kind.HELD) {
-            roundRows = timedOut ? Math.max(1, roundRows / 4) : Math.min(MAX_ROUND_ROWS, roundRows + roundRows / 8 + 1);
-        }
-    }
-
     boolean isInPass() {
         return listingWasFull || !listed.isEmpty();
     }
@@ -128,7 +116,7 @@ final class RowQueue {
     /** Drops the listing, which another process or an error has made obsolete. */
     void reset() {
         listed.clear();
-        limit = MAX_ROUND_ROWS;
+        limit = RoundSize.USUAL_ROWS;
         listingWasFull = false;
         passedKey = 0;
     }
