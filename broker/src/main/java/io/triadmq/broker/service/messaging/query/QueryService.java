@@ -68,7 +68,7 @@ public final class QueryService {
             byte[] records = search.run(keys);
             done.accept(Outcome.done(new SearchResult(
                     records, search.limitReached(), search.nextSkip(), clock.millis(), endPosition.getAsLong())));
-            turn.answered(records.length);
+            turn.answered(records.length, endPosition.getAsLong());
         } catch (IOException e) {
             done.accept(Outcome.refused(Cause.READ_FAILED, "cannot read messages: " + e.getMessage()));
         }

@@ -22,11 +22,11 @@ public final class SearchPace {
     static final int NAPS_PER_SEARCH = 500;
 
     /**
-     * The pause after each response. A search's request, Raft read and response use threads that also serve sends.
+     * The pause after each response while the broker is writing. A search's request, Raft read and response use threads that also serve sends.
      */
     static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Each this many response bytes add another pause, which limits searches to 16 MiB per second. */
+    /** Each this many response bytes add another pause, which limits large responses to 16 MiB per second. */
     static final int BYTES_PER_REST = 160 << 10;
 
     private final BooleanSupplier sending;
@@ -50,7 +50,13 @@ public final class SearchPace {
         }
     }
 
-    void answered(int bytes) {
-        sleep.accept(REST_NANOS + REST_NANOS * bytes / BYTES_PER_REST);
+    /** @param isWriting whether the broker has stored anything lately */
+    void answered(int bytes, boolean isWriting) {
+        long rest = REST_NANOS * bytes / BYTES_PER_REST;
+        if (isWriting) {
+            sleep.accept(REST_NANOS + rest);
+        } else if (rest >= REST_NANOS) {
+            sleep.accept(rest);
+        }
     }
 }

@@ -22,11 +22,20 @@ public final class SearchTurns {
      */
     public static final Duration LONGEST = Duration.ofSeconds(10);
 
+    /** A broker whose log has not grown for this long has no sends to protect. */
+    static final long IDLE_NANOS = Duration.ofMillis(100).toNanos();
+
     /** The first search has the turn, and a search that yields goes to the end. Guarded by this object. */
     private final Deque<CompletableFuture<Boolean>> queue = new ArrayDeque<>();
 
     private final Supplier<SearchPace> paces;
     private final LongSupplier nanoClock;
+
+    /** The end of the log at the last response. Owned by the search that has the turn. */
+    private long lastLogEnd = -1;
+
+    /** When a response first saw {@link #lastLogEnd}. */
+    private long lastLogEndNanos;
 
     /** @param paces a new one for each search */
     public SearchTurns(Supplier<SearchPace> paces, LongSupplier nanoClock) {
@@ -103,9 +112,18 @@ public final class SearchTurns {
             }
         }
 
-        /** Pauses after the response without releasing the turn, which limits the rate of all searches. */
-        public void answered(int bytes) {
-            pace.answered(bytes);
+        /**
+         * Pauses after the response without releasing the turn, which limits the rate of all searches.
+         *
+         * @param logEnd the end of the CommitLog
+         */
+        public void answered(int bytes, long logEnd) {
+            long now = nanoClock.getAsLong();
+            if (logEnd != lastLogEnd) {
+                lastLogEnd = logEnd;
+                lastLogEndNanos = now;
+            }
+            pace.answered(bytes, now - lastLogEndNanos < IDLE_NANOS);
         }
 
         @Override

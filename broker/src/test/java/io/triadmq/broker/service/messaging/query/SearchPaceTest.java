@@ -36,10 +36,35 @@ final class SearchPaceTest {
     }
 
     @Test
+    void smallAnswers_needNoRest_onlyWhileTheLogDoesNotGrow() {
+        SearchTurns turns = new SearchTurns(() -> pace, () -> now);
+        answer(turns, 1_000, 700, 5);
+        assertEquals(SearchTurns.IDLE_NANOS, now, SearchPace.REST_NANOS);
+
+        long before = now;
+        answer(turns, 1, 0, 6);
+        assertEquals(SearchPace.REST_NANOS, now - before);
+    }
+
+    @Test
+    void largeAnswer_isFollowedByARest_onAnIdleBrokerToo() {
+        pace.answered(25 * SearchPace.BYTES_PER_REST, /* isWriting= */ false);
+        assertEquals(25 * SearchPace.REST_NANOS, now);
+    }
+
+    private static void answer(SearchTurns turns, int searches, int bytes, long logEnd) {
+        for (int i = 0; i < searches; i++) {
+            try (SearchTurns.Search search = turns.begin()) {
+                search.answered(bytes, logEnd);
+            }
+        }
+    }
+
+    @Test
     void largerAnswer_isFollowedByALongerRest() {
-        pace.answered(0);
+        pace.answered(0, /* isWriting= */ true);
         assertEquals(SearchPace.REST_NANOS, now);
-        pace.answered(25 * SearchPace.BYTES_PER_REST);
+        pace.answered(25 * SearchPace.BYTES_PER_REST, /* isWriting= */ true);
         assertEquals((2 + 25) * SearchPace.REST_NANOS, now);
     }
 }
