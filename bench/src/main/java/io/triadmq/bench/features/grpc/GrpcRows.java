@@ -178,7 +178,9 @@ public final class GrpcRows {
         String topic = topic(trial, fifo ? "FIFO" : "NORMAL");
         Plain.fillWithKeys(trial, topic);
         String group = trial.newGroup(topic);
-        Plain.admin(trial).consumerGroups().put(GroupSpec.of(group).withOrderly(fifo));
+        if (fifo) {
+            Plain.admin(trial).consumerGroups().put(GroupSpec.of(group).withOrderly(true));
+        }
         Deliveries deliveries = new Deliveries(trial.items());
         deliveries.time(
                 trial,

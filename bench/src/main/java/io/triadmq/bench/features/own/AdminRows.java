@@ -15,21 +15,19 @@ import io.triadmq.client.admin.TopicSpec;
 import io.triadmq.client.produce.Producer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** The rows of {@link Admin}: lookups of messages, and changes. */
 public final class AdminRows {
     private static final int LOOKUPS = 20;
+    private static final int MAX_FOUND = 32;
 
     /** The floor of a lookup reads one plain message by its offset. */
-    private static final Baseline.Floor READ_ONE = new Baseline.Floor(
-            "plain read by offset",
-            trial -> lookUp(
-                    trial,
-                    (admin, sent, _) -> admin.messages()
-                            .at(sent.messageQueue(), sent.queueOffset())
-                            .isPresent()));
+    private static final Baseline.Floor READ_ONE =
+            new Baseline.Floor("plain read by offset", trial -> lookUp(trial, AdminRows::byOffset));
 
     @FunctionalInterface
     private interface Lookup {
@@ -45,19 +43,52 @@ public final class AdminRows {
                         (admin, sent, _) -> admin.messages()
                                 .byId(sent.msgId(), sent.messageQueue().topic())
                                 .isPresent()),
-                lookup(
-                        "java/find-by-key",
-                        (admin, sent, key) -> admin.messages()
-                                        .byKey(sent.messageQueue().topic(), key, 0, Long.MAX_VALUE, 32)
-                                        .size()
-                                == 1),
+                lookup("java/find-by-key", AdminRows::byKey),
                 lookup(
                         "java/find-by-time",
                         (admin, sent, _) -> admin.messages().firstOffsetAt(sent.messageQueue(), 1) == 0),
+                new Feature(
+                        "java/find-while-sending",
+                        2,
+                        trial -> whileSending(trial, AdminRows::byKey),
+                        new Baseline.Floor(
+                                "plain read by offset while sending",
+                                trial -> whileSending(trial, AdminRows::byOffset))),
                 new Feature("java/browse", ConsumeRows.ITEMS, AdminRows::browse, ConsumeRows.READ),
                 new Feature("java/create-topic", 1, AdminRows::createTopics, SendRows.IN_TURN),
                 new Feature("java/create-group", 1, AdminRows::createGroups, SendRows.IN_TURN),
                 new Feature("java/reset-group", 1, AdminRows::reset, SendRows.IN_TURN));
+    }
+
+    private static boolean byOffset(Admin admin, SendResult sent, String key) {
+        return admin.messages().at(sent.messageQueue(), sent.queueOffset()).isPresent();
+    }
+
+    private static boolean byKey(Admin admin, SendResult sent, String key) {
+        return admin.messages()
+                        .byKey(sent.messageQueue().topic(), key, 0, Long.MAX_VALUE, MAX_FOUND)
+                        .size()
+                == 1;
+    }
+
+    /** One more thread sends meanwhile. A broker that is writing limits the rate of searches. */
+    private static void whileSending(Trial trial, Lookup lookup) throws Exception {
+        String topic = trial.newTopic();
+        Producer producer = Plain.producer(trial);
+        AtomicBoolean done = new AtomicBoolean();
+        FutureTask<Boolean> sends = new FutureTask<>(() -> {
+            while (!done.get()) {
+                producer.send(new Message(topic, trial.body()));
+            }
+            return true;
+        });
+        Thread.ofPlatform().daemon().start(sends);
+        try {
+            lookUp(trial, lookup);
+        } finally {
+            done.set(true);
+        }
+        sends.get();
     }
 
     private static Feature lookup(String name, Lookup lookup) {
@@ -96,7 +127,9 @@ public final class AdminRows {
         Admin admin = Plain.admin(trial);
         trial.time(() ->
                 Patterns.inTurn(trial.items(), item -> admin.putTopic(TopicSpec.of(prefix + item, Trial.QUEUES))));
-        long created = admin.topicSettings(admin.groups().getFirst().brokerName()).keySet().stream().filter(name -> name.startsWith(prefix)).count();
+        long created = admin.topicSettings(admin.groups().getFirst().brokerName()).keySet().stream()
+                .filter(name -> name.startsWith(prefix))
+                .count();
         trial.expect("topics", trial.items(), created);
     }
 
@@ -116,9 +149,9 @@ public final class AdminRows {
         Plain.fill(trial, ConsumeRows.ITEMS, _ -> new Message(topic, trial.body()));
         String group = trial.newGroup(topic);
         ConsumerGroups groups = Plain.admin(trial).consumerGroups();
-        long end = System.currentTimeMillis() + 1_000;
         trial.time(() -> Patterns.inTurn(
-                trial.items(), item -> groups.reset(group, topic, (trial.items() - item) % 2 == 1 ? end : 1)));
+                trial.items(),
+                item -> groups.reset(group, topic, (trial.items() - item) % 2 == 1 ? Long.MAX_VALUE : 1)));
         trial.expect(
                 "skipped messages",
                 ConsumeRows.ITEMS,

@@ -15,8 +15,11 @@ import io.triadmq.client.jdbc.JdbcProducer;
 import io.triadmq.client.jdbc.JdbcTransaction;
 import io.triadmq.client.produce.Producer;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
@@ -27,6 +30,7 @@ public final class DatabaseRows {
     private static final String FILL_OUTBOX = """
             INSERT INTO triad_outbox (producer_group, topic, sharding_key, body)
             SELECT ?, ?, 'k' || n % 1000, ? FROM generate_series(1, ?) n""";
+    private static final String FILL_EFFECTS = "INSERT INTO effects (body) SELECT ? FROM generate_series(1, ?)";
 
     private final Databases databases;
     private final Baseline.Floor commitAndSend = new Baseline.Floor("SQL commit, plain `send`", this::commitThenSend);
@@ -50,7 +54,11 @@ public final class DatabaseRows {
                 new Feature("java/jdbc-outbox", ITEMS, trial -> transact(trial, true), commitAndSend),
                 new Feature("java/once", ITEMS, trial -> once(trial, UnaryOperator.identity()), readAndCommit),
                 new Feature("java/once-batched", ITEMS, trial -> once(trial, OnceListener::batched), readAndCommit),
-                new Feature("relay/drain", SendRows.ASYNC_ITEMS, this::relay, SendRows.ASYNC));
+                new Feature(
+                        "relay/drain",
+                        SendRows.ASYNC_ITEMS,
+                        this::relay,
+                        new Baseline.Floor("SQL delete, plain `sendAsync`", this::deleteThenSend)));
     }
 
     /** Times one transaction per item, until all their messages are in the topic. */
@@ -126,6 +134,31 @@ public final class DatabaseRows {
         OnceListener<JdbcTransaction> listener = settings.apply(
                 jdbc.once(group, (message, transaction) -> Databases.insert(transaction.connection(), message.body())));
         timeEffects(trial, database, () -> ConsumeRows.push(trial, topic, group).startConcurrent(listener));
+    }
+
+    /** One statement reads and deletes all rows, and one commit follows the last send. */
+    private void deleteThenSend(Trial trial) throws Exception {
+        DataSource database = databases.create(trial);
+        String topic = trial.newTopic();
+        Producer producer = Plain.producer(trial);
+        DatabaseSender.commit(database, connection -> {
+            try (PreparedStatement fill = connection.prepareStatement(FILL_EFFECTS)) {
+                fill.setBytes(1, trial.body());
+                fill.setInt(2, trial.items());
+                fill.executeUpdate();
+            }
+        });
+        trial.time(() -> DatabaseSender.commit(database, connection -> {
+            List<CompletableFuture<?>> sends = new ArrayList<>();
+            try (PreparedStatement delete = connection.prepareStatement("DELETE FROM effects RETURNING body");
+                    ResultSet rows = delete.executeQuery()) {
+                while (rows.next()) {
+                    sends.add(producer.sendAsync(new Message(topic, rows.getBytes(1))));
+                }
+            }
+            sends.forEach(CompletableFuture::join);
+        }));
+        trial.expect("stored messages", trial.items(), Plain.stored(trial, topic));
     }
 
     /** Another writer commits all rows at once. {@code triad outbox relay} runs this same relay. */

@@ -20,6 +20,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** The rows of RocketMQ's remoting client, with its default settings. Each task runs on both systems. */
 public final class StockRows {
     private static final int DELAY_SECONDS = 3_600;
+    private static final int SYSTEM_BUSY = 2;
     private static final int NO_RETRY = -1;
 
     @FunctionalInterface
@@ -60,7 +62,7 @@ public final class StockRows {
                         trial -> send(
                                 trial,
                                 (producer, message) -> Patterns.inBoundedLoop(
-                                        trial.items(), _ -> sendAsync(producer, message.get())))),
+                                        trial.items(), _ -> sendUntilAccepted(producer, message.get())))),
                 Feature.besidePeer(
                         "rocketmq/send-batch", SendRows.BATCH_MESSAGES, trial -> send(trial, batches(trial))),
                 Feature.besidePeer(
@@ -100,7 +102,7 @@ public final class StockRows {
         }
     }
 
-    private static CompletableFuture<?> sendAsync(DefaultMQProducer producer, Message message) throws Exception {
+    private static CompletableFuture<Void> sendAsync(DefaultMQProducer producer, Message message) throws Exception {
         CompletableFuture<SendResult> sent = new CompletableFuture<>();
         producer.send(message, new SendCallback() {
             @Override
@@ -114,6 +116,19 @@ public final class StockRows {
             }
         });
         return sent.thenAccept(StockRows::check);
+    }
+
+    /** RocketMQ refuses a send that has waited for 200 ms. The client does not retry that for an asynchronous send. */
+    private static CompletableFuture<Void> sendUntilAccepted(DefaultMQProducer producer, Message message) {
+        try {
+            return sendAsync(producer, message)
+                    .exceptionallyComposeAsync(error -> error.getCause() instanceof MQBrokerException refusal
+                                    && refusal.getResponseCode() == SYSTEM_BUSY
+                            ? sendUntilAccepted(producer, message)
+                            : CompletableFuture.failedFuture(error));
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private static Sends batches(Trial trial) {
