@@ -122,6 +122,26 @@ final class BulkWorkIT extends MessagingFixture {
     }
 
     @Test
+    void sharedChangesOfConsumerGroups_reachEveryBrokerGroup() {
+        run(() -> {
+            add("broker-b", 1);
+            until("the second broker group", () -> admin.groups().size() == 2);
+            sim.sleep(Duration.ofSeconds(10));
+            List<String> groups = groupsWithOffsets(60);
+            assertTrue(admin.consumerGroups().settings("broker-b").keySet().containsAll(groups));
+
+            assertEquals(Map.of(), admin.consumerGroups().deleteAll(groups));
+
+            assertEquals(
+                    List.of(),
+                    groups.stream()
+                            .filter(admin.consumerGroups().settings("broker-b")::containsKey)
+                            .toList());
+            assertEquals(groups.stream().sorted().toList(), deletedGroups());
+        });
+    }
+
+    @Test
     void refusedDeletion_stopsNoOther_andRepeatsNone() {
         run(() -> {
             List<String> groups = groupsWithOffsets(60);
