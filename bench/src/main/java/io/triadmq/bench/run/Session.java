@@ -128,7 +128,7 @@ public final class Session implements AutoCloseable {
     }
 
     /** Warms a row up that {@linkplain Row#takesTurns takes turns}, with one of {@link #clientsOf}. {@code warmUp} gets the outcome. */
-    Trial prepare(Row row, int client, Result warmUp) throws Exception {
+    RowTrial prepare(Row row, int client, Result warmUp) throws Exception {
         GeneratorProcess generator = generators.get(client);
         if (row.readsBacklog()) {
             ConsumeMeasurement backlog = prepareBacklog(row, generator, warmUp);
@@ -343,7 +343,7 @@ public final class Session implements AutoCloseable {
         void await() throws Exception;
     }
 
-    private void measureMedian(Trial window, Result result) throws Exception {
+    private void measureMedian(RowTrial window, Result result) throws Exception {
         List<Result> windows = new ArrayList<>();
         for (int i = 0; i < effort.windows(); i++) {
             windows.add(window.turn());

@@ -56,14 +56,14 @@ public final class Turns {
     }
 
     /** Each turn's result also says how the warm-up ended. */
-    private static Trial prepare(Session session, Row row, int client) throws Exception {
+    private static RowTrial prepare(Session session, Row row, int client) throws Exception {
         Result warmUp = session.newResult(row, client);
-        Trial trial = session.prepare(row, client, warmUp);
+        RowTrial trial = session.prepare(row, client, warmUp);
         return () -> trial.turn().afterWarmUp(warmUp);
     }
 
     /** Who was second begins the next round: a machine that slows down steadily then favours neither. */
-    static Rounds alternate(Trial ours, Trial baseline, int rounds) throws Exception {
+    static Rounds alternate(RowTrial ours, RowTrial baseline, int rounds) throws Exception {
         List<Rounds.Round> all = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
             boolean oursFirst = i % 2 == 0;
@@ -75,7 +75,7 @@ public final class Turns {
     }
 
     /** A cluster that does nothing has no speed to compare: its round would pass for one that chance spoilt. */
-    private static Result take(Trial trial) throws Exception {
+    private static Result take(RowTrial trial) throws Exception {
         Result result = trial.turn();
         if (result.figure("messagesPerSecond").orElse(0) <= 0) {
             throw new IllegalStateException("no message got through in a turn of " + result.row() + " on the cluster '"

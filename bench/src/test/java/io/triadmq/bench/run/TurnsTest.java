@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 class TurnsTest {
     private final StringBuilder order = new StringBuilder();
 
-    private Trial named(String name) {
+    private RowTrial named(String name) {
         return named(name, 1_000);
     }
 
-    private Trial named(String name, int messages) {
+    private RowTrial named(String name, int messages) {
         return () -> {
             order.append(name);
             Result result = new Result(name, "", "stock", "consume-1k", "", false);
