@@ -99,9 +99,13 @@ final class Appender {
      * with them.
      */
     private void ended(BatchBuilder.Entry entry, long nanos) {
+        int messages = 0;
+        for (Pending.Send send : entry.sends()) {
+            messages += send.request.messages().size();
+        }
         returning.answered(
-                entry.sends().size(),
-                waiting.getAsInt(),
+                messages,
+                entry.sends().size() + waiting.getAsInt(),
                 nanos,
                 Environment.current().nanoTime());
         linger.answered(nanos);

@@ -73,8 +73,8 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
      */
     private final Semaphore turn = new Semaphore(0);
 
-    /** The number of requests that the sequencer lingers for; 0 while it does not linger. */
-    private volatile int awaited;
+    /** Whether the requests that the sequencer lingers for have arrived; null while it does not linger. */
+    private volatile @Nullable BooleanSupplier awaited;
 
     /** The sequencer sleeps until the spacing of entries has passed, and needs no wake-up for that. */
     private volatile boolean awaitsSpacing;
@@ -208,6 +208,9 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
         if (full != null) {
             pending.refuse(Reason.BUSY, full, null);
             return;
+        }
+        if (pending instanceof Pending.Send send) {
+            returning.arrived(send.request.messages().size());
         }
         // The queue publishes with a plain release store: without the fence the check below could miss that the
         // sequencer went to sleep before it saw this request.
@@ -367,28 +370,31 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
     /** Lingers briefly if recent batch sizes suggest that more requests will arrive. */
     private void lingerForMore(LeaderTerm now) {
         ReturningSenders.Expected senders = awaitedSenders();
-        if (senders != null && waiting.size() < senders.requests()) {
-            awaitRequests(now, senders.requests(), senders.untilNanos());
-            returning.waited(senders, waiting.size());
+        if (senders != null) {
+            awaitRequests(now, () -> returning.haveReturned(senders), senders.untilNanos());
+            returning.waited(senders);
             return;
         }
         int wanted = linger.wanted();
         if (wanted > 1
                 && waiting.size() < wanted
-                && !awaitRequests(now, wanted, Environment.current().nanoTime() + linger.lingerNanos())) {
+                && !awaitRequests(
+                        now,
+                        () -> waiting.size() >= wanted,
+                        Environment.current().nanoTime() + linger.lingerNanos())) {
             linger.timedOut();
         }
     }
 
     /** Returns false if the deadline has passed. */
-    private boolean awaitRequests(LeaderTerm now, int wanted, long deadline) {
-        awaited = wanted;
+    private boolean awaitRequests(LeaderTerm now, BooleanSupplier arrived, long deadline) {
+        awaited = arrived;
         long left = deadline - Environment.current().nanoTime();
-        while (left > 0 && waiting.size() < wanted && !window.isFull() && leaderTerm == now && !closed) {
-            doze.sleep(() -> waiting.size() < wanted, left);
+        while (left > 0 && !arrived.getAsBoolean() && !window.isFull() && leaderTerm == now && !closed) {
+            doze.sleep(() -> !arrived.getAsBoolean(), left);
             left = deadline - Environment.current().nanoTime();
         }
-        awaited = 0;
+        awaited = null;
         return left > 0;
     }
 
@@ -493,9 +499,10 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
             return;
         }
         LeaderTerm now = leaderTerm;
-        int enough = awaited;
+        BooleanSupplier arrived = awaited;
         boolean useful = now == null
-                || (now.isStarted() && (enough > 0 ? waiting.size() >= enough : window.mayBeOpen() || missesSpacing()));
+                || (now.isStarted()
+                        && (arrived != null ? arrived.getAsBoolean() : window.mayBeOpen() || missesSpacing()));
         if (useful) {
             doze.wake();
         }

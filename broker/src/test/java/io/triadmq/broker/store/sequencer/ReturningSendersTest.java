@@ -1,6 +1,7 @@
 package io.triadmq.broker.store.sequencer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,15 +15,18 @@ final class ReturningSendersTest {
 
     @Test
     void twoHalvesThatTakeTurns_areAwaitedTogether_forHalfAnEntrysTime() {
-        returning.answered(32, 32, FSYNC_NANOS, 0);
-
-        assertEquals(64, returning.awaited(0).requests());
+        returning.arrived(64);
+        returning.answered(32, 64, FSYNC_NANOS, 0);
+        returning.arrived(31);
+        assertFalse(returning.haveReturned(returning.awaited(0)));
+        returning.arrived(1);
+        assertTrue(returning.haveReturned(returning.awaited(0)));
         assertNull(returning.awaited(FSYNC_NANOS / 2));
     }
 
     @Test
     void singleSender_fastEntry_orEntryOfCommands_causesNoWait() {
-        returning.answered(1, 0, FSYNC_NANOS, 0);
+        returning.answered(32, 1, FSYNC_NANOS, 0);
         assertNull(returning.awaited(0));
 
         returning.answered(32, 32, ReturningSenders.SLOW_ENTRY_NANOS - 1, 0);
@@ -57,7 +61,8 @@ final class ReturningSendersTest {
             ReturningSenders.Expected awaited = returning.awaited(0);
             if (awaited != null) {
                 waits++;
-                returning.waited(awaited, sendersReturn ? 16 : 12);
+                returning.arrived(sendersReturn ? 8 : 4);
+                returning.waited(awaited);
             }
             returning.left();
         }

@@ -331,6 +331,7 @@ public final class PipelineRunner implements PipelineOutlet {
 
     private void finish(PendingSend message) {
         if (message.callerWaits()) {
+            gatherer.callerReturns();
             message.publish(); // only wakes the caller; runs no application code
             shared.budget().release(message.bytes());
         } else {

@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
  * held sends together, so each queue gets one large request instead of many small ones. The leader would not have stored them
  * much earlier, because it normally keeps one log entry in flight.
  *
+ * <p>Held sends also leave when all synchronous senders wait, because then none can join them. The leader can so put all
+ * senders into one entry. On a slow disk, each would otherwise wait for two fsyncs.
+ *
  * <p>A send below that load leaves at once, on its caller's thread. Sends keep their order. Thread-safe; never blocks.
  */
 final class SendGatherer {
@@ -22,11 +25,11 @@ final class SendGatherer {
 
     /**
      * Holding splits the senders into two groups that take turns, and each turn costs a log entry. That pays only if a turn has
-     * several messages per queue, or so many messages that the entry's cost is small.
+     * several messages per queue, or so many messages that the entry's cost is small. It also leaves room for the held sends
+     * among the 5 requests that a queue has in flight by default.
      */
-    private static final int BUSY_MESSAGES_PER_QUEUE = 4;
+    static final int BUSY_MESSAGES_PER_QUEUE = 4;
 
-    static final int MIN_BUSY_MESSAGES = 32;
     private static final int MAX_BUSY_MESSAGES = 256;
 
     /**
@@ -49,6 +52,7 @@ final class SendGatherer {
     private long heldBytes;
     private long heldSince;
     private int queues;
+    private final SenderCount senders = new SenderCount();
 
     /** The held sends must leave now, whatever is in flight. */
     private boolean urgent;
@@ -87,9 +91,15 @@ final class SendGatherer {
             // A message that shares no request gains nothing by waiting. A half message's sender often holds database
             // locks.
             urgent |= message.isAlone() || message.isHalf();
+            urgent |= message.callerWaits() && senders.began(clock.getAsLong());
             due = takeDue();
         }
         release(due);
+    }
+
+    /** A synchronous send has its outcome. Call it before its thread wakes. */
+    void callerReturns() {
+        senders.ended();
     }
 
     /** Counts the messages of a request that leaves. Returns the generation to pass to {@link #answered}. */
@@ -150,7 +160,7 @@ final class SendGatherer {
     }
 
     private boolean isDue() {
-        int busy = Math.max(MIN_BUSY_MESSAGES, Math.min(MAX_BUSY_MESSAGES, BUSY_MESSAGES_PER_QUEUE * queues));
+        int busy = Math.min(MAX_BUSY_MESSAGES, BUSY_MESSAGES_PER_QUEUE * queues);
         return urgent
                 || inFlight < busy
                 || held.size() >= (long) MAX_HELD_PER_IN_FLIGHT * inFlight

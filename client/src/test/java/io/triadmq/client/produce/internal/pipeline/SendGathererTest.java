@@ -1,6 +1,5 @@
 package io.triadmq.client.produce.internal.pipeline;
 
-import static io.triadmq.client.produce.internal.pipeline.SendGatherer.MIN_BUSY_MESSAGES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,10 +11,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class SendGathererTest {
     private static final MessageQueue QUEUE = new MessageQueue("orders", "broker-a", 0);
+
+    private static final int QUEUES = 8;
+    private static final int BUSY = QUEUES * SendGatherer.BUSY_MESSAGES_PER_QUEUE;
 
     private final List<String> releases = new ArrayList<>();
     private final SendGatherer gatherer = new SendGatherer(this::release, this::now);
@@ -42,10 +45,39 @@ final class SendGathererTest {
         ids.chars().forEach(id -> gatherer.send(message(Character.toString(id), 1, 0, false)));
     }
 
+    @BeforeEach
+    void openQueues() {
+        for (int i = 0; i < QUEUES; i++) {
+            gatherer.addQueue();
+        }
+    }
+
+    private void sendSynchronously(String ids) {
+        ids.chars()
+                .forEach(id -> gatherer.send(new PendingSend(
+                        QUEUE, Character.toString(id), new byte[1], "", 0, 0, 0, 3_000, 2_500, false, true)));
+    }
+
+    @Test
+    void lastOfTheSynchronousSenders_releasesTheHeldSends_withoutAResponse() {
+        sendSynchronously("abc");
+        for (int i = 0; i < 3; i++) {
+            gatherer.callerReturns();
+        }
+        releases.clear();
+        now += SenderCount.PERIOD_MILLIS;
+        gatherer.transmitted(BUSY);
+
+        sendSynchronously("de");
+        assertEquals(List.of(), releases);
+        sendSynchronously("f");
+        assertEquals(List.of("def"), releases);
+    }
+
     @Test
     void sendsBelowTheLoad_leaveAtOnce() {
         send("a");
-        gatherer.transmitted(MIN_BUSY_MESSAGES - 1);
+        gatherer.transmitted(BUSY - 1);
         send("bc");
         assertEquals(List.of("a", "b", "c"), releases);
         assertFalse(gatherer.tick());
@@ -53,7 +85,7 @@ final class SendGathererTest {
 
     @Test
     void sendsUnderLoad_leaveTogetherWithTheNextResponse() {
-        long generation = gatherer.transmitted(MIN_BUSY_MESSAGES);
+        long generation = gatherer.transmitted(BUSY);
         send("abc");
         assertTrue(gatherer.tick());
         assertEquals(List.of(), releases);
@@ -75,7 +107,7 @@ final class SendGathererTest {
 
     @Test
     void fewMessagesPerQueue_areNoLoad() {
-        for (int i = 0; i < 64; i++) {
+        for (int i = QUEUES; i < 64; i++) {
             gatherer.addQueue();
         }
         gatherer.transmitted(128);
@@ -87,8 +119,8 @@ final class SendGathererTest {
 
     @Test
     void manySendsOrBytes_doNotWaitForAResponse() {
-        gatherer.transmitted(MIN_BUSY_MESSAGES);
-        String many = "a".repeat(SendGatherer.MAX_HELD_PER_IN_FLIGHT * MIN_BUSY_MESSAGES);
+        gatherer.transmitted(BUSY);
+        String many = "a".repeat(SendGatherer.MAX_HELD_PER_IN_FLIGHT * BUSY);
         send(many + "b");
         gatherer.send(message("c", SendGatherer.MAX_HELD_BYTES, 0, false));
         assertEquals(List.of(many, "bc"), releases);
@@ -96,7 +128,7 @@ final class SendGathererTest {
 
     @Test
     void halfOrDelayedMessage_leavesAtOnce_behindTheEarlierSends() {
-        gatherer.transmitted(MIN_BUSY_MESSAGES);
+        gatherer.transmitted(BUSY);
         send("a");
         gatherer.send(message("h", 1, SysFlag.TRANSACTION_PREPARED, false));
         send("b");
@@ -113,7 +145,7 @@ final class SendGathererTest {
         send("bc");
         assertEquals(List.of("a", "b", "c"), releases);
 
-        gatherer.transmitted(MIN_BUSY_MESSAGES);
+        gatherer.transmitted(BUSY);
         gatherer.answered(overdue, 100);
         send("d");
         assertEquals(3, releases.size(), "a late response must not count against later requests");
@@ -132,7 +164,7 @@ final class SendGathererTest {
             send("c");
             throw new Error("out of memory, as told");
         };
-        gatherer.transmitted(MIN_BUSY_MESSAGES);
+        gatherer.transmitted(BUSY);
         send("ab");
         gatherer.flush();
         assertEquals(List.of(), releases);
