@@ -57,7 +57,10 @@ import org.slf4j.LoggerFactory;
  * again. A crash or a lost response also uses one of the message's attempts.
  *
  * <p>The consumer holds one message for each thread and one {@code takeBatch} more, and at most another batch for each
- * further topic and broker group. Of large messages it holds fewer, down to one for each thread. It runs from its construction. Thread-safe.
+ * further topic and broker group. Of large messages it holds fewer, down to one for each thread. Messages whose results
+ * are in flight to the broker do not count, up to the same number again.
+ *
+ * <p>The consumer runs from its construction. Thread-safe.
  */
 public final class SharedConsumer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedConsumer.class);

@@ -20,6 +20,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /** The rows of RocketMQ's remoting client, with its default settings. Each task runs on both systems. */
 public final class StockRows {
     private static final int DELAY_SECONDS = 3_600;
+    private static final int SYSTEM_BUSY = 2;
+    private static final int NO_RETRY = -1;
 
     @FunctionalInterface
     private interface Sends {
@@ -59,7 +62,7 @@ public final class StockRows {
                         trial -> send(
                                 trial,
                                 (producer, message) -> Patterns.inBoundedLoop(
-                                        trial.items(), _ -> sendAsync(producer, message.get())))),
+                                        trial.items(), _ -> sendUntilAccepted(producer, message.get())))),
                 Feature.besidePeer(
                         "rocketmq/send-batch", SendRows.BATCH_MESSAGES, trial -> send(trial, batches(trial))),
                 Feature.besidePeer(
@@ -74,6 +77,7 @@ public final class StockRows {
                 Feature.besidePeer("rocketmq/delayed-sync", SendRows.SYNC_ITEMS, StockRows::delayed),
                 Feature.besidePeer("rocketmq/transaction", SendRows.SYNC_ITEMS, StockRows::transact),
                 Feature.besidePeer("rocketmq/consume-concurrent", ConsumeRows.ITEMS, trial -> concurrent(trial, false)),
+                Feature.besidePeer("rocketmq/dead-letter", SendRows.SYNC_ITEMS, StockRows::deadLetter),
                 Feature.besidePeer("rocketmq/consume-orderly", ConsumeRows.ITEMS, StockRows::orderly),
                 Feature.besidePeer("rocketmq/consume-lite-pull", ConsumeRows.ITEMS, StockRows::litePull),
                 Feature.besidePeer("rocketmq/consume-pop", ConsumeRows.LEASED_ITEMS, trial -> concurrent(trial, true)));
@@ -98,7 +102,7 @@ public final class StockRows {
         }
     }
 
-    private static CompletableFuture<?> sendAsync(DefaultMQProducer producer, Message message) throws Exception {
+    private static CompletableFuture<Void> sendAsync(DefaultMQProducer producer, Message message) throws Exception {
         CompletableFuture<SendResult> sent = new CompletableFuture<>();
         producer.send(message, new SendCallback() {
             @Override
@@ -112,6 +116,19 @@ public final class StockRows {
             }
         });
         return sent.thenAccept(StockRows::check);
+    }
+
+    /** RocketMQ refuses a send that has waited for 200 ms. The client does not retry that for an asynchronous send. */
+    private static CompletableFuture<Void> sendUntilAccepted(DefaultMQProducer producer, Message message) {
+        try {
+            return sendAsync(producer, message)
+                    .exceptionallyComposeAsync(error -> error.getCause() instanceof MQBrokerException refusal
+                                    && refusal.getResponseCode() == SYSTEM_BUSY
+                            ? sendUntilAccepted(producer, message)
+                            : CompletableFuture.failedFuture(error));
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private static Sends batches(Trial trial) {
@@ -191,6 +208,21 @@ public final class StockRows {
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         deliveries.time(trial, () -> start(consumer));
+    }
+
+    private static void deadLetter(Trial trial) throws Exception {
+        DefaultMQPushConsumer consumer = push(trial, Plain.filledTopic(trial));
+        consumer.registerMessageListener((MessageListenerConcurrently) (_, context) -> {
+            context.setDelayLevelWhenNextConsume(NO_RETRY);
+            return ConsumeConcurrentlyStatus.RECONSUME_LATER;
+        });
+        String deadLetters = "%DLQ%" + consumer.getConsumerGroup();
+        Admin admin = Plain.admin(trial);
+        trial.time(() -> {
+            trial.closeAtEnd(start(consumer));
+            trial.awaitItems(() -> admin.route(deadLetters).isEmpty() ? 0 : Plain.stored(admin, deadLetters));
+        });
+        trial.expect("dead letters", trial.items(), Plain.stored(trial, deadLetters));
     }
 
     private static void orderly(Trial trial) throws Exception {

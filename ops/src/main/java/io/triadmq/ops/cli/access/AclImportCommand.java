@@ -15,10 +15,14 @@ import io.triadmq.ops.imports.PlainAccount;
 import io.triadmq.ops.imports.PlainAclFile;
 import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.catalog.AccountList;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,6 +103,14 @@ final class AclImportCommand implements Callable<Integer> {
                     && account.superUser() == UserInfo.SUPER.equalsIgnoreCase(user.userType());
         }
 
+        boolean isNothing() {
+            return hasSameUser() && hasSameRules();
+        }
+
+        String label() {
+            return (account.superUser() ? "super user " : "user ") + account.name() + " in " + brokers.brokerName();
+        }
+
         /** Ignores stored rules that can match nothing, which an older release has imported. */
         boolean hasSameRules() {
             List<AclInfo> usable = rules.stream()
@@ -122,7 +134,9 @@ final class AclImportCommand implements Callable<Integer> {
             List<Step> steps = plan(admin, accounts);
             refuseConflicts(steps);
             input.printWarnings(command.commandLine().getErr());
-            steps.forEach(step -> take(admin.users(), step));
+            steps.stream()
+                    .collect(Collectors.groupingBy(Step::brokers, LinkedHashMap::new, Collectors.toList()))
+                    .forEach((brokers, ofGroup) -> take(admin.users(), brokers, ofGroup));
         }
         return ExitCode.OK;
     }
@@ -134,9 +148,9 @@ final class AclImportCommand implements Callable<Integer> {
             if (users.stream().anyMatch(user -> user.password() == null)) {
                 throw new CommandFailure("nothing changed: only a super user may import accounts");
             }
-            List<AclInfo> rules = admin.users().rulesAt(address(brokers));
+            Known known = Known.of(users, admin.users().rulesAt(address(brokers)));
             for (PlainAccount account : accounts) {
-                steps.add(step(account, brokers, users, rules));
+                steps.add(known.step(account, brokers));
             }
         }
         if (steps.isEmpty()) {
@@ -145,16 +159,21 @@ final class AclImportCommand implements Callable<Integer> {
         return steps;
     }
 
-    private static Step step(PlainAccount account, GroupMembers brokers, List<UserInfo> users, List<AclInfo> rules) {
-        UserInfo user = users.stream()
-                .filter(each -> account.name().equals(each.username()))
-                .findFirst()
-                .orElse(null);
-        List<AclInfo> own = rules.stream()
-                .filter(acl ->
-                        account.name().equals(String.valueOf(acl.subject()).replaceFirst("^User:", "")))
-                .toList();
-        return new Step(account, brokers, user, own);
+    /** The users and rules of one broker group, by user name. */
+    private record Known(Map<String, UserInfo> users, Map<String, List<AclInfo>> rules) {
+        static Known of(List<UserInfo> users, List<AclInfo> rules) {
+            return new Known(
+                    users.stream()
+                            .collect(Collectors.toMap(
+                                    user -> String.valueOf(user.username()), user -> user, (first, _) -> first)),
+                    rules.stream()
+                            .collect(Collectors.groupingBy(
+                                    acl -> String.valueOf(acl.subject()).replaceFirst("^User:", ""))));
+        }
+
+        Step step(PlainAccount account, GroupMembers brokers) {
+            return new Step(account, brokers, users.get(account.name()), rules.getOrDefault(account.name(), List.of()));
+        }
     }
 
     private void refuseConflicts(List<Step> steps) {
@@ -169,7 +188,7 @@ final class AclImportCommand implements Callable<Integer> {
             }
         }
         List<String> differing = steps.stream()
-                .filter(step -> step.user != null && !(step.hasSameUser() && step.hasSameRules()))
+                .filter(step -> step.user != null && !step.isNothing())
                 .map(step -> step.account.name())
                 .distinct()
                 .toList();
@@ -179,31 +198,45 @@ final class AclImportCommand implements Callable<Integer> {
         }
     }
 
-    /** The rules go first, so a user never has a new password with old rules, and an interrupted import can be repeated. */
-    private void take(Users users, Step step) {
+    private void take(Users users, GroupMembers brokers, List<Step> steps) {
+        steps.stream().filter(Step::isNothing).forEach(step -> dryRun.say("left " + step.label() + " as it is"));
+        new AccountWriter(command, dryRun, users)
+                .write(
+                        address(brokers),
+                        steps.stream()
+                                .filter(step -> !step.isNothing())
+                                .map(step -> changeOf(users, step))
+                                .toList(),
+                        /* replacesRules= */ true);
+    }
+
+    /** A shared request changes no existing user's password or type. */
+    private static AccountWriter.Change changeOf(Users users, Step step) {
         PlainAccount account = step.account;
-        String what =
-                (account.superUser() ? "super user " : "user ") + account.name() + " in " + step.brokers.brokerName();
-        if (step.hasSameUser() && step.hasSameRules()) {
-            dryRun.say("left " + what + " as it is");
-            return;
-        }
-        AclInfo rules = account.rules();
-        int count = rules.policies().stream()
+        boolean isNew = step.user == null;
+        int count = account.rules().policies().stream()
                 .mapToInt(policy -> policy.entries().size())
                 .sum();
-        String address = address(step.brokers);
-        dryRun.run((step.user == null ? "created " : "replaced ") + what + " with " + count + " rule(s)", () -> {
-            // Broker groups share their users, so the account may have arrived from another broker group meanwhile.
-            Step now = step(account, step.brokers, users.at(address), users.rulesAt(address));
-            if (!now.hasSameRules()) {
-                now.rules.forEach(old -> users.deleteRulesAt(address, String.valueOf(old.subject())));
-                users.putRulesAt(address, rules);
-            }
-            if (!now.hasSameUser()) {
-                users.putAt(address, account.user());
-            }
-        });
+        return new AccountWriter.Change(
+                (isNew ? "created " : "replaced ") + step.label() + " with " + count + " rule(s)",
+                isNew || step.hasSameUser()
+                        ? new AccountList.Account(account.name(), isNew ? account.user() : null, account.rules())
+                        : null,
+                () -> storeAlone(users, account, step.brokers));
+    }
+
+    /** The rules go first, so a user never has a new password with old rules, and an interrupted import can be repeated. */
+    private static void storeAlone(Users users, PlainAccount account, GroupMembers brokers) {
+        String address = address(brokers);
+        // Broker groups share their users, so the account may have arrived from another broker group meanwhile.
+        Step now = Known.of(users.at(address), users.rulesAt(address)).step(account, brokers);
+        if (!now.hasSameRules()) {
+            now.rules.forEach(old -> users.deleteRulesAt(address, String.valueOf(old.subject())));
+            users.putRulesAt(address, account.rules());
+        }
+        if (!now.hasSameUser()) {
+            users.putAt(address, account.user());
+        }
     }
 
     /** Any node forwards to its leader. */
