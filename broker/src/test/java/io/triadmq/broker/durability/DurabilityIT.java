@@ -70,10 +70,11 @@ final class DurabilityIT {
 
     private static Stream<DynamicTest> tests(IntStream batches, List<Scenario> scenarios) {
         OperationCounts counts = new OperationCounts();
-        return batches.boxed().flatMap(batch -> scenarios.stream()
-                .filter(scenario -> scenario.name().matches(SCENARIOS))
-                .map(scenario -> DynamicTest.dynamicTest(
-                        scenario.name() + ", batch " + batch, () -> run(scenario, batch, counts))));
+        return batches.boxed()
+                .flatMap(batch -> scenarios.stream()
+                        .filter(scenario -> scenario.name().matches(SCENARIOS))
+                        .map(scenario -> DynamicTest.dynamicTest(
+                                scenario.name() + ", batch " + batch, () -> run(scenario, batch, counts))));
     }
 
     private static void run(Scenario scenario, int batch, OperationCounts counts) throws Throwable {

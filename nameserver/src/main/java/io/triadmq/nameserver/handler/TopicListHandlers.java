@@ -47,10 +47,13 @@ final class TopicListHandlers {
     }
 
     void addTo(RequestRouter.Builder router) {
-        router.on(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, list(request -> registry.routes()
-                        .topics(null)))
-                .on(RequestCode.GET_TOPICS_BY_CLUSTER, list(request -> registry.routes()
-                        .topics(request.fields().required("cluster"))))
+        router.on(
+                        RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
+                        list(request -> registry.routes().topics(null)))
+                .on(
+                        RequestCode.GET_TOPICS_BY_CLUSTER,
+                        list(request ->
+                                registry.routes().topics(request.fields().required("cluster"))))
                 .on(RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_NS, list(request -> systemTopics()))
                 .on(RequestCode.GET_UNIT_TOPIC_LIST, list(request -> Set.of()))
                 .on(RequestCode.GET_HAS_UNIT_SUB_TOPIC_LIST, list(request -> Set.of()))

@@ -62,13 +62,12 @@ public record ZoneLoss(
 
     /** One line in English, without a final full stop. */
     public String meaning() {
-        String meaning =
-                switch (outcome) {
-                    case NOTHING -> "nothing";
-                    case TAKEOVER -> "a takeover, without loss";
-                    case LOST_MESSAGES -> "lost messages" + lackingClause();
-                    case UNKNOWN -> "unknown; no zone is reported by " + String.join(", ", withoutZone);
-                };
+        String meaning = switch (outcome) {
+            case NOTHING -> "nothing";
+            case TAKEOVER -> "a takeover, without loss";
+            case LOST_MESSAGES -> "lost messages" + lackingClause();
+            case UNKNOWN -> "unknown; no zone is reported by " + String.join(", ", withoutZone);
+        };
         return leavesNoSpareVoter()
                 ? meaning + "; " + voters(votersAfterTakeover) + " would remain, and survive no failure"
                 : meaning;

@@ -66,9 +66,11 @@ final class Preflight {
             reveal(names);
         }
         for (MigratedTopic topic : topics) {
-            clusters.routes().await(topic.topic(), to.title() + " serves " + topic.topic(), route -> Routes.with(
-                            Brokers.READ, route)
-                    .containsAll(writes.writersOn(target, topic)));
+            clusters.routes()
+                    .await(
+                            topic.topic(),
+                            to.title() + " serves " + topic.topic(),
+                            route -> Routes.with(Brokers.READ, route).containsAll(writes.writersOn(target, topic)));
         }
         // Not every client reports its queues, so this wait may run out. The start offsets protect a late consumer
         // group.

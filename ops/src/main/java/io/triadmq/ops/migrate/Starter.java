@@ -71,8 +71,11 @@ final class Starter {
                         before != null && before.allTopics()));
         clusters.journal().put(started);
         for (Plan.Topic topic : topics) {
-            clusters.routes().await(topic.name(), "TriadMQ has " + topic.name(), route -> Routes.holders(route)
-                    .containsAll(triad.names()));
+            clusters.routes()
+                    .await(
+                            topic.name(),
+                            "TriadMQ has " + topic.name(),
+                            route -> Routes.holders(route).containsAll(triad.names()));
         }
     }
 

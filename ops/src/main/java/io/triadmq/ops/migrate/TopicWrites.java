@@ -102,9 +102,10 @@ final class TopicWrites {
 
     void awaitOpen(Side side, MigratedTopic topic) {
         Set<String> writers = writersOn(side, topic);
-        routes.await(topic.topic(), Texts.list(writers) + " accept writes to " + topic.topic(), route -> Routes.with(
-                        Brokers.WRITE, route)
-                .containsAll(writers));
+        routes.await(
+                topic.topic(),
+                Texts.list(writers) + " accept writes to " + topic.topic(),
+                route -> Routes.with(Brokers.WRITE, route).containsAll(writers));
     }
 
     void awaitClosed(Side side, MigratedTopic topic) {

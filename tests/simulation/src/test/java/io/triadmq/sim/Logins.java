@@ -73,8 +73,9 @@ final class Logins implements StepMenu.Source {
 
     /** An operator who gives up every copy of a revocation has taken it back. */
     void storeLost(Group group, long keptUntil) {
-        revocations.stream().filter(it -> it.at() >= keptUntil).forEach(it -> it.holders()
-                .remove(group));
+        revocations.stream()
+                .filter(it -> it.at() >= keptUntil)
+                .forEach(it -> it.holders().remove(group));
     }
 
     private void tryLogin(SimProcess process, RpcClient rpc, Revocation revocation) {
@@ -104,7 +105,8 @@ final class Logins implements StepMenu.Source {
         }
         return cluster.networkFaultUntil < revocation.at()
                 && node.group.nodes.stream().allMatch(it -> it.runs() && it.since > revocation.at())
-                && revocation.holders().stream().anyMatch(group -> group.nodes.stream()
-                        .allMatch(it -> it.runs() && it.since < revocation.at()));
+                && revocation.holders().stream()
+                        .anyMatch(
+                                group -> group.nodes.stream().allMatch(it -> it.runs() && it.since < revocation.at()));
     }
 }

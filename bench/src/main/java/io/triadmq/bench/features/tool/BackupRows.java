@@ -122,7 +122,8 @@ final class BackupRows implements AutoCloseable {
                 tool.file("broker.conf"),
                 List.of(
                         "brokerName=restored",
-                        "brokerIP1=127.0.0.1",SEGMENT_SETTING + "=" + SEGMENT_BYTES,
+                        "brokerIP1=127.0.0.1",
+                        SEGMENT_SETTING + "=" + SEGMENT_BYTES,
                         "namesrvAddr=" + source.broker().nameServerAddresses(),
                         "storePathRootDir=" + scratch(trial)));
         JsonNode result =

@@ -92,8 +92,9 @@ final class RandomProgramsIT {
     }
 
     static Stream<Arguments> allSetups() {
-        return Stream.of(Kind.POSTGRESQL, Kind.MARIADB).flatMap(kind -> Stream.of(ConnectionPool.values())
-                .flatMap(pool -> ConnectionPool.LEVELS.stream().map(level -> Arguments.of(kind, pool, level))));
+        return Stream.of(Kind.POSTGRESQL, Kind.MARIADB)
+                .flatMap(kind -> Stream.of(ConnectionPool.values())
+                        .flatMap(pool -> ConnectionPool.LEVELS.stream().map(level -> Arguments.of(kind, pool, level))));
     }
 
     private void compare(Kind kind, ConnectionPool poolKind, Isolation level, boolean outbox) throws Exception {
@@ -131,8 +132,10 @@ final class RandomProgramsIT {
             }
             if (outbox) {
                 Waiter.within(Duration.ofMinutes(1))
-                        .until("an empty outbox", () -> execute(observer, "SELECT id FROM triad_outbox")
-                                .isEmpty());
+                        .until(
+                                "an empty outbox",
+                                () -> execute(observer, "SELECT id FROM triad_outbox")
+                                        .isEmpty());
             }
             Map<String, List<String>> expected = byProgram(model.messages);
             Map<String, List<String>> delivered = byProgram(awaitDelivered(shop, misused, model.messages.size()));

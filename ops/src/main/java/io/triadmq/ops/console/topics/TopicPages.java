@@ -191,8 +191,8 @@ public final class TopicPages implements Page {
                         Topic::and);
             }
         }
-        running.forEach(
-                (group, own) -> own.keySet().forEach(name -> holders.computeIfAbsent(name, absent -> new ArrayList<>())
+        running.forEach((group, own) -> own.keySet()
+                .forEach(name -> holders.computeIfAbsent(name, absent -> new ArrayList<>())
                         .add(group)));
         return topics.values();
     }

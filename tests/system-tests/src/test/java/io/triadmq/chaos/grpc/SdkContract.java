@@ -506,13 +506,12 @@ abstract class SdkContract {
         String forbidden = "Payroll" + sdk;
         operator.createTopic(forbidden, 1, Map.of());
 
-        String expected =
-                switch (sdk) {
-                    case JAVA, NODE -> "Unauthorized";
-                    case GO, RUST -> "UNAUTHORIZED";
-                    case PYTHON -> "failed to fetch topic";
-                    case GO_REMOTING -> "CODE: 16";
-                };
+        String expected = switch (sdk) {
+            case JAVA, NODE -> "Unauthorized";
+            case GO, RUST -> "UNAUTHORIZED";
+            case PYTHON -> "failed to fetch topic";
+            case GO_REMOTING -> "CODE: 16";
+        };
         for (Fields wrong : List.of(Fields.of("password", "wrong"), Fields.of("topic", forbidden))) {
             String error = assertThrows(SdkException.class, () -> {
                         SdkClient producer = scene.start("producer", wrong);
