@@ -75,6 +75,7 @@ broker:
   # More volumes and their mounts, as in a pod's spec.
   volumes: []
   volumeMounts: []
+  # These go into the brokers' pods as they are. `namesrv`, `console` and `rollout` have the same values for their pods.
   podLabels: {}
   podAnnotations: {}
   priorityClassName: ""
