@@ -8,10 +8,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +33,23 @@ final class SharedQueue {
     private static final Comparator<Lease> BY_ATTEMPT =
             Comparator.comparingLong(Lease::attemptHash).thenComparingLong(Lease::offset);
 
+    private static final Comparator<Lease> BY_ORDER_KEY = Comparator.comparingLong(Lease::popTime)
+            .thenComparingInt(Lease::orderKey)
+            .thenComparingLong(Lease::offset);
+
     private final ConcurrentSkipListMap<Long, Lease> leases = new ConcurrentSkipListMap<>();
 
     /** Without the acknowledged leases, and without those behind an earlier lease of their key. */
     private final NavigableSet<Lease> byTime = new ConcurrentSkipListSet<>(BY_TIME);
 
     /** The leases of ordered pops, by offset. Apply thread only. */
-    private final Map<Long, Lease> ordered = new TreeMap<>();
+    private final NavigableMap<Long, Lease> ordered = new TreeMap<>();
+
+    /** The acknowledged leases among {@link #ordered}. Apply thread only. */
+    private final NavigableMap<Long, Lease> acknowledged = new TreeMap<>();
+
+    /** The leases of {@link #ordered}, by batch and message group. Apply thread only. */
+    private final NavigableSet<Lease> byOrderKey = new TreeSet<>(BY_ORDER_KEY);
 
     /** The leases with a key. Only key and offset are current. */
     private final NavigableSet<Lease> byKey = new ConcurrentSkipListSet<>(BY_KEY);
@@ -119,6 +129,7 @@ final class SharedQueue {
         if (before != null) {
             byTime.remove(before);
             byAttempt.remove(before);
+            leaveOrder(before);
         }
         if (before == null || before.keyHash() != lease.keyHash()) {
             if (before != null) {
@@ -133,10 +144,24 @@ final class SharedQueue {
         count = count + countOf(lease) - countOf(before);
         undelivered = undelivered + undeliveredOf(lease) - undeliveredOf(before);
         countRetries(before, lease);
+        joinOrder(lease);
+    }
+
+    private void joinOrder(Lease lease) {
         if (lease.isOrdered()) {
             ordered.put(lease.offset(), lease);
-        } else {
+            byOrderKey.add(lease);
+            if (lease.acknowledged()) {
+                acknowledged.put(lease.offset(), lease);
+            }
+        }
+    }
+
+    private void leaveOrder(Lease lease) {
+        if (lease.isOrdered()) {
             ordered.remove(lease.offset());
+            byOrderKey.remove(lease);
+            acknowledged.remove(lease.offset());
         }
     }
 
@@ -147,7 +172,7 @@ final class SharedQueue {
             byTime.remove(gone);
             byAttempt.remove(gone);
             leaveKey(gone);
-            ordered.remove(offset);
+            leaveOrder(gone);
             count = count - countOf(gone);
             undelivered = undelivered - undeliveredOf(gone);
             countRetries(gone, null);
@@ -239,8 +264,17 @@ final class SharedQueue {
 
     /** The later messages of a lease's ordered batch. Apply thread only. */
     List<Lease> following(Lease lease) {
+        return following(lease, ordered);
+    }
+
+    /** As {@link #following}, but only the acknowledged messages. */
+    List<Lease> acknowledgedFollowing(Lease lease) {
+        return following(lease, acknowledged);
+    }
+
+    private static List<Lease> following(Lease lease, NavigableMap<Long, Lease> among) {
         return lease.isOrdered()
-                ? ordered.values().stream()
+                ? among.tailMap(lease.offset(), false).values().stream()
                         .filter(other -> other.follows(lease))
                         .toList()
                 : List.of();
@@ -248,9 +282,8 @@ final class SharedQueue {
 
     /** Whether an earlier message of the same batch and message group is unfinished. Apply thread only. */
     boolean hasPredecessor(Lease lease) {
-        return lease.isOrdered()
-                && ordered.values().stream()
-                        .anyMatch(other -> lease.follows(other) && other.orderKey() == lease.orderKey());
+        Lease earlier = byOrderKey.lower(lease);
+        return earlier != null && lease.follows(earlier) && earlier.orderKey() == lease.orderKey();
     }
 
     Collection<Lease> all() {

@@ -201,8 +201,8 @@ final class SharedQueueTable implements SharedQueues {
 
     /** Completes the acknowledgements that waited only for a lease that has left its ordered batch. */
     void finishAcknowledged(String group, QueueId queue, SharedQueue shared, Lease gone, StoreBatch batch) {
-        for (Lease later : shared.following(gone)) {
-            if (later.acknowledged() && !shared.hasPredecessor(later)) {
+        for (Lease later : shared.acknowledgedFollowing(gone)) {
+            if (!shared.hasPredecessor(later)) {
                 remove(group, queue, shared, later.offset(), batch);
             }
         }
@@ -287,8 +287,9 @@ final class SharedQueueTable implements SharedQueues {
 
     void deleteTopic(int topicId, StoreBatch batch) {
         QueueGroupKey.deleteTopic(Table.POPS, topicId, batch);
-        groups.values().forEach(queues -> queues.keySet()
-                .removeIf(queue -> QueueId.unpack(queue).topicId() == topicId));
+        groups.values()
+                .forEach(queues ->
+                        queues.keySet().removeIf(queue -> QueueId.unpack(queue).topicId() == topicId));
         groups.values().removeIf(Map::isEmpty);
     }
 
