@@ -23,9 +23,11 @@ import io.triadmq.client.consume.PushConsumerBuilder;
 import io.triadmq.client.consume.SharedConsumer;
 import io.triadmq.client.produce.Producer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -46,6 +48,13 @@ public final class ConsumeRows {
     private static final int SELECTIVITY = 10;
 
     private static final Duration SHORT = Duration.ofMillis(1);
+
+    private static final int BURST_ITEMS = 2_000;
+
+    /** The time allowed for scheduling a burst: a fixed part, and one per timer. */
+    private static final Duration BURST_LEAD = Duration.ofSeconds(2);
+
+    private static final Duration BURST_LEAD_PER_ITEM = Duration.ofNanos(75_000);
 
     private ConsumeRows() {}
 
@@ -69,6 +78,7 @@ public final class ConsumeRows {
                 new Feature("java/lane", ITEMS, ConsumeRows::lane, READ),
                 new Feature("java/skip-expired", ITEMS, ConsumeRows::expired, READ),
                 new Feature("java/delayed-delivery", LEASED_ITEMS, ConsumeRows::delayed, FORWARD),
+                new Feature("java/due-burst", BURST_ITEMS, ConsumeRows::dueBurst, SendRows.ASYNC),
                 new Feature("java/retry", LEASED_ITEMS, ConsumeRows::retry, FORWARD),
                 new Feature("java/dead-letter", LEASED_ITEMS, ConsumeRows::deadLetter, FORWARD),
                 new Feature("java/commit", 1, ConsumeRows::commit, SendRows.IN_TURN));
@@ -197,6 +207,26 @@ public final class ConsumeRows {
             Plain.fill(trial, trial.items(), _ -> new Message(topic, trial.body()).withDelay(SHORT));
             return builder.startConcurrent(counting(deliveries));
         });
+    }
+
+    /** All items are timers of one topic with one due time. Reports how late another topic's timer arrives, which is due just after them. */
+    private static void dueBurst(Trial trial) throws Exception {
+        String burst = trial.newTopic();
+        String other = trial.newTopic();
+        CompletableFuture<Instant> arrival = new CompletableFuture<>();
+        trial.closeAtEnd(push(trial, other, trial.newGroup(other)).startConcurrent(_ -> {
+            arrival.complete(Instant.now());
+            return ConcurrentListener.Result.SUCCESS;
+        }));
+        Instant burstDue = Instant.now().plus(BURST_LEAD).plus(BURST_LEAD_PER_ITEM.multipliedBy(trial.items()));
+        Instant otherDue = burstDue.plus(SHORT);
+        Plain.fill(trial, 1, _ -> new Message(other, trial.body()).withDeliverAt(otherDue));
+        Plain.fill(trial, trial.items(), _ -> new Message(burst, trial.body()).withDeliverAt(burstDue));
+        if (Instant.now().isAfter(burstDue)) {
+            throw new IllegalStateException("the burst was due before all its timers were scheduled");
+        }
+        trial.report(Duration.between(otherDue, arrival.get()));
+        trial.expect("fired timers", trial.items(), Plain.settled(trial, burst));
     }
 
     /** Each message fails once, and asks for the shortest delay. */
