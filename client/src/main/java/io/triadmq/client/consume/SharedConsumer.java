@@ -21,6 +21,7 @@ import io.triadmq.client.consume.internal.shared.LeaseCalls;
 import io.triadmq.client.consume.internal.shared.MessageTaker;
 import io.triadmq.client.consume.internal.shared.MessageTaker.TakeSettings;
 import io.triadmq.client.consume.internal.shared.MessageTakers;
+import io.triadmq.client.consume.internal.shared.ReadAhead;
 import io.triadmq.client.consume.internal.shared.SharedConsumption;
 import io.triadmq.client.route.BrokerGroup;
 import io.triadmq.client.route.ClientRuntime;
@@ -58,7 +59,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The consumer holds one message for each thread and one {@code takeBatch} more, and at most another batch for each
  * further topic and broker group. Of large messages it holds fewer, down to one for each thread. Messages whose results
- * are in flight to the broker do not count, up to the same number again.
+ * are in flight to the broker do not count, up to the same number again. The default
+ * {@link SharedConsumerBuilder#takeBatch takeBatch} grows while the listener is fast.
  *
  * <p>The consumer runs from its construction. Thread-safe.
  */
@@ -126,7 +128,7 @@ public final class SharedConsumer implements AutoCloseable {
                 new SendBack(runtime, config.group, -1, errors),
                 new ExpiredMessages(runtime, config.tracing, config.group),
                 errors,
-                config.threads + config.takeBatch,
+                new ReadAhead(config.takeBatch, config.readAheadGrows),
                 config.newBudgetShare(/* batchListener= */ false),
                 config.consumeTimeout,
                 this::madeRoom);
@@ -159,7 +161,7 @@ public final class SharedConsumer implements AutoCloseable {
     private MessageTaker taker(String topic, BrokerGroup group) {
         return new MessageTaker(
                 runtime,
-                new TakeSettings(config.group, config.takeBatch, config.invisibleTime),
+                new TakeSettings(config.group, config.invisibleTime),
                 topic,
                 topics.getOrDefault(topic, Filter.all()),
                 group,

@@ -13,6 +13,10 @@ public final class SharedConsumerBuilder extends ListenerBuilder<SharedConsumerB
     private static final Duration LONGEST_INVISIBLE = Duration.ofDays(3);
 
     int takeBatch = 32;
+
+    /** False once the application has set {@link #takeBatch}. */
+    boolean readAheadGrows = true;
+
     Duration invisibleTime = Duration.ofSeconds(60);
     Duration consumeTimeout = Duration.ofMinutes(15);
 
@@ -26,13 +30,17 @@ public final class SharedConsumerBuilder extends ListenerBuilder<SharedConsumerB
     }
 
     /**
-     * The messages leased from a broker in one request; default 32, which is also the brokers' maximum. This many may
-     * wait here for a free thread, and no other member gets them meanwhile. Use 1 for listeners that take seconds.
+     * The messages leased from a broker in one request, of which brokers grant at most 256. This many may wait here for a
+     * free thread, and no other member gets them meanwhile. Use 1 for listeners that take seconds.
+     *
+     * <p>The default is 32. It grows to as many messages as the listener has finished within 50 ms, up to 512. If the
+     * listener slows down again, the consumer releases the surplus within a tenth of the {@link #invisibleTime}.
      *
      * @throws IllegalArgumentException if the value is not positive
      */
     public SharedConsumerBuilder takeBatch(int messages) {
         takeBatch = Settings.positive("takeBatch", messages);
+        readAheadGrows = false;
         return this;
     }
 

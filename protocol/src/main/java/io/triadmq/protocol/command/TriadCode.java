@@ -412,10 +412,13 @@ public final class TriadCode {
         private TransactionField() {}
     }
 
-    /** Optional fields of the response to POP_MESSAGE. */
+    /** Optional fields of POP_MESSAGE and its response. */
     public static final class PopField {
         /** {@code true}: later messages of the same key or queue wait for the messages of this response. */
         public static final String ORDERED = "orderedDelivery";
+
+        /** In the request: replaces {@code maxMsgNums}, which RocketMQ's brokers accept only up to 32. */
+        public static final String LARGE_BATCH = "largeBatch";
 
         private PopField() {}
     }

@@ -11,6 +11,7 @@ import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.HeaderFields;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.command.TriadCode.OffsetField;
+import io.triadmq.protocol.command.TriadCode.PopField;
 import io.triadmq.protocol.command.TriadCode.SendField;
 import io.triadmq.protocol.internal.LaneNames;
 import io.triadmq.protocol.transport.Connection;
@@ -82,7 +83,7 @@ final class PopHandler implements RequestHandler {
                 fields.required("consumerGroup"),
                 fields.required("topic"),
                 fields.intOr("queueId", ValidatedPop.ANY),
-                maxMessages,
+                fields.intOr(PopField.LARGE_BATCH, Math.min(maxMessages, PopService.MAX_MESSAGES)),
                 invisibleMillis,
                 fields.intOr("initMode", 0) == INIT_MODE_END,
                 fields.booleanOr("order", false),

@@ -52,11 +52,11 @@ import org.jspecify.annotations.Nullable;
  * key, only the oldest unfinished message of each sharding key is delivered.
  */
 public final class PopService {
-    /** A larger response only delays the responses on other connections. */
+    /** RocketMQ's limit on the messages of a response. It applies unless a consumer asks for a large batch. */
     public static final int MAX_MESSAGES = 32;
 
-    /** A gRPC SimpleConsumer waits for the log twice per batch, to lease it and to acknowledge it. So it may ask for more. */
-    private static final int MAX_GRPC_MESSAGES = 256;
+    /** A consumer waits for the log once or twice per batch, so a fast one needs large batches. */
+    private static final int MAX_LARGE_BATCH = 256;
 
     /** Clients ask for 15 seconds and time out a few seconds later. */
     public static final long MAX_WAIT_MILLIS = 20_000;
@@ -279,8 +279,7 @@ public final class PopService {
         GroupSettings effective = settings == null ? GroupSettings.defaults(group) : settings;
         DeliveryPolicy policy = policies.of(effective, topic, request.askedOrder());
         boolean byKey = policy.isByKey();
-        int limit = request.selfContained() ? MAX_GRPC_MESSAGES : MAX_MESSAGES;
-        int maxMessages = byKey && isOrderedPush(request) ? 1 : limit;
+        int maxMessages = byKey && isOrderedPush(request) ? 1 : MAX_LARGE_BATCH;
         String attempt = request.attemptId();
         boolean repeatable = request.ordered() || byKey || request.selfContained();
         // A retry topic is created with its first message, which a start at the end would skip.

@@ -82,6 +82,10 @@ public final class LeasedMessage {
         return state == State.BEGUN;
     }
 
+    synchronized boolean isWaiting() {
+        return state == State.WAITING;
+    }
+
     /** Starts the listener call. Returns false if the message was withdrawn, or its lease may have expired. */
     synchronized boolean begin(long now) {
         if (state != State.WAITING || now >= endsAt) {

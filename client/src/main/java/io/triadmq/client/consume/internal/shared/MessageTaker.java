@@ -21,7 +21,6 @@ import io.triadmq.protocol.message.StoredMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -55,6 +54,9 @@ public final class MessageTaker {
     private static final long LONG_PAUSE_MILLIS = 1_000;
     private static final int ANY_QUEUE = -1;
 
+    /** RocketMQ's limit on {@code maxMsgNums}. Brokers that do not know {@link PopField#LARGE_BATCH} grant no more. */
+    private static final int SMALL_BATCH = 32;
+
     /**
      * The start in a queue without a committed offset. Such a queue is new, because the consumer commits its start in
      * all existing queues.
@@ -64,13 +66,20 @@ public final class MessageTaker {
     /**
      * The settings of a POP request.
      *
-     * @param batch the maximum number of messages
-     * @param lease their initial invisible time
+     * @param lease the initial invisible time of the messages
      */
-    public record TakeSettings(String consumerGroup, int batch, Duration lease) {}
+    public record TakeSettings(String consumerGroup, Duration lease) {}
 
-    /** @param firstAskedAt when the first request with this id was sent; a repeated request may get that one's leases */
-    private record Attempt(String id, long firstAskedAt) {}
+    /**
+     * @param firstAskedAt when the first request with this id was sent; a repeated request may get that one's leases
+     * @param messages how many the last request with this id asked for
+     */
+    private record Attempt(String id, long firstAskedAt, int messages) {
+        /** The read-ahead shrinks during an outage, but the repetition must have room for all leases of a large batch. */
+        Attempt repeated(int wanted) {
+            return new Attempt(id, firstAskedAt, messages > SMALL_BATCH ? Math.max(messages, wanted) : wanted);
+        }
+    }
 
     private final ClientRuntime runtime;
     private final TakeSettings settings;
@@ -212,11 +221,9 @@ public final class MessageTaker {
         }
         if (room > 0 && consumption.beginRequest()) {
             Duration timeout = Duration.ofMillis(HOLD_MILLIS + SLACK_MILLIS);
-            Attempt attempt = Objects.requireNonNullElseGet(
-                    failedAttempts.poll(),
-                    () -> new Attempt(Environment.current().randomUuid().toString(), ClientRuntime.monotonicMillis()));
+            Attempt attempt = nextAttempt(Math.min(room, consumption.batch()));
             long sentAt = ClientRuntime.monotonicMillis();
-            Command request = runtime.expiries().moveInto(request(room, attempt), topic, group.name());
+            Command request = runtime.expiries().moveInto(request(attempt), topic, group.name());
             String asked = runtime.requests().toLeader(group, request, timeout, (answer, failure) -> {
                 if (answer == null
                         || (answer.code() != ResponseCode.SUCCESS && answer.code() != ResponseCode.POLLING_TIMEOUT)) {
@@ -233,17 +240,27 @@ public final class MessageTaker {
         }
     }
 
+    private Attempt nextAttempt(int messages) {
+        Attempt failed = failedAttempts.poll();
+        return failed != null
+                ? failed.repeated(messages)
+                : new Attempt(Environment.current().randomUuid().toString(), ClientRuntime.monotonicMillis(), messages);
+    }
+
     /** Whether the next request is a retry for whose response other retries may wait. */
     private synchronized boolean probes() {
         return failures.isFailing() && runtime.requests().isPaced(group, RequestCode.POP_MESSAGE);
     }
 
-    private Command request(int room, Attempt attempt) {
+    private Command request(Attempt attempt) {
         return Command.request(RequestCode.POP_MESSAGE)
                 .with("consumerGroup", settings.consumerGroup())
                 .with("topic", topic)
                 .with("queueId", ANY_QUEUE)
-                .with("maxMsgNums", Math.min(room, settings.batch()))
+                .with("maxMsgNums", Math.min(attempt.messages(), SMALL_BATCH))
+                .with(
+                        PopField.LARGE_BATCH,
+                        attempt.messages() > SMALL_BATCH ? Integer.toString(attempt.messages()) : null)
                 .with("invisibleTime", settings.lease().toMillis())
                 .with("pollTime", probes() ? 0 : HOLD_MILLIS)
                 .with("bornTime", Environment.current().currentTimeMillis())

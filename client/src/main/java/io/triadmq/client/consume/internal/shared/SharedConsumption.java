@@ -39,7 +39,7 @@ public final class SharedConsumption {
     private final SendBack sendBack;
     private final ExpiredMessages expired;
     private final ListenerErrors errors;
-    private final int limit;
+    private final ReadAhead readAhead;
     private final ReadAheadBudget.Share share;
     private final long consumeTimeoutMillis;
     private final Runnable madeRoom;
@@ -56,6 +56,9 @@ public final class SharedConsumption {
     /** Whether the held messages had reached the budget's limit at their last change. */
     private boolean overBudget;
 
+    /** Whether messages of a grown read-ahead have arrived since the last {@link #releaseSurplus}. */
+    private boolean mayHoldSurplus;
+
     /** The number of POP requests in flight. */
     private int requestsInFlight;
 
@@ -66,7 +69,7 @@ public final class SharedConsumption {
     private boolean closed;
 
     /**
-     * @param limit the number of held messages at which fetching pauses
+     * @param readAhead how many messages the member holds beyond one per thread
      * @param share pauses fetching earlier if the messages are large; this object opens and closes it
      * @param consumeTimeout how long a message may wait for a thread, and how long its listener call may take
      * @param madeRoom called when buffer space was freed
@@ -77,7 +80,7 @@ public final class SharedConsumption {
             SendBack sendBack,
             ExpiredMessages expired,
             ListenerErrors errors,
-            int limit,
+            ReadAhead readAhead,
             ReadAheadBudget.Share share,
             Duration consumeTimeout,
             Runnable madeRoom) {
@@ -86,7 +89,7 @@ public final class SharedConsumption {
         this.sendBack = sendBack;
         this.expired = expired;
         this.errors = errors;
-        this.limit = limit;
+        this.readAhead = readAhead;
         this.consumeTimeoutMillis = consumeTimeout.toMillis();
         this.madeRoom = madeRoom;
         this.share = share;
@@ -95,9 +98,15 @@ public final class SharedConsumption {
 
     /** Returns how many more messages this member may lease. */
     synchronized int room() {
+        int limit = pool.maxThreads() + batch();
         // A result waits for an fsync. The next lease shares that fsync if it does not wait for the result.
         int allowed = overBudget ? pool.maxThreads() : limit + Math.min(reporting.size(), limit);
         return closed || suspended ? 0 : Math.max(0, allowed - held.size());
+    }
+
+    /** Returns the most messages that one request may lease. */
+    synchronized int batch() {
+        return readAhead.messages(ClientRuntime.monotonicMillis());
     }
 
     /** The caller holds the lock. The budget calls no other object, so it cannot deadlock. */
@@ -128,6 +137,7 @@ public final class SharedConsumption {
             late = closed || suspended;
             if (!late) {
                 held.addAll(messages);
+                mayHoldSurplus |= readAhead.grows() && Math.max(messages.size(), batch()) > readAhead.least();
                 addHeldBytes(messages.stream()
                         .mapToLong(leased -> leased.message().storeSize())
                         .sum());
@@ -174,6 +184,7 @@ public final class SharedConsumption {
         }
         synchronized (this) {
             reporting.add(leased);
+            readAhead.finished(ClientRuntime.monotonicMillis());
         }
         madeRoom.run();
         var _ = reported.whenComplete((done, failure) -> {
@@ -303,6 +314,7 @@ public final class SharedConsumption {
      * periodically.
      */
     public void renew() {
+        releaseSurplus();
         long now = ClientRuntime.monotonicMillis();
         for (LeasedMessage message : all()) {
             if (message.isOverdue(now, consumeTimeoutMillis)) {
@@ -312,6 +324,17 @@ public final class SharedConsumption {
                 message.renewIfDue(now, consumeTimeoutMillis);
             }
         }
+    }
+
+    /** Releases the messages of a grown read-ahead once the listener has slowed down. */
+    private void releaseSurplus() {
+        synchronized (this) {
+            if (!mayHoldSurplus || batch() > readAhead.least()) {
+                return;
+            }
+            mayHoldSurplus = false;
+        }
+        all().stream().filter(LeasedMessage::isWaiting).skip(readAhead.least()).forEach(this::giveBack);
     }
 
     /** Tells the leader whether a call has the message. The leader skips a leased message itself. */
