@@ -1,6 +1,7 @@
 package io.triadmq.broker.remoting.consume;
 
 import io.triadmq.broker.remoting.access.Rights;
+import io.triadmq.broker.service.messaging.offset.OffsetService;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.command.BadRequestException;
 import io.triadmq.protocol.command.Command;
@@ -17,13 +18,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Handles UPDATE_CONSUMER_OFFSETS on the leader. Each commit runs as a single UPDATE_CONSUMER_OFFSET, so it has the same
- * rights and fencing, and its own result.
+ * rights and fencing, and its own result. The commits share a log entry.
  */
 final class OffsetBatchHandler implements RequestHandler {
+    private final OffsetService offsets;
     private final RequestHandler single;
 
-    OffsetBatchHandler(RequestHandler single) {
-        this.single = single;
+    OffsetBatchHandler(OffsetService offsets) {
+        this.offsets = offsets;
+        this.single = new UpdateOffsetHandler(offsets);
     }
 
     static Rights forEachCommit(Rights rights) {
@@ -53,15 +56,17 @@ final class OffsetBatchHandler implements RequestHandler {
         List<Command> commits = split(request);
         Command[] responses = new Command[commits.size()];
         AtomicInteger unanswered = new AtomicInteger(commits.size());
-        for (int i = 0; i < commits.size(); i++) {
-            int index = i;
-            single.handle(connection, commits.get(i), response -> {
-                responses[index] = response;
-                if (unanswered.decrementAndGet() == 0) {
-                    responder.respond(merge(request, responses));
-                }
-            });
-        }
+        offsets.inOneEntry(() -> {
+            for (int i = 0; i < commits.size(); i++) {
+                int index = i;
+                single.handle(connection, commits.get(i), response -> {
+                    responses[index] = response;
+                    if (unanswered.decrementAndGet() == 0) {
+                        responder.respond(merge(request, responses));
+                    }
+                });
+            }
+        });
     }
 
     private static Command merge(Command request, Command[] responses) {

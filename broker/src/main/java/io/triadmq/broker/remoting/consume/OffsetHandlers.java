@@ -63,7 +63,7 @@ public final class OffsetHandlers {
                     .runs(LEADER)
                     .handledBy(
                             (it, next) -> new ClientIdStamper(it.clients, next),
-                            it -> new OffsetBatchHandler(new UpdateOffsetHandler(it.offsets))),
+                            it -> new OffsetBatchHandler(it.offsets)),
             change(Audits.offsets("offset.reset", "group"), RequestCode.INVOKE_BROKER_TO_RESET_OFFSET)
                     .requires(Rights.groupAndTopic("group", UPDATE))
                     .retry(UNSAFE_WHEN_LATE)

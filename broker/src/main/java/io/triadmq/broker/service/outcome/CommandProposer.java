@@ -3,6 +3,7 @@ package io.triadmq.broker.service.outcome;
 import io.triadmq.broker.store.entry.CommandResult;
 import io.triadmq.broker.store.entry.GroupCommand;
 import io.triadmq.broker.store.sequencer.Proposals;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -26,13 +27,22 @@ public final class CommandProposer {
 
     /** Proposes all commands at once. When all have ended, reports success or the first failure in list order. */
     public void proposeAll(List<? extends GroupCommand> commands, Consumer<Outcome<?>> done) {
-        CompletableFuture<Outcome<?>> all = CompletableFuture.completedFuture(Outcome.done(commands.size()));
-        for (GroupCommand command : commands) {
+        List<CompletableFuture<Outcome<?>>> each = new ArrayList<>();
+        inOneEntry(() -> commands.forEach(command -> {
             CompletableFuture<Outcome<?>> one = new CompletableFuture<>();
+            each.add(one);
             propose(command, one::complete);
+        }));
+        CompletableFuture<Outcome<?>> all = CompletableFuture.completedFuture(Outcome.done(commands.size()));
+        for (CompletableFuture<Outcome<?>> one : each) {
             all = all.thenCombine(one, (earlier, next) -> earlier instanceof Outcome.Done<?> ? next : earlier);
         }
         var unused = all.thenAccept(done);
+    }
+
+    /** See {@link Proposals#inOneEntry}. */
+    public void inOneEntry(Runnable work) {
+        proposals.inOneEntry(work);
     }
 
     public ProposalOutcomes outcomes() {

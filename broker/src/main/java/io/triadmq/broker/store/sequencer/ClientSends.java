@@ -34,6 +34,11 @@ public final class ClientSends implements Proposals {
     }
 
     @Override
+    public void inOneEntry(Runnable work) {
+        log.inOneEntry(work);
+    }
+
+    @Override
     public void send(SendRequest request, Consumer<AppendOutcome<SendResult>> done) {
         if (diskFull) {
             String known = cause;

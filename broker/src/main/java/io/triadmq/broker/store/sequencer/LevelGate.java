@@ -23,6 +23,11 @@ public final class LevelGate implements Proposals {
     }
 
     @Override
+    public void inOneEntry(Runnable work) {
+        next.inOneEntry(work);
+    }
+
+    @Override
     public void send(SendRequest request, Consumer<AppendOutcome<SendResult>> done) {
         next.send(request, done);
     }

@@ -23,4 +23,15 @@ public interface Proposals {
 
     /** Proposes a command. */
     void propose(GroupCommand command, Consumer<AppendOutcome<CommandResult>> done);
+
+    /**
+     * Runs work that proposes several things, and holds back the next entry meanwhile. The first proposal would
+     * otherwise get an entry alone, and the others would wait for a second fsync. This is best effort, and gives no
+     * atomicity: each proposal keeps its own outcome.
+     *
+     * @param work runs on the calling thread, and must not block
+     */
+    default void inOneEntry(Runnable work) {
+        work.run();
+    }
 }

@@ -176,6 +176,22 @@ public final class Sequencer implements Proposals, LeaderTerms, AutoCloseable {
     }
 
     /**
+     * Holds the turn during the work, so its requests are queued and wake the sequencer thread as usual. If another
+     * thread has the turn, the requests are batched like any others.
+     */
+    @Override
+    public void inOneEntry(Runnable work) {
+        boolean hasTurn = turn.tryAcquire();
+        try {
+            work.run();
+        } finally {
+            if (hasTurn) {
+                turn.release();
+            }
+        }
+    }
+
+    /**
      * Starts or stops refusing requests because the disk is full. Archive commands still pass, because they free space.
      * So does a term's first entry, because a leader must exist to report the problem.
      */

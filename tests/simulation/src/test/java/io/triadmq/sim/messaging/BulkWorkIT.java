@@ -12,6 +12,7 @@ import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.ConsumerGroups;
 import io.triadmq.client.admin.DeletedItem;
 import io.triadmq.client.admin.ResendRun;
+import io.triadmq.client.consume.PullConsumer;
 import io.triadmq.client.produce.Producer;
 import io.triadmq.client.produce.Resolution;
 import io.triadmq.client.produce.TransactionProducer;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -193,6 +195,43 @@ final class BulkWorkIT extends MessagingFixture {
                     items.stream()
                             .filter(item -> !admin.progress(item.group(), null).isEmpty())
                             .toList());
+        });
+    }
+
+    /** Single sends come between the commits, so the leader does not expect several requests and linger for them. */
+    @Test
+    void commitOfFourQueues_takesOneEntry() {
+        run(() -> {
+            succeed("triad topic create Wide --queues 4");
+            succeed("triad group create billing");
+            try (Producer producer = Producer.builder("shop")
+                            .nameServers(cluster.addresses())
+                            .build();
+                    PullConsumer consumer = PullConsumer.builder("billing")
+                            .nameServers(cluster.addresses())
+                            .build()) {
+                for (int i = 0; i < ITEMS; i++) {
+                    producer.send(new Message("Wide", new byte[1]));
+                }
+                List<MessageQueue> queues = consumer.queues("Wide");
+                consumer.assign(queues);
+                LongConsumer commit = offset ->
+                        consumer.commit(queues.stream().collect(Collectors.toMap(queue -> queue, _ -> offset)));
+                commit.accept(0); // the client learns that the broker takes batches
+                sim.sleep(Duration.ofSeconds(3));
+                long before = admin.nodeStatus(leader()).committedIndex();
+
+                for (int offset = 1; offset <= 20; offset++) {
+                    for (int send = 0; send < 4; send++) {
+                        producer.send(new Message("Wide", new byte[1]));
+                    }
+                    commit.accept(offset);
+                }
+
+                assertEquals(20 * (4 + 1), admin.nodeStatus(leader()).committedIndex() - before);
+                queues.forEach(
+                        queue -> assertEquals(20, consumer.committed(queue).orElse(-1)));
+            }
         });
     }
 

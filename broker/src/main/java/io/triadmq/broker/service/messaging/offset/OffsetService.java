@@ -147,6 +147,11 @@ public final class OffsetService implements OffsetCommitter {
                         update.lastReset());
     }
 
+    /** Runs several saves so that they share a log entry. The work must not block. */
+    public void inOneEntry(Runnable saves) {
+        proposer.inOneEntry(saves);
+    }
+
     /** Saves an offset, and reports when it is committed. */
     public void save(OffsetUpdate update, Consumer<? super Outcome<SaveResult>> done) {
         SaveOffsets.Offset offset;
