@@ -1,5 +1,6 @@
 package io.triadmq.ops.migrate;
 
+import io.triadmq.client.admin.Layouts;
 import io.triadmq.ops.cluster.ClusterException;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BrokerData;
@@ -8,10 +9,16 @@ import io.triadmq.protocol.body.SubscriptionGroupTable;
 import io.triadmq.protocol.body.TopicConfig;
 import io.triadmq.protocol.body.TopicStatsTable;
 import io.triadmq.protocol.body.TopicStatsTable.TopicOffset;
+import io.triadmq.protocol.catalog.FieldChange;
+import io.triadmq.protocol.catalog.ObjectFields;
+import io.triadmq.protocol.catalog.TopicUpdate;
+import io.triadmq.protocol.catalog.TopicUpdates;
+import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.message.SystemTopic;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +38,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Reads and changes the topics, consumer groups and settings of the broker groups on one side (cluster) of a migration.
- * Uses only requests that RocketMQ 4, RocketMQ 5 and TriadMQ all support. Caches topics and consumer groups until
+ * RocketMQ gets only requests that its versions 4 and 5 both support. Caches topics and consumer groups until
  * {@link #refresh}. Not thread-safe.
  */
 final class Brokers {
@@ -181,6 +188,56 @@ final class Brokers {
                         .with("attributes", attributes.isEmpty() ? null : attributes),
                 "the change of topic " + topic.topicName());
         table(group).topicConfigTable().put(topic.topicName(), topic);
+    }
+
+    /**
+     * Stores topics with their attributes in a TriadMQ broker group. New topics share requests. After a refusal, as by 0.8.0,
+     * each gets a request of its own.
+     */
+    void putAll(String group, List<TopicConfig> wanted) {
+        Map<String, TopicConfig> present = table(group).topicConfigTable();
+        List<TopicConfig> singles = new ArrayList<>(wanted.stream()
+                .filter(topic -> present.containsKey(topic.topicName()))
+                .toList());
+        List<List<TopicConfig>> parts = wanted.stream()
+                .filter(topic -> !present.containsKey(topic.topicName()))
+                .gather(Gatherers.windowFixed(TopicUpdates.MAX_TOPICS))
+                .toList();
+        for (List<TopicConfig> part : parts) {
+            Command request = Command.request(ClusterCode.CHANGE_TOPICS)
+                    .withBody(new TopicUpdates(part.stream()
+                                    .map(topic -> creation(group, topic))
+                                    .toList())
+                            .toJson());
+            if (part.size() > 1 && calls.changeTogether(group, request).isPresent()) {
+                part.forEach(topic -> present.put(topic.topicName(), topic));
+            } else {
+                singles.addAll(part);
+            }
+        }
+        singles.forEach(topic -> put(group, topic, topic.attributes()));
+    }
+
+    /** As in {@link #put}, the brokers keep no key order. */
+    private static TopicUpdates.Item creation(String group, TopicConfig topic) {
+        Map<String, String> added = new TreeMap<>();
+        topic.attributes().forEach((name, value) -> added.put("+" + name, value));
+        Map<String, TopicConfig> part = Map.of(
+                group,
+                new TopicConfig(
+                        topic.topicName(),
+                        topic.readQueueNums(),
+                        topic.writeQueueNums(),
+                        topic.perm(),
+                        topic.topicFilterType(),
+                        topic.topicSysFlag(),
+                        topic.order(),
+                        added));
+        return new TopicUpdates.Item(
+                topic.topicName(),
+                new TopicUpdate(
+                        part, TopicUpdate.KeyOrder.NEVER, Layouts.DEFAULT_PAUSE.toMillis(), /* orderEntry= */ false),
+                FieldChange.of(ObjectFields.ofTopic(Map.of(group, topic)).keySet()));
     }
 
     /** The slaves on which a topic is still writable, by topic. A slave that takes over would open the topic again. */

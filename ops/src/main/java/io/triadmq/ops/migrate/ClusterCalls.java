@@ -16,6 +16,7 @@ import io.triadmq.protocol.text.PropertiesText;
 import io.triadmq.protocol.transport.RpcClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to the NameServers and leaders of one cluster, RocketMQ or TriadMQ. Unlike the client's {@code Admin}, it never
@@ -35,6 +39,8 @@ final class ClusterCalls {
 
     /** Longer than a DLedger election. */
     private static final Duration RETRY_TIME = Duration.ofSeconds(30);
+
+    static final int MAX_IN_FLIGHT = 100;
 
     private static final Set<Integer> TRANSIENT = Set.of(
             ResponseCode.SYSTEM_BUSY,
@@ -94,8 +100,7 @@ final class ClusterCalls {
     Command ask(String group, Command request) {
         Deadline deadline = new Deadline(RETRY_TIME);
         while (true) {
-            BrokerData known = groups.get(group);
-            String leader = known == null ? null : known.leaderAddress();
+            String leader = leaderOf(group);
             String problem = "has no leader";
             if (leader != null) {
                 try {
@@ -113,6 +118,40 @@ final class ClusterCalls {
             }
             lookUpGroups();
         }
+    }
+
+    /**
+     * As {@link #ask}, with up to {@value #MAX_IN_FLIGHT} requests in flight, so that they share fsyncs. The requests must not depend on
+     * each other, because a failed one is retried after the others. Returns the answers in the order of the requests.
+     */
+    List<Command> askAll(String group, List<Command> requests) {
+        List<Command> answers = new ArrayList<>();
+        for (List<Command> part :
+                requests.stream().gather(Gatherers.windowFixed(MAX_IN_FLIGHT)).toList()) {
+            List<Optional<Command>> first = part.stream().map(request -> tryOnce(group, request)).toList().stream()
+                    .map(CompletableFuture::join)
+                    .toList();
+            for (int i = 0; i < part.size(); i++) {
+                Command request = part.get(i);
+                answers.add(first.get(i).orElseGet(() -> ask(group, request)));
+            }
+        }
+        return answers;
+    }
+
+    /** The result is empty if the request needs a retry. */
+    private CompletableFuture<Optional<Command>> tryOnce(String group, Command request) {
+        String leader = leaderOf(group);
+        return leader == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : rpc.invoke(leader, request.copy(), TIMEOUT)
+                        .thenApply(answer -> Optional.of(answer).filter(it -> !TRANSIENT.contains(it.code())))
+                        .exceptionally(_ -> Optional.empty());
+    }
+
+    private @Nullable String leaderOf(String group) {
+        BrokerData known = groups.get(group);
+        return known == null ? null : known.leaderAddress();
     }
 
     /** As {@link #ask}, but the answer must be success. */

@@ -31,10 +31,14 @@ final class ConsumerCopier {
         this.to = to;
     }
 
-    /** Creates the consumer groups and their retry topics, and saves their start offsets. Call it before the topic opens. */
-    void prepare(String topic, List<Reader> readers) {
+    /** Creates the consumer groups and their retry topics, and saves their start offsets. Call it before the topics open. */
+    void prepare(Map<String, List<Reader>> readersByTopic) {
         Map<String, SubscriptionGroupConfig> known = from.consumerGroups();
-        Readers offsets = new Readers(to);
+        readersByTopic.forEach((topic, readers) -> create(topic, readers, known));
+        new Readers(to).saveStartOffsets(readersByTopic);
+    }
+
+    private void create(String topic, List<Reader> readers, Map<String, SubscriptionGroupConfig> known) {
         for (Reader reader : readers) {
             SubscriptionGroupConfig config =
                     known.getOrDefault(reader.group(), SubscriptionGroupConfig.defaults(reader.group()));
@@ -47,7 +51,6 @@ final class ConsumerCopier {
                 openRetryTopic(retry, config.retryQueueNums(), to.topic(topic).keySet());
             }
         }
-        offsets.saveStartOffsets(topic, readers);
     }
 
     /**

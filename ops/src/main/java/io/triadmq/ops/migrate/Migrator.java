@@ -90,7 +90,7 @@ public final class Migrator implements AutoCloseable {
                         "nothing was changed: topic " + topic.name() + " cannot move: " + topic.problem());
             }
         }
-        new Starter(clusters)
+        new Starter(clusters, progress)
                 .start(
                         plan.topics().stream()
                                 .filter(topic -> topic.problem() == null)

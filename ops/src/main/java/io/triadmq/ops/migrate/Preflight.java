@@ -115,7 +115,7 @@ final class Preflight {
     private void copyConsumers(List<String> topics) {
         from.refresh();
         to.refresh();
-        topics.forEach(topic -> new ConsumerCopier(from, to).prepare(topic, new Readers(from).of(topic)));
+        topics.forEach(topic -> new ConsumerCopier(from, to).prepare(Map.of(topic, new Readers(from).of(topic))));
     }
 
     private void reveal(List<String> topics) {

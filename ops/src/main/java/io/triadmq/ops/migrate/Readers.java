@@ -14,7 +14,7 @@ import io.triadmq.protocol.command.RequestCode;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.json.JsonMappers;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import tools.jackson.databind.JsonNode;
 
 /** Finds the consumer groups of a topic on one side of a migration, and how far they have read. Not thread-safe. */
@@ -143,33 +144,61 @@ final class Readers {
      * Saves the end of each queue as the offset of those consumer groups that have none there. Call it before the queues get
      * writes. A consumer that starts from the last offset would otherwise skip the messages that arrive before it does.
      */
-    void saveStartOffsets(String topic, Collection<Reader> readers) {
-        for (String holder : brokers.topic(topic).keySet()) {
-            Map<Integer, TopicOffset> ranges = brokers.ranges(holder, topic);
-            for (Reader reader : readers) {
-                if (!reader.broadcast()) {
-                    ranges.forEach(
-                            (queue, range) -> saveIfAbsent(holder, reader.group(), topic, queue, range.maxOffset()));
+    void saveStartOffsets(Map<String, List<Reader>> readersByTopic) {
+        for (String holder : brokers.names()) {
+            List<Start> starts = new ArrayList<>();
+            readersByTopic.forEach((topic, readers) -> {
+                if (brokers.topic(topic).containsKey(holder)) {
+                    brokers.ranges(holder, topic)
+                            .forEach((queue, range) -> readers.stream()
+                                    .filter(reader -> !reader.broadcast())
+                                    .forEach(reader ->
+                                            starts.add(new Start(reader.group(), topic, queue, range.maxOffset()))));
                 }
-            }
+            });
+            // Small parts keep the time between a lookup and its save short.
+            starts.stream()
+                    .gather(Gatherers.windowFixed(ClusterCalls.MAX_IN_FLIGHT))
+                    .forEach(part -> saveAbsent(holder, part));
         }
     }
 
-    private void saveIfAbsent(String holder, String group, String topic, int queue, long offset) {
-        if (savedOffset(holder, group, topic, queue).isEmpty()) {
-            calls.call(
-                    holder,
-                    offsetRequest(RequestCode.UPDATE_CONSUMER_OFFSET, group, topic, queue)
-                            .with("commitOffset", offset),
-                    "the start offset of " + group + " in " + topic);
+    private record Start(String group, String topic, int queue, long offset) {}
+
+    private void saveAbsent(String holder, List<Start> starts) {
+        Iterator<Command> saved = calls.askAll(
+                        holder,
+                        starts.stream()
+                                .map(start -> offsetQuery(start.group, start.topic, start.queue))
+                                .toList())
+                .iterator();
+        List<Start> absent = new ArrayList<>();
+        for (Start start : starts) {
+            if (offsetIn(saved.next(), start.group, start.topic).isEmpty()) {
+                absent.add(start);
+            }
+        }
+        List<Command> saves = absent.stream()
+                .map(start -> offsetRequest(RequestCode.UPDATE_CONSUMER_OFFSET, start.group, start.topic, start.queue)
+                        .with("commitOffset", start.offset))
+                .toList();
+        Iterator<Command> answers = calls.askAll(holder, saves).iterator();
+        for (Start start : absent) {
+            calls.require(
+                    answers.next(), "the start offset of " + start.group + " in " + start.topic + " in " + holder);
         }
     }
 
     Optional<Long> savedOffset(String holder, String group, String topic, int queue) {
-        Command answer = calls.ask(
-                holder,
-                offsetRequest(RequestCode.QUERY_CONSUMER_OFFSET, group, topic, queue)
-                        .with("setZeroIfNotFound", "false"));
+        return offsetIn(calls.ask(holder, offsetQuery(group, topic, queue)), group, topic);
+    }
+
+    private static Command offsetQuery(String group, String topic, int queue) {
+        return offsetRequest(RequestCode.QUERY_CONSUMER_OFFSET, group, topic, queue)
+                .with("setZeroIfNotFound", "false");
+    }
+
+    private Optional<Long> offsetIn(Command answer, String group, String topic) {
         return answer.code() == ResponseCode.QUERY_NOT_FOUND
                 ? Optional.empty()
                 : Optional.of(calls.require(answer, "the offset of " + group + " in " + topic)

@@ -2,13 +2,18 @@ package io.triadmq.ops.migrate;
 
 import io.triadmq.broker.remoting.topic.SettingsCheck;
 import io.triadmq.protocol.body.TopicConfig;
+import io.triadmq.protocol.catalog.TopicUpdates;
 import io.triadmq.protocol.migration.MigratedTopic;
 import io.triadmq.protocol.migration.MigratedTopic.Stage;
 import io.triadmq.protocol.migration.MigrationSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +36,11 @@ final class Starter {
     private final Clusters clusters;
     private final Brokers rocket;
     private final Brokers triad;
+    private final Consumer<String> progress;
 
-    Starter(Clusters clusters) {
+    /** @param progress gets "N of M" after each part of the copy */
+    Starter(Clusters clusters, Consumer<String> progress) {
+        this.progress = progress;
         this.clusters = clusters;
         this.rocket = clusters.rocket();
         this.triad = clusters.triad();
@@ -40,7 +48,7 @@ final class Starter {
 
     /** @param before null for the first start */
     void start(List<Plan.Topic> topics, @Nullable MigrationSource before) {
-        new UserCopier(rocket, triad).copy();
+        new UserCopier(rocket, triad).copy(progress);
         triad.addConsumerGroups(rocket.consumerGroups().values().stream()
                 .filter(group -> SettingsCheck.problemOf(group) == null)
                 .toList());
@@ -55,12 +63,24 @@ final class Starter {
                 added.add(name);
                 record = new MigratedTopic(name, Stage.ROCKETMQ, false, List.copyOf(rocket.writers(name)), null, null);
             }
-            copy(topic, records.containsKey(name));
-            // The end of a queue is a start offset only while the queue gets no writes.
-            if (record.stage() == Stage.ROCKETMQ) {
-                consumers.prepare(name, new Readers(rocket).of(name));
-            }
             started.add(record);
+        }
+        int done = 0;
+        for (List<Plan.Topic> part : topics.stream()
+                .gather(Gatherers.windowFixed(TopicUpdates.MAX_TOPICS))
+                .toList()) {
+            copy(part, records.keySet());
+            Map<String, List<Reader>> readers = new TreeMap<>();
+            for (Plan.Topic topic : part) {
+                MigratedTopic record = records.get(topic.name());
+                // The end of a queue is a start offset only while the queue gets no writes.
+                if (record == null || record.stage() == Stage.ROCKETMQ) {
+                    readers.put(topic.name(), new Readers(rocket).of(topic.name()));
+                }
+            }
+            consumers.prepare(readers);
+            done += part.size();
+            progress.accept("copying: " + done + " of " + topics.size() + " topics");
         }
         consumers.copyRequestModes(added);
         clusters.journal()
@@ -80,15 +100,20 @@ final class Starter {
     }
 
     /** A topic that is part of the migration already is only added to the broker groups that lack it. */
-    private void copy(Plan.Topic topic, boolean started) {
-        SortedMap<String, TopicConfig> old = rocket.topic(topic.name());
-        TopicConfig wanted =
-                Brokers.with(old.values().iterator().next(), topic.newQueues(), topic.newQueues(), Brokers.CLOSED);
-        Map<String, TopicConfig> present = triad.topic(topic.name());
+    private void copy(List<Plan.Topic> topics, Set<String> started) {
         for (String group : triad.names()) {
-            if (!started || !present.containsKey(group)) {
-                triad.put(group, wanted, wanted.attributes());
-            }
+            triad.putAll(
+                    group,
+                    topics.stream()
+                            .filter(topic -> !started.contains(topic.name())
+                                    || !triad.topic(topic.name()).containsKey(group))
+                            .map(this::closedCopyOf)
+                            .toList());
         }
+    }
+
+    private TopicConfig closedCopyOf(Plan.Topic topic) {
+        TopicConfig old = rocket.topic(topic.name()).values().iterator().next();
+        return Brokers.with(old, topic.newQueues(), topic.newQueues(), Brokers.CLOSED);
     }
 }

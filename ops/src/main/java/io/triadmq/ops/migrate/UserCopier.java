@@ -5,13 +5,17 @@ import io.triadmq.protocol.body.AclInfo;
 import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.UserInfo;
+import io.triadmq.protocol.catalog.AccountList;
+import io.triadmq.protocol.command.ClusterCode;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.RequestCode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Copies RocketMQ 5's users and their rules, so that applications keep their credentials. Never changes an existing user. */
@@ -59,37 +63,52 @@ final class UserCopier {
         });
     }
 
-    /** The rules go first. A user that exists is thus complete, also after an interruption. */
-    void copy() {
+    void copy(Consumer<String> progress) {
         Map<String, UserInfo> users = oldUsers();
-        if (users.isEmpty()) {
-            return;
+        if (!users.isEmpty()) {
+            store(users, oldRules(), progress);
         }
-        Map<String, AclInfo> rules = oldRules();
+    }
+
+    /** @param rules by subject */
+    void store(Map<String, UserInfo> users, Map<String, AclInfo> rules, Consumer<String> progress) {
         for (String group : triad.names()) {
             String cluster = triad.setting(group, CLUSTER_NAME);
             Map<String, UserInfo> present = usersAt(triad, group);
+            List<AccountList.Account> accounts = new ArrayList<>();
             users.forEach((name, user) -> {
-                if (present.containsKey(name)) {
-                    return;
-                }
-                AclInfo own = rules.get("User:" + name);
-                if (own != null) {
-                    Command request =
-                            Command.request(RequestCode.AUTH_UPDATE_ACL).with("subject", own.subject());
-                    triad.calls()
-                            .change(
-                                    group,
-                                    request.withBody(RuleCheck.usablePart(own, cluster, problem -> {})
-                                            .toJson()),
-                                    "the rules of " + name);
-                }
-                if (user.password() != null) {
-                    Command request =
-                            Command.request(RequestCode.AUTH_CREATE_USER).with("username", name);
-                    triad.calls().change(group, request.withBody(user.toJson()), "user " + name);
+                if (!present.containsKey(name)) {
+                    AclInfo own = rules.get("User:" + name);
+                    accounts.add(new AccountList.Account(
+                            name,
+                            user.password() == null ? null : user,
+                            own == null ? new AclInfo(null, List.of()) : RuleCheck.usablePart(own, cluster, _ -> {})));
                 }
             });
+            int done = 0;
+            for (AccountList list : AccountList.split(accounts, /* replacesRules= */ false)) {
+                Command request = Command.request(ClusterCode.PUT_ACCOUNTS).withBody(list.toJson());
+                if (list.accounts().size() == 1
+                        || triad.calls().changeTogether(group, request).isEmpty()) {
+                    list.accounts().forEach(account -> storeAlone(group, account));
+                }
+                done += list.accounts().size();
+                progress.accept("copying: " + done + " of " + accounts.size() + " users");
+            }
+        }
+    }
+
+    /** The rules go first. A user that exists is thus complete, also after an interruption. */
+    private void storeAlone(String group, AccountList.Account account) {
+        String name = account.name();
+        if (!account.rules().policies().isEmpty()) {
+            Command request = Command.request(RequestCode.AUTH_UPDATE_ACL).with("subject", account.subject());
+            triad.calls().change(group, request.withBody(account.rules().toJson()), "the rules of " + name);
+        }
+        UserInfo user = account.user();
+        if (user != null) {
+            Command request = Command.request(RequestCode.AUTH_CREATE_USER).with("username", name);
+            triad.calls().change(group, request.withBody(user.toJson()), "user " + name);
         }
     }
 
