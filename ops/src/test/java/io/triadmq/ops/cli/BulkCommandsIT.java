@@ -309,6 +309,32 @@ final class BulkCommandsIT extends OneBrokerFixture {
         assertTrue(records.contains("User:account30.Topic:Second30=Allow") && !records.contains("secret-of"), records);
     }
 
+    /** One user at a time would need 3 entries each: the change, and 2 audit records. */
+    @Test
+    void passwords_areReplacedWithRequestsInFlightTogether(@TempDir Path directory) throws Exception {
+        Path file = Path.of(accountsFile(directory, "Rotated"));
+        String accounts = Files.readString(file).replace("accessKey: account", "accessKey: rotated");
+        done("acl", "import", Files.writeString(file, accounts).toString());
+        Files.writeString(file, accounts.replace("secret-of-", "changed-of-"));
+
+        assertAtMostEntries(290, "acl", "import", file.toString(), "--replace");
+
+        assertEquals(
+                100,
+                cluster.out()
+                        .lines()
+                        .filter(line -> line.startsWith("replaced user"))
+                        .count());
+        List<UserInfo> users = admin.users().all().firstEntry().getValue();
+        assertEquals(
+                100,
+                users.stream()
+                        .filter(user -> String.valueOf(user.username())
+                                .replace("rotated", "changed-of-")
+                                .equals(user.password()))
+                        .count());
+    }
+
     /** A copy from a node to itself adds the rules that the node has. */
     @Test
     void rules_areCopiedTogether_andAUserWithoutRulesInTheListKeepsThem(@TempDir Path directory) throws Exception {
