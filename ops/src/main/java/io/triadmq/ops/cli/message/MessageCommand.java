@@ -35,6 +35,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -271,7 +272,17 @@ public final class MessageCommand {
                             paramLabel = "NAME",
                             description = "Name of a delayed message; it replaces the pending message of that name.")
                     @Nullable
-                    String name) {
+                    String name,
+            @Option(
+                            names = "--timeout",
+                            paramLabel = "SECONDS",
+                            defaultValue = "5",
+                            description = "How long to wait for the acknowledgement, including retries."
+                                    + " Default: ${DEFAULT-VALUE}.")
+                    int timeoutSeconds) {
+        if (timeoutSeconds < 1) {
+            throw new CommandFailure(ExitCode.USAGE, "--timeout must be 1 second or more, got " + timeoutSeconds);
+        }
         output.protectInput(start -> SEND_OUTPUT.matcher(start).lookingAt()); // any other file may be a payload
         Message message = new Message(topic, body(text, bodyFile));
         if (tag != null) {
@@ -298,6 +309,7 @@ public final class MessageCommand {
         try (Producer producer = Producer.builder("triad-admin")
                 .nameServers(nameServers.addresses())
                 .maxMessageBytes(MAX_MESSAGE_BYTES)
+                .sendTimeout(Duration.ofSeconds(timeoutSeconds))
                 .build()) {
             SendResult sent = queue == null
                     ? producer.send(message)

@@ -18,9 +18,14 @@ import io.triadmq.client.produce.TransactionResult;
 import io.triadmq.client.trace.TraceTopic;
 import io.triadmq.ops.cli.MonitoredGroup;
 import io.triadmq.ops.cli.OneBrokerFixture;
+import io.triadmq.ops.cli.Triad;
 import io.triadmq.ops.cli.input.Moments;
 import io.triadmq.ops.cli.output.ExitCode;
 import io.triadmq.protocol.json.JsonMappers;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,6 +128,26 @@ final class MessageCommandsIT extends OneBrokerFixture {
         JsonNode partly = JsonMappers.plain().readTree(cluster.out());
         assertEquals(1, partly.get("letters").asInt());
         assertEquals("[\"nobody\"]", partly.get("idsLeft").toString());
+    }
+
+    @Test
+    void send_givesUpAfterItsTimeout() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + silent.getLocalPort();
+            StringWriter err = new StringWriter();
+            String[] line = {"message", "send", "Orders", "x", "--timeout", "1", "-n", address};
+            int code = Triad.commandLineFor(line).setErr(new PrintWriter(err)).execute(line);
+            assertTrue(err.toString().contains("1000 ms"), err.toString());
+            assertEquals(ExitCode.FAILED, code);
+        }
+    }
+
+    @Test
+    void send_takesOnlyAPositiveTimeout() {
+        assertEquals(ExitCode.USAGE, cluster.run("message", "send", "Orders", "x", "--timeout", "0"));
+        assertTrue(cluster.err().contains("--timeout must be 1 second or more, got 0"), cluster.err());
+        done("message", "send", "Orders", "x", "--timeout", "60");
+        assertSaid("stored in ");
     }
 
     @Test
