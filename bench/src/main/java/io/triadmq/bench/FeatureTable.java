@@ -55,6 +55,7 @@ public final class FeatureTable implements Callable<Integer> {
             "java/send-sync",
             "java/send-async",
             "java/consume-concurrent",
+            "spring/listener",
             "rocketmq/send-async",
             "rocketmq/consume-concurrent",
             "grpc/send-async",
